@@ -8,6 +8,7 @@ import io.synod.codec.internal.journal.PromiseEncoder;
 import io.synod.codec.internal.journal.VoteEncoder;
 import io.synod.paxos.internal.Ballot;
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.SafetyViolationException;
 import io.synod.paxos.internal.ValueView;
 import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.Fallocate;
@@ -38,6 +39,9 @@ import org.agrona.concurrent.SystemNanoClock;
  * <p>Appending, and reading back recent instances, neither allocate nor make system calls. A
  * promise is on disk before {@link #promise} returns. At DURABLE, {@link #doWork()} asks a
  * background thread to sync the votes.
+ *
+ * <p>A {@link SafetyViolationException} from this class means a bug in the node. Corrupt files and
+ * failing disks cause a {@link JournalException} or a FAULTY instance instead.
  *
  * <p>This class is not thread-safe.
  */
@@ -138,6 +142,13 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public void seal(final Configuration configuration) {
     prepareSeal();
+    if (configuration.number() <= state.configuration) {
+      throw new SafetyViolationException(
+          "a seal must exceed the previous seal: configuration="
+              + configuration.number()
+              + " sealed="
+              + state.configuration);
+    }
     appendMarker(ChosenThroughEncoder.TEMPLATE_ID);
     sync();
     writeSeal(() -> directory.seal().write(host.disk(), configuration));
@@ -195,6 +206,7 @@ public final class Journal implements LogStore, AutoCloseable {
           new JournalRecovery(settings, segments, maps, state, recent, recovery, progress);
       final boolean isTorn = scan.run(directory, host.workers());
       state.promised = Math.max(state.promised, directory.synced().promised());
+      state.checkRecovered();
       recoverSeal();
       if (isTorn || directory.isSyncedLost(state.nextRecord)) {
         directory.manifest(directory.manifest().withMayHaveLostVotes(true));
@@ -216,7 +228,7 @@ public final class Journal implements LogStore, AutoCloseable {
   public long promise(final long ballot) {
     checkUsable();
     if (ballot <= state.promised) {
-      throw new IllegalArgumentException(
+      throw new SafetyViolationException(
           "a promise must exceed the previous promise: ballot="
               + Ballot.format(ballot)
               + " promised="
@@ -238,7 +250,7 @@ public final class Journal implements LogStore, AutoCloseable {
       final int length) {
     checkUsable();
     if (ballot < state.promised) {
-      throw new IllegalArgumentException(
+      throw new SafetyViolationException(
           "a vote must not be below the promised ballot: instance="
               + instance
               + " ballot="
@@ -285,7 +297,7 @@ public final class Journal implements LogStore, AutoCloseable {
   public void chosenThrough(final long instance) {
     checkUsable();
     if (instance < state.chosenThrough) {
-      throw new IllegalArgumentException(
+      throw new SafetyViolationException(
           "the chosen prefix must not shrink: instance="
               + instance
               + " chosenThrough="
@@ -340,7 +352,16 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public long durablePosition() {
     checkUsable();
-    return settings.durability() == Durability.DURABLE ? syncer.synced() : state.nextRecord - 1;
+    final long durable =
+        settings.durability() == Durability.DURABLE ? syncer.synced() : state.nextRecord - 1;
+    if (durable >= state.nextRecord) {
+      throw new SafetyViolationException(
+          "a record cannot be durable before it is appended: durable="
+              + durable
+              + " nextRecord="
+              + state.nextRecord);
+    }
+    return durable;
   }
 
   /**
@@ -422,6 +443,13 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public Truncation truncate(final long through) {
     checkUsable();
+    if (through > state.chosenThrough) {
+      throw new SafetyViolationException(
+          "only chosen instances may be compacted: through="
+              + through
+              + " chosenThrough="
+              + state.chosenThrough);
+    }
     final List<Path> files = state.isFaultyAbove(through) ? List.of() : retained.truncate(through);
     if (isNextWanted) {
       preallocator.want(appender.segment().segment() + 1, segments());
@@ -656,6 +684,10 @@ public final class Journal implements LogStore, AutoCloseable {
       return false;
     }
     final SegmentAppender ended = appender.segment();
+    if (next.segment() != ended.segment() + 1) {
+      throw new SafetyViolationException(
+          "segments must be consecutive: ended=" + ended.segment() + " next=" + next.segment());
+    }
     try {
       ended.end();
       begin(next);
@@ -695,6 +727,13 @@ public final class Journal implements LogStore, AutoCloseable {
     wantedPosition = state.nextRecord - 1;
     if (!syncer.await(wantedPosition)) {
       throw onSyncFailure(syncer.failure());
+    }
+    if (syncer.synced() != wantedPosition) {
+      throw new SafetyViolationException(
+          "a sync must cover exactly the appended records: synced="
+              + syncer.synced()
+              + " appended="
+              + wantedPosition);
     }
   }
 

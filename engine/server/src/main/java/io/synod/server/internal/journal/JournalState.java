@@ -1,6 +1,7 @@
 package io.synod.server.internal.journal;
 
 import io.synod.paxos.internal.VoteRanges;
+import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.TruncationMark;
 
 /** The mutable summary of all records so far. The header of each new record repeats most of it. */
@@ -67,6 +68,16 @@ final class JournalState {
   void repaired(final long instance) {
     if (isFaulty(instance)) {
       faulty.record(instance, 0, VoteRanges.VOTE);
+    }
+  }
+
+  /** Refuses files whose record numbers would overflow, and so break the journal's invariants. */
+  void checkRecovered() {
+    if (nextRecord < 1 || nextRecord > Long.MAX_VALUE / 2) {
+      throw new JournalException(
+          "the journal has valid checksums but an impossible record number; report a bug:"
+              + " nextRecord="
+              + nextRecord);
     }
   }
 }

@@ -16,10 +16,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import io.synod.api.Durability;
 import io.synod.paxos.internal.Ballot;
+import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.SafetyViolationException;
 import io.synod.paxos.internal.ValueView;
+import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.datadir.SyncWatermark;
+import io.synod.server.internal.datadir.TruncationMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -309,11 +313,24 @@ class JournalTest {
     try (Journal journal = bootstrap(temp.resolve("d"))) {
       journal.promise(HIGHER);
       journal.chosenThrough(9);
-      assertThrows(IllegalArgumentException.class, () -> journal.promise(HIGHER));
-      assertThrows(IllegalArgumentException.class, () -> vote(journal, 1, BALLOT, "late"));
+      assertThrows(SafetyViolationException.class, () -> journal.promise(HIGHER));
+      assertThrows(SafetyViolationException.class, () -> vote(journal, 1, BALLOT, "late"));
       assertThrows(IllegalArgumentException.class, () -> vote(journal, 0, HIGHER, "none"));
-      assertThrows(IllegalArgumentException.class, () -> journal.chosenThrough(8));
+      assertThrows(SafetyViolationException.class, () -> journal.chosenThrough(8));
+      assertThrows(SafetyViolationException.class, () -> journal.truncate(1_000));
+      assertThrows(
+          SafetyViolationException.class, () -> journal.seal(Configuration.servers(Held.NODE)));
     }
+  }
+
+  @Test
+  void shouldRefuseARecordNumberThatWouldOverflow() throws IOException {
+    final Path directory = temp.resolve("d");
+    Held.bootstrap(directory).close();
+    new TruncationMark(2, Long.MAX_VALUE, 0, 0).write(Disk.SYSTEM, directory);
+    final String message =
+        assertThrows(JournalException.class, () -> Held.reopen(directory, new Held())).getMessage();
+    assertTrue(message.contains("impossible record number"), message);
   }
 
   @Test
