@@ -1,10 +1,10 @@
 package io.synod.server.internal.datadir;
 
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import net.openhft.posix.OpenFlag;
-import net.openhft.posix.PosixAPI;
 
 /**
  * Allocates, zeroes and frees disk blocks without writing to them, using Linux's {@code fallocate}.
@@ -12,8 +12,7 @@ import net.openhft.posix.PosixAPI;
  * allocated before it is mapped, which turns a full disk into an ordinary error.
  */
 public final class Fallocate {
-  // These are Linux's values. The POSIX library lacks some of them and has wrong values for others.
-  private static final int ALLOCATE = 0;
+
   private static final int KEEP_SIZE = 1;
   private static final int PUNCH_HOLE = 2;
   private static final int ZERO_RANGE = 16;
@@ -29,13 +28,18 @@ public final class Fallocate {
    * @throws IOException if the blocks cannot be allocated, for example on a full disk.
    */
   public static void allocate(final Path file, final long length) throws IOException {
-    if (!call(file, ALLOCATE, 0, length)) {
-      // The library does not preserve the error number of this call.
+    final Libc libc = NativeLibraries.load();
+    final int descriptor = open(file, Libc.O_RDWR);
+    // This variant writes to each block if the file system cannot allocate it otherwise.
+    final int error = libc.posix_fallocate(descriptor, 0, length);
+    libc.close(descriptor);
+    if (error != 0) {
       final String cause =
           FreeSpaceProbe.SYSTEM.freeBytes(file) < length
               ? "the disk is full"
               : "the file cannot be allocated although the disk has space; check the disk, its quota and ulimit -f";
-      throw new IOException(cause + ": file=" + file + " neededBytes=" + length);
+      throw new IOException(
+          cause + ": file=" + file + " neededBytes=" + length + " reason=" + libc.strerror(error));
     }
   }
 
@@ -67,37 +71,37 @@ public final class Fallocate {
    * the file system reports no data extent.
    */
   public static long endOfData(final Path file) throws IOException {
-    final PosixAPI posix = PosixAPI.posix();
-    final int descriptor = open(file, OpenFlag.O_RDONLY);
+    final Libc libc = NativeLibraries.load();
+    final int descriptor = open(file, Libc.O_RDONLY);
     try {
       long end = Long.MAX_VALUE;
-      long data = posix.lseek(descriptor, 0, SEEK_DATA);
+      long data = libc.lseek(descriptor, 0, SEEK_DATA);
       while (data >= 0) {
-        end = posix.lseek(descriptor, data, SEEK_HOLE);
-        data = end < 0 ? -1 : posix.lseek(descriptor, end, SEEK_DATA);
+        end = libc.lseek(descriptor, data, SEEK_HOLE);
+        data = end < 0 ? -1 : libc.lseek(descriptor, end, SEEK_DATA);
       }
       return end < 0 ? Long.MAX_VALUE : end;
     } finally {
-      posix.close(descriptor);
+      libc.close(descriptor);
     }
   }
 
   private static boolean call(final Path file, final int mode, final long offset, final long length)
       throws IOException {
-    final PosixAPI posix = PosixAPI.posix();
-    final int descriptor = open(file, OpenFlag.O_RDWR);
+    final Libc libc = NativeLibraries.load();
+    final int descriptor = open(file, Libc.O_RDWR);
     try {
-      return posix.fallocate(descriptor, mode, offset, length) == 0;
+      return libc.fallocate(descriptor, mode, offset, length) == 0;
     } finally {
-      posix.close(descriptor);
+      libc.close(descriptor);
     }
   }
 
-  private static int open(final Path file, final OpenFlag how) throws IOException {
-    final int descriptor = PosixAPI.posix().open(file.toString(), how, 0);
+  private static int open(final Path file, final int how) throws IOException {
+    final int descriptor = NativeLibraries.load().open(file.toString(), how);
     if (descriptor < 0) {
       throw new IOException(
-          "the file cannot be opened: file=" + file + " reason=" + PosixAPI.posix().lastErrorStr());
+          "the file cannot be opened: file=" + file + " reason=" + NativeLibraries.lastError());
     }
     return descriptor;
   }

@@ -1,12 +1,11 @@
 package io.synod.server.internal.datadir;
 
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.annotations.Out;
 
 /**
  * Distinguishes a file from its copies by its inode number and birth time. The number alone is not
@@ -19,7 +18,6 @@ final class FileFingerprint {
   private static final int SECONDS_OFFSET = 80;
   private static final int NANOS_OFFSET = 88;
   private static final String BIRTH_TIME_SEPARATOR = " of ";
-  private static final Calls CALLS = load();
 
   private FileFingerprint() {}
 
@@ -43,26 +41,17 @@ final class FileFingerprint {
    */
   private static String birthTime(final Path file) {
     final byte[] statx = new byte[STATX_LENGTH];
-    if (CALLS == null
-        || CALLS.statx(AT_FDCWD, file.toAbsolutePath().toString(), 0, BIRTH_TIME, statx) != 0) {
+    final String path = file.toAbsolutePath().toString();
+    try {
+      if (NativeLibraries.load().statx(AT_FDCWD, path, 0, BIRTH_TIME, statx) != 0) {
+        return "";
+      }
+    } catch (final UnsatisfiedLinkError ex) {
       return "";
     }
     final ByteBuffer fields = ByteBuffer.wrap(statx).order(ByteOrder.nativeOrder());
     return (fields.getInt(0) & BIRTH_TIME) == 0
         ? ""
         : BIRTH_TIME_SEPARATOR + fields.getLong(SECONDS_OFFSET) + "." + fields.getInt(NANOS_OFFSET);
-  }
-
-  private static Calls load() {
-    try {
-      return LibraryLoader.create(Calls.class).failImmediately().load("c");
-    } catch (final UnsatisfiedLinkError ex) {
-      return null;
-    }
-  }
-
-  /** The C library's function, bound by name. */
-  public interface Calls {
-    int statx(int directory, String path, int flags, int mask, @Out byte[] statx);
   }
 }

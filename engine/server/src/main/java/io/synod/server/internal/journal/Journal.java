@@ -19,6 +19,7 @@ import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.datadir.SealFile;
 import io.synod.server.internal.datadir.TimedDisk;
 import io.synod.server.internal.datadir.TruncationMark;
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;

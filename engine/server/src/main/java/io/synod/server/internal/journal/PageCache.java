@@ -1,9 +1,10 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import jnr.ffi.LibraryLoader;
 import org.agrona.BitUtil;
 
 /** Hints to the operating system about the page cache of mapped files. None affects durability. */
@@ -28,19 +29,18 @@ interface PageCache {
    */
   default void populate(final long address, final long length) {}
 
-  /** Returns the Linux implementation, or null if the host lacks these system calls. */
+  /** Returns the Linux implementation. */
   static PageCache ofSystem() {
     return LinuxPageCache.INSTANCE;
   }
 
   /**
-   * Returns the implementation for the files in an existing directory, or null if the host lacks
-   * these system calls. On tmpfs the hints do nothing, because the kernel would spend much time
-   * looking for somewhere to write the pages.
+   * Returns the implementation for the files in an existing directory. On tmpfs the hints do
+   * nothing, because the kernel would spend much time looking for somewhere to write the pages.
    */
   static PageCache of(final Path directory) throws IOException {
     final boolean isInMemory = Files.getFileStore(directory).type().equals("tmpfs");
-    return isInMemory && ofSystem() != null ? new Idle() : ofSystem();
+    return isInMemory ? new Idle() : ofSystem();
   }
 
   /** Ignores all hints. */
@@ -61,17 +61,15 @@ interface PageCache {
     private static final int MADV_PAGEOUT = 21;
     private static final int MADV_POPULATE_READ = 22;
     private static final int PAGE_LENGTH = 4096;
-    private static final PageCache INSTANCE = load();
+    private static final PageCache INSTANCE = new LinuxPageCache();
 
-    private final Calls calls;
+    private final Libc libc = NativeLibraries.load();
 
-    private LinuxPageCache(final Calls calls) {
-      this.calls = calls;
-    }
+    private LinuxPageCache() {}
 
     @Override
     public void writeOut(final int descriptor, final long offset, final long length) {
-      calls.sync_file_range(descriptor, offset, length, SYNC_FILE_RANGE_WRITE);
+      libc.sync_file_range(descriptor, offset, length, SYNC_FILE_RANGE_WRITE);
     }
 
     @Override
@@ -81,33 +79,16 @@ interface PageCache {
       // it destroys no data if something else is mapped at this address by now.
       final long first = BitUtil.align(address + offset, PAGE_LENGTH);
       final long mapped = address + offset + length - first;
-      calls.madvise(first, mapped, MADV_PAGEOUT);
+      libc.madvise(first, mapped, MADV_PAGEOUT);
       // Re-enable read-ahead. The appender turned it off, but a later reader reads sequentially.
-      calls.madvise(first, mapped, MADV_NORMAL);
-      calls.posix_fadvise(descriptor, offset, length, POSIX_FADV_DONTNEED);
+      libc.madvise(first, mapped, MADV_NORMAL);
+      libc.posix_fadvise(descriptor, offset, length, POSIX_FADV_DONTNEED);
     }
 
     @Override
     public void populate(final long address, final long length) {
       final long first = address & -PAGE_LENGTH;
-      calls.madvise(first, address + length - first, MADV_POPULATE_READ);
-    }
-
-    private static PageCache load() {
-      try {
-        return new LinuxPageCache(LibraryLoader.create(Calls.class).failImmediately().load("c"));
-      } catch (final UnsatisfiedLinkError ex) {
-        return null;
-      }
-    }
-
-    /** The C library's functions, bound by name. */
-    public interface Calls {
-      int sync_file_range(int descriptor, long offset, long length, int flags);
-
-      int posix_fadvise(int descriptor, long offset, long length, int advice);
-
-      int madvise(long address, long length, int advice);
+      libc.madvise(first, address + length - first, MADV_POPULATE_READ);
     }
   }
 }

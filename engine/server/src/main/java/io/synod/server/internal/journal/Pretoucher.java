@@ -1,13 +1,13 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import net.openhft.posix.MAdviseFlag;
-import net.openhft.posix.PosixAPI;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -28,13 +28,13 @@ final class Pretoucher implements AutoCloseable {
   private static final int PAGE_LENGTH = 4096;
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(SegmentLengths.MAX_PIECE);
 
-  // This is Linux's value. The POSIX library lacks it.
+  private static final int MADV_RANDOM = 1;
   private static final int MADV_POPULATE_WRITE = 23;
 
   private final Path file;
   private final ByteBuffer zeros = ZEROS.duplicate();
   private final FileChannel channel;
-  private final PosixAPI posix;
+  private final Libc libc = NativeLibraries.load();
   private final long address;
   private final long length;
   private final int piece;
@@ -66,9 +66,8 @@ final class Pretoucher implements AutoCloseable {
     address = mapped.addressOffset();
     ready = BitUtil.align(used, PAGE_LENGTH);
     channel = FileChannel.open(file, StandardOpenOption.WRITE);
-    posix = PosixAPI.posix();
     // Otherwise the first touch of a page would trigger the disk's full read-ahead.
-    posix.madvise(address, length, MAdviseFlag.MADV_RANDOM);
+    libc.madvise(address, length, MADV_RANDOM);
     worker = workers.create("synod-journal-space");
     try {
       // This skips the first segment, so that opening a journal does not wait for pages that it may
@@ -152,7 +151,7 @@ final class Pretoucher implements AutoCloseable {
       channel.write(zeros, from + zeros.position());
     }
     // If the kernel lacks this advice, the appending thread faults the pages in itself.
-    posix.madvise(address + from, to - from, MADV_POPULATE_WRITE);
+    libc.madvise(address + from, to - from, MADV_POPULATE_WRITE);
     ready = to;
   }
 }

@@ -26,10 +26,7 @@ public final class SegmentMemory {
   void readOn(final int position) {
     if (position >= populated) {
       final int length = Math.min(POPULATED_AT_ONCE, capacity() - position);
-      final PageCache pageCache = PageCache.ofSystem();
-      if (pageCache != null) {
-        pageCache.populate(buffer.addressOffset() + position, length);
-      }
+      PageCache.ofSystem().populate(buffer.addressOffset() + position, length);
       populated = position + length;
     }
   }

@@ -1,11 +1,11 @@
 package io.synod.server.internal.journal;
 
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
 import io.synod.server.internal.runtime.Worker;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import net.openhft.posix.OpenFlag;
-import net.openhft.posix.PosixAPI;
 
 /**
  * Starts the write-back of segment pages as soon as the appender has passed them, and evicts older
@@ -35,7 +35,6 @@ final class WriteBehind implements AutoCloseable {
   /**
    * Starts the thread.
    *
-   * @param pageCache null if the host takes no hints, in which case this object does nothing.
    * @param piece the bytes per system call, which must be those of the {@link Pretoucher}. If a
    *     call covers a part of a large page, the kernel writes all of that page and evicts nothing.
    */
@@ -43,25 +42,21 @@ final class WriteBehind implements AutoCloseable {
     this.piece = piece;
     this.pageCache = pageCache;
     worker = workers.create("synod-journal-write-behind");
-    if (pageCache != null) {
-      worker.start(this::run);
-    }
+    worker.start(this::run);
   }
 
   /**
    * Announces that the journal has rolled to a new segment, which is mapped at the given address.
    */
   void begin(final Path file, final long address) {
-    if (pageCache != null) {
-      current = new Written(file, address);
-      begun.add(current);
-      worker.wake();
-    }
+    current = new Written(file, address);
+    begun.add(current);
+    worker.wake();
   }
 
   /** Reports the offset before which the active segment no longer changes. This call is cheap. */
   void through(final long offset) {
-    if (current != null && offset - current.through >= piece) {
+    if (offset - current.through >= piece) {
       // The piece that is still being appended to is left out, or it would be written twice.
       current.through = offset - (offset % piece);
       worker.wake();
@@ -124,7 +119,7 @@ final class WriteBehind implements AutoCloseable {
 
     /** Opens the file. A file that has already been deleted is skipped. */
     void open() {
-      descriptor = PosixAPI.posix().open(file.toString(), OpenFlag.O_RDWR, 0);
+      descriptor = NativeLibraries.load().open(file.toString(), Libc.O_RDWR);
     }
 
     /** Starts the write-back of the pieces that are new, and returns whether there were any. */
@@ -150,7 +145,7 @@ final class WriteBehind implements AutoCloseable {
 
     void close() {
       if (descriptor >= 0) {
-        PosixAPI.posix().close(descriptor);
+        NativeLibraries.load().close(descriptor);
         descriptor = NONE;
       }
     }

@@ -1,9 +1,9 @@
 package io.synod.server.internal.transport;
 
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.nio.channels.SelectableChannel;
-import jnr.ffi.LibraryLoader;
 import jnr.ffi.Platform;
-import jnr.ffi.annotations.IgnoreError;
 
 /** The system calls of Linux on sockets that the JDK does not offer. */
 final class SystemCalls {
@@ -11,16 +11,6 @@ final class SystemCalls {
   static final Libc LIBC = load();
 
   static final int NO_DESCRIPTOR = -1;
-
-  /**
-   * Addresses are passed as numbers, so that a call allocates nothing. JNR passes a sixth argument
-   * wrongly on x86-64, which rules out {@code recvfrom}.
-   */
-  public interface Libc {
-
-    @IgnoreError
-    long recvmsg(int socket, long message, int flags);
-  }
 
   private SystemCalls() {}
 
@@ -39,9 +29,9 @@ final class SystemCalls {
     try {
       final Platform platform = Platform.getNativePlatform();
       return platform.getOS() == Platform.OS.LINUX && platform.is64Bit()
-          ? LibraryLoader.create(Libc.class).failImmediately().load("c")
+          ? NativeLibraries.load()
           : null;
-    } catch (final LinkageError e) {
+    } catch (final LinkageError | IllegalStateException e) {
       return null;
     }
   }

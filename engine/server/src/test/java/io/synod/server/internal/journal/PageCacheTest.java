@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.MappedByteBuffer;
@@ -11,8 +13,6 @@ import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import net.openhft.posix.OpenFlag;
-import net.openhft.posix.PosixAPI;
 import org.agrona.BufferUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,9 +37,9 @@ class PageCacheTest {
         mapped.force();
         assertEquals(LENGTH / 1024, residentKib(path));
 
-        final int descriptor = PosixAPI.posix().open(path.toString(), OpenFlag.O_RDWR, 0);
+        final int descriptor = NativeLibraries.load().open(path.toString(), Libc.O_RDWR);
         PageCache.ofSystem().drop(descriptor, BufferUtil.address(mapped), 0, LENGTH);
-        PosixAPI.posix().close(descriptor);
+        NativeLibraries.load().close(descriptor);
 
         assertTrue(residentKib(path) < LENGTH / 1024 / 4, () -> residentKib(path) + " KiB");
         PageCache.ofSystem().populate(BufferUtil.address(mapped), LENGTH);
@@ -66,9 +66,9 @@ class PageCacheTest {
         for (int i = 0; i < LENGTH; i++) {
           mapped.put(i, (byte) i);
         }
-        final int descriptor = PosixAPI.posix().open(path.toString(), OpenFlag.O_RDWR, 0);
+        final int descriptor = NativeLibraries.load().open(path.toString(), Libc.O_RDWR);
         PageCache.of(shared).drop(descriptor, BufferUtil.address(mapped), 0, LENGTH);
-        PosixAPI.posix().close(descriptor);
+        NativeLibraries.load().close(descriptor);
 
         assertEquals(LENGTH / 1024, residentKib(path));
       } finally {

@@ -15,7 +15,7 @@ import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.health.Liveness;
 import io.synod.server.internal.host.NodeRunner;
 import io.synod.server.internal.host.Standby;
-import io.synod.server.internal.journal.NativeLibraries;
+import io.synod.server.internal.runtime.NativeLibraries;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.transport.TransportException;
 import java.io.PrintWriter;

@@ -1,7 +1,8 @@
-package io.synod.server.internal.journal;
+package io.synod.server.internal.runtime;
 
 import java.text.DecimalFormatSymbols;
 import java.util.Locale;
+import jnr.ffi.LastError;
 import jnr.ffi.LibraryLoader;
 
 /**
@@ -15,21 +16,25 @@ public final class NativeLibraries {
   /** The system property that names the directory into which JNR unpacks its native stub. */
   public static final String DIRECTORY_PROPERTY = "jffi.extract.dir";
 
-  private static boolean isLoaded;
+  private static Libc libc;
 
   private NativeLibraries() {}
 
   /**
-   * Loads the libraries unless they are loaded.
+   * Loads the libraries unless they are loaded, and returns the binding of the C library.
    *
    * @throws IllegalStateException if they cannot be loaded. The message names the remedy.
    */
-  public static synchronized void load() {
-    if (isLoaded) {
-      return;
+  public static synchronized Libc load() {
+    if (libc != null) {
+      return libc;
     }
     try {
-      LibraryLoader.create(Calls.class).failImmediately().load("c").getpid();
+      final Libc loaded = LibraryLoader.create(Libc.class).failImmediately().load("c");
+      // JNR reports some failures only at the first call.
+      loaded.getpid();
+      libc = loaded;
+      return loaded;
     } catch (final LinkageError ex) {
       throw new IllegalStateException(
           "the native library for system calls cannot be loaded; the data is not affected. "
@@ -38,7 +43,11 @@ public final class NativeLibraries {
               + String.valueOf(ex.getMessage()).lines().findFirst().orElse(""),
           ex);
     }
-    isLoaded = true;
+  }
+
+  /** Describes the error of this thread's last call. */
+  public static String lastError() {
+    return load().strerror(LastError.getLastError(jnr.ffi.Runtime.getSystemRuntime()));
   }
 
   private static String remedy() {
@@ -54,10 +63,5 @@ public final class NativeLibraries {
         + "; name another with -D"
         + DIRECTORY_PROPERTY
         + "=DIR -Djna.tmpdir=DIR";
-  }
-
-  /** A call that every C library has. */
-  public interface Calls {
-    int getpid();
   }
 }
