@@ -11,7 +11,7 @@ import java.util.Set;
  * message must be dropped before it reaches a check. The exceptions are {@link #ONE_VALUE} and
  * {@link Log#checkStart}: only a peer can reveal that a node has forgotten a vote or a promise.
  */
-enum Invariant {
+public enum Invariant {
   // Promises: the acceptor, the candidate and the leader
   PROMISE_INCREASES("the promised ballot must increase", "ballot promised"),
   PROMISE_DURABLE("a promise must be durable before a message relies on it", "position durable"),
@@ -49,6 +49,13 @@ enum Invariant {
   CHOSEN_GROWS("the chosen prefix must not shrink", "through chosenThrough"),
   CHOSEN_HELD("the chosen prefix must not pass the last record", "through tail"),
 
+  // The journal, which also checks the log's rules for promises and the chosen prefix
+  SEAL_INCREASES("a seal must exceed the previous seal", "configuration sealed"),
+  COMPACTED_CHOSEN("only chosen instances may leave the journal", "through chosenThrough"),
+  DURABLE_APPENDED("a record cannot be durable before it is appended", "durable nextRecord"),
+  SYNC_COMPLETE("a sync must cover exactly the appended records", "synced appended"),
+  SEGMENTS_CONSECUTIVE("a roll must lead to the next segment", "next ended"),
+
   // Evidence from peers that agreement is at risk
   ONE_VALUE("there must not be two values in one ballot", "instance ballot");
 
@@ -64,11 +71,11 @@ enum Invariant {
   }
 
   /** Throws a {@link SafetyViolationException} with the rule and the numbers, unless it holds. */
-  void check(final boolean holds, final long first, final long second) {
+  public void check(final boolean holds, final long first, final long second) {
     check(holds, first, second, 0);
   }
 
-  void check(final boolean holds, final long first, final long second, final long third) {
+  public void check(final boolean holds, final long first, final long second, final long third) {
     if (!holds) {
       throw violation(first, second, third);
     }

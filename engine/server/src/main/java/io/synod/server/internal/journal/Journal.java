@@ -1,5 +1,14 @@
 package io.synod.server.internal.journal;
 
+import static io.synod.paxos.internal.Invariant.CHOSEN_GROWS;
+import static io.synod.paxos.internal.Invariant.COMPACTED_CHOSEN;
+import static io.synod.paxos.internal.Invariant.DURABLE_APPENDED;
+import static io.synod.paxos.internal.Invariant.PROMISE_INCREASES;
+import static io.synod.paxos.internal.Invariant.PROMISE_KEPT;
+import static io.synod.paxos.internal.Invariant.SEAL_INCREASES;
+import static io.synod.paxos.internal.Invariant.SEGMENTS_CONSECUTIVE;
+import static io.synod.paxos.internal.Invariant.SYNC_COMPLETE;
+
 import io.synod.api.Durability;
 import io.synod.codec.internal.journal.ChosenThroughEncoder;
 import io.synod.codec.internal.journal.InstalledEncoder;
@@ -143,13 +152,8 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public void seal(final Configuration configuration) {
     prepareSeal();
-    if (configuration.number() <= state.configuration) {
-      throw new SafetyViolationException(
-          "a seal must exceed the previous seal: configuration="
-              + configuration.number()
-              + " sealed="
-              + state.configuration);
-    }
+    SEAL_INCREASES.check(
+        configuration.number() > state.configuration, configuration.number(), state.configuration);
     appendMarker(ChosenThroughEncoder.TEMPLATE_ID);
     sync();
     writeSeal(() -> directory.seal().write(host.disk(), configuration));
@@ -228,13 +232,7 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public long promise(final long ballot) {
     checkUsable();
-    if (ballot <= state.promised) {
-      throw new SafetyViolationException(
-          "a promise must exceed the previous promise: ballot="
-              + Ballot.format(ballot)
-              + " promised="
-              + Ballot.format(state.promised));
-    }
+    PROMISE_INCREASES.check(ballot > state.promised, ballot, state.promised);
     awaitSpace();
     final long position =
         append(PromiseEncoder.TEMPLATE_ID, 0, ballot, ballot, appender.memory().buffer(), 0, 0);
@@ -250,15 +248,7 @@ public final class Journal implements LogStore, AutoCloseable {
       final int offset,
       final int length) {
     checkUsable();
-    if (ballot < state.promised) {
-      throw new SafetyViolationException(
-          "a vote must not be below the promised ballot: instance="
-              + instance
-              + " ballot="
-              + Ballot.format(ballot)
-              + " promised="
-              + Ballot.format(state.promised));
-    }
+    PROMISE_KEPT.check(ballot >= state.promised, instance, ballot, state.promised);
     settings.checkValue(instance, length);
     if (!ensureSpace(length + lengths.promiseReserve())) {
       return REFUSED;
@@ -297,13 +287,7 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public void chosenThrough(final long instance) {
     checkUsable();
-    if (instance < state.chosenThrough) {
-      throw new SafetyViolationException(
-          "the chosen prefix must not shrink: instance="
-              + instance
-              + " chosenThrough="
-              + state.chosenThrough);
-    }
+    CHOSEN_GROWS.check(instance >= state.chosenThrough, instance, state.chosenThrough);
     state.chosenThrough = instance;
   }
 
@@ -355,13 +339,7 @@ public final class Journal implements LogStore, AutoCloseable {
     checkUsable();
     final long durable =
         settings.durability() == Durability.DURABLE ? syncer.synced() : state.nextRecord - 1;
-    if (durable >= state.nextRecord) {
-      throw new SafetyViolationException(
-          "a record cannot be durable before it is appended: durable="
-              + durable
-              + " nextRecord="
-              + state.nextRecord);
-    }
+    DURABLE_APPENDED.check(durable < state.nextRecord, durable, state.nextRecord);
     return durable;
   }
 
@@ -444,13 +422,7 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public Truncation truncate(final long through) {
     checkUsable();
-    if (through > state.chosenThrough) {
-      throw new SafetyViolationException(
-          "only chosen instances may be compacted: through="
-              + through
-              + " chosenThrough="
-              + state.chosenThrough);
-    }
+    COMPACTED_CHOSEN.check(through <= state.chosenThrough, through, state.chosenThrough);
     final List<Path> files = state.isFaultyAbove(through) ? List.of() : retained.truncate(through);
     if (isNextWanted) {
       preallocator.want(appender.segment().segment() + 1, segments());
@@ -685,10 +657,8 @@ public final class Journal implements LogStore, AutoCloseable {
       return false;
     }
     final SegmentAppender ended = appender.segment();
-    if (next.segment() != ended.segment() + 1) {
-      throw new SafetyViolationException(
-          "segments must be consecutive: ended=" + ended.segment() + " next=" + next.segment());
-    }
+    SEGMENTS_CONSECUTIVE.check(
+        next.segment() == ended.segment() + 1, next.segment(), ended.segment());
     try {
       ended.end();
       begin(next);
@@ -729,13 +699,7 @@ public final class Journal implements LogStore, AutoCloseable {
     if (!syncer.await(wantedPosition)) {
       throw onSyncFailure(syncer.failure());
     }
-    if (syncer.synced() != wantedPosition) {
-      throw new SafetyViolationException(
-          "a sync must cover exactly the appended records: synced="
-              + syncer.synced()
-              + " appended="
-              + wantedPosition);
-    }
+    SYNC_COMPLETE.check(syncer.synced() == wantedPosition, syncer.synced(), wantedPosition);
   }
 
   /**

@@ -23,7 +23,6 @@ import io.synod.server.internal.datadir.Disk;
 import io.synod.server.internal.datadir.JournalException;
 import io.synod.server.internal.datadir.NodeManifest;
 import io.synod.server.internal.datadir.SyncWatermark;
-import io.synod.server.internal.datadir.TruncationMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -327,7 +326,7 @@ class JournalTest {
   void shouldRefuseARecordNumberThatWouldOverflow() throws IOException {
     final Path directory = temp.resolve("d");
     Held.bootstrap(directory).close();
-    new TruncationMark(2, Long.MAX_VALUE, 0, 0).write(Disk.SYSTEM, directory);
+    NodeManifest.read(directory).closed(1, Long.MAX_VALUE, 0, 0).write(Disk.SYSTEM, directory);
     final String message =
         assertThrows(JournalException.class, () -> Held.reopen(directory, new Held())).getMessage();
     assertTrue(message.contains("impossible record number"), message);

@@ -186,6 +186,7 @@ class TruncationTest {
     final Held held = new Held();
     try (Journal journal = reopen(directory, held)) {
       assertTrue(held.faulty.keySet().stream().anyMatch(each -> each > 40), held.faulty::toString);
+      journal.installed(40);
       assertTrue(journal.truncate(40).isEmpty());
     }
   }
