@@ -13,7 +13,7 @@ import java.util.List;
 
 /** The start-up steps that write to the segments of earlier incarnations: repair and sync. */
 final class PreviousSegments {
-  /** A step that works on files. */
+  /** Either {@link #restore} or {@link #sync}. */
   interface Step {
     void run() throws IOException;
   }

@@ -46,6 +46,10 @@ final class QueueView {
   private long firstSegment;
   private volatile String warning = "";
 
+  private interface Edit {
+    void run() throws IOException;
+  }
+
   /** Replaces the view of a data directory with one of the given segments. */
   QueueView(final Path data, final List<Segment> segments) {
     directory = data.resolve(DataDirectory.QUEUE_VIEW);
@@ -77,7 +81,7 @@ final class QueueView {
     return warning;
   }
 
-  private void update(final PreviousSegments.Step step) {
+  private void update(final Edit edit) {
     try {
       if (Files.isSymbolicLink(directory)) {
         // It could lead to real segments, which a rebuild would delete.
@@ -85,7 +89,7 @@ final class QueueView {
       }
       Directories.createForOwner(directory);
       link(DataDirectory.QUEUE_METADATA, NOWHERE);
-      step.run();
+      edit.run();
       warning = "";
     } catch (final IOException | UncheckedIOException ex) {
       warning =
