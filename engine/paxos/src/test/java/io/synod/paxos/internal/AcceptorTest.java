@@ -18,7 +18,9 @@ class AcceptorTest {
     fixture.replica.inbox().onFetchVotes(3, Ballot.of(2, 3), 1, 2);
     fixture.run();
     fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
-    assertEquals(List.of("promise 3 2.3 0 0 0 1 [1!1.2 2@1.2]"), fixture.run());
+    assertEquals(
+        List.of("promise to=3 ballot=2.3 attempt=0 chosenThrough=0 page=0 pages=1 [1!1.2 2@1.2]"),
+        fixture.run());
   }
 
   @Test
@@ -30,7 +32,9 @@ class AcceptorTest {
     fixture.heartbeat(B12, 1, 2, 2);
     fixture.run();
     fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
-    assertEquals(List.of("promise 3 2.3 0 1 0 1 [2!1.2]"), fixture.run());
+    assertEquals(
+        List.of("promise to=3 ballot=2.3 attempt=0 chosenThrough=1 page=0 pages=1 [2!1.2]"),
+        fixture.run());
   }
 
   @Test
@@ -43,12 +47,17 @@ class AcceptorTest {
     fixture.peers.rangesPerPage(2);
     fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.peers.remaining(1);
-    assertEquals(List.of("promise 3 2.3 0 0 0 2 [1..2@1.2 4@1.2]"), fixture.run());
+    assertEquals(
+        List.of(
+            "promise to=3 ballot=2.3 attempt=0 chosenThrough=0 page=0 pages=2 [1..2@1.2 4@1.2]"),
+        fixture.run());
     fixture.store.corrupt(1);
     fixture.replica.inbox().onFetchVotes(3, Ballot.of(2, 3), 1, 1);
     fixture.run();
     fixture.peers.remaining(100);
-    assertEquals(List.of("promise 3 2.3 0 0 1 2 [6@1.2]"), fixture.run());
+    assertEquals(
+        List.of("promise to=3 ballot=2.3 attempt=0 chosenThrough=0 page=1 pages=2 [6@1.2]"),
+        fixture.run());
   }
 
   @Test
@@ -59,7 +68,9 @@ class AcceptorTest {
     fixture.replica.inbox().onPrepare(3, Ballot.of(1, 3), 1, 0);
     assertEquals(List.of(), fixture.run());
     fixture.replica.inbox().onPrepare(3, Ballot.of(1, 3), 1, 1);
-    assertEquals(List.of("promise 3 1.3 1 0 0 1 []"), fixture.run());
+    assertEquals(
+        List.of("promise to=3 ballot=1.3 attempt=1 chosenThrough=0 page=0 pages=1 []"),
+        fixture.run());
   }
 
   @Test
@@ -68,7 +79,9 @@ class AcceptorTest {
     fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     assertEquals(List.of(), fixture.run());
     fixture.store.sync();
-    assertEquals(List.of("promise 3 2.3 0 0 0 1 []"), fixture.run());
+    assertEquals(
+        List.of("promise to=3 ballot=2.3 attempt=0 chosenThrough=0 page=0 pages=1 []"),
+        fixture.run());
   }
 
   @Test
@@ -77,7 +90,7 @@ class AcceptorTest {
     fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.run();
     fixture.replica.inbox().onPrepare(2, Ballot.of(2, 2), 1, 0);
-    assertEquals(List.of("reject 2 2.2 2.3"), fixture.run());
+    assertEquals(List.of("reject to=2 ballot=2.2 promised=2.3"), fixture.run());
   }
 
   @Test
@@ -87,7 +100,7 @@ class AcceptorTest {
     fixture.store.crash();
     fixture.restart();
     fixture.replica.inbox().onPrepare(2, Ballot.of(2, 2), 1, 0);
-    assertEquals(List.of("reject 2 2.2 2.3"), fixture.run());
+    assertEquals(List.of("reject to=2 ballot=2.2 promised=2.3"), fixture.run());
   }
 
   @Test
@@ -96,7 +109,9 @@ class AcceptorTest {
     fixture.replica.inbox().onPrepare(2, Ballot.of(2, 2), 1, 0);
     fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.store.sync();
-    assertEquals(List.of("promise 3 2.3 0 0 0 1 []"), fixture.run());
+    assertEquals(
+        List.of("promise to=3 ballot=2.3 attempt=0 chosenThrough=0 page=0 pages=1 []"),
+        fixture.run());
   }
 
   @Test
@@ -109,7 +124,10 @@ class AcceptorTest {
     fixture.accept(Ballot.of(2, 3), 1, 2, 2, "a");
     fixture.run();
     fixture.replica.inbox().onPrepare(2, Ballot.of(3, 2), 1, 0);
-    assertEquals(List.of("promise 2 3.2 0 0 0 1 [1@1.2 2@2.3 3..4@1.2 6@2.3]"), fixture.run());
+    assertEquals(
+        List.of(
+            "promise to=2 ballot=3.2 attempt=0 chosenThrough=0 page=0 pages=1 [1@1.2 2@2.3 3..4@1.2 6@2.3]"),
+        fixture.run());
   }
 
   @Test
@@ -119,7 +137,9 @@ class AcceptorTest {
     fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     assertEquals(List.of(), fixture.run());
     fixture.peers.refuse();
-    assertEquals(List.of("promise 3 2.3 0 0 0 1 []"), fixture.run());
+    assertEquals(
+        List.of("promise to=3 ballot=2.3 attempt=0 chosenThrough=0 page=0 pages=1 []"),
+        fixture.run());
   }
 
   @Test

@@ -15,7 +15,7 @@ class CatchUpServerTest {
     fixture.heartbeat(B12, 1, 1, 1);
     fixture.run();
     fixture.replica.inbox().onFetchChosen(3, 1, 1);
-    assertEquals(List.of("learn 3 1 1.2 'a'"), fixture.run());
+    assertEquals(List.of("learn to=3 instance=1 ballot=1.2 'a'"), fixture.run());
   }
 
   @Test
@@ -35,7 +35,7 @@ class CatchUpServerTest {
     fixture.accept(B12, 1, 2, 1, "b");
     fixture.run();
     fixture.replica.inbox().onFetchChosen(3, 1, 9);
-    assertEquals(List.of("learn 3 1 1.2 'a'"), fixture.run());
+    assertEquals(List.of("learn to=3 instance=1 ballot=1.2 'a'"), fixture.run());
   }
 
   @Test
@@ -47,7 +47,7 @@ class CatchUpServerTest {
     fixture.peers.remaining(Integer.MAX_VALUE);
     final List<String> sent = fixture.run();
     assertEquals(37, sent.size());
-    assertEquals("learn 3 4 1.2 'v4'", sent.get(0));
+    assertEquals("learn to=3 instance=4 ballot=1.2 'v4'", sent.get(0));
   }
 
   @Test
@@ -87,7 +87,10 @@ class CatchUpServerTest {
     fixture.replica.inbox().onFetchChosen(3, 1, 40);
     fixture.run();
     fixture.replica.inbox().onFetchChosen(3, 39, 40);
-    assertEquals(List.of("learn 3 39 1.2 'v39'", "learn 3 40 1.2 'v40'"), fixture.run());
+    assertEquals(
+        List.of(
+            "learn to=3 instance=39 ballot=1.2 'v39'", "learn to=3 instance=40 ballot=1.2 'v40'"),
+        fixture.run());
   }
 
   @Test
@@ -98,7 +101,10 @@ class CatchUpServerTest {
     fixture.run();
     fixture.replica.inbox().onFetchVotes(3, Ballot.of(2, 3), 1, 3);
     assertEquals(
-        List.of("votedValue 3 2.3 1 1.2 'a'", "votedValue 3 2.3 3 1.2 'c'"), fixture.run());
+        List.of(
+            "votedValue to=3 ballot=2.3 instance=1 voted=1.2 'a'",
+            "votedValue to=3 ballot=2.3 instance=3 voted=1.2 'c'"),
+        fixture.run());
   }
 
   @Test
@@ -109,7 +115,9 @@ class CatchUpServerTest {
     fixture.run();
     fixture.replica.inbox().onResend(3, Ballot.of(1, 1), 1, 2);
     assertEquals(
-        List.of("retransmitAccept 3 1.1 1 1 0 ''", "retransmitAccept 3 1.1 1 2 0 'a'"),
+        List.of(
+            "retransmitAccept to=3 ballot=1.1 base=1 instance=1 chosenThrough=0 ''",
+            "retransmitAccept to=3 ballot=1.1 base=1 instance=2 chosenThrough=0 'a'"),
         fixture.run());
   }
 

@@ -122,7 +122,8 @@ class CompactedLogTest {
     fixture.run();
 
     assertTrue(
-        sent.stream().anyMatch(line -> line.matches("fetchChosen [23] 2 9")), sent::toString);
+        sent.stream().anyMatch(line -> line.matches("fetchChosen to=[23] first=2 last=9")),
+        sent::toString);
     assertEquals(List.of("chosen 1 'v1'", "chosen 2 'v2'"), fixture.events);
   }
 

@@ -42,7 +42,9 @@ class DiskFullTest {
 
     isFull = false;
     fixture.replica.inbox().onPrepare(3, B23, 1, 0);
-    assertEquals(List.of("promise 3 2.3 0 0 0 1 []"), fixture.run());
+    assertEquals(
+        List.of("promise to=3 ballot=2.3 attempt=0 chosenThrough=0 page=0 pages=1 []"),
+        fixture.run());
   }
 
   @Test
@@ -78,9 +80,11 @@ class DiskFullTest {
 
     isFull = false;
     final List<String> asked = fixture.pass(3 * ReplicaFixture.RETRY_NS);
-    assertTrue(asked.contains("resend 2 1.2 1 1"), asked::toString);
+    assertTrue(asked.contains("resend to=2 ballot=1.2 first=1 last=1"), asked::toString);
     fixture.accept(B12, 1, 1, 0, "a");
-    assertEquals(List.of("accepted 2 1.2 1 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=1 appliedThrough=0 sequence=0"),
+        fixture.run());
   }
 
   /** Advances time while the followers acknowledge the leader. */

@@ -53,7 +53,7 @@ class ElectionTest {
     boolean hasPreVoted = false;
     for (int i = 0; i < 100; i++) {
       fixture.nowNs += ReplicaFixture.HEARTBEAT_NS + 1;
-      hasPreVoted |= fixture.run().contains("preVote 2 1.1 0");
+      hasPreVoted |= fixture.run().contains("preVote to=2 ballot=1.1 appliedThrough=0");
     }
     assertTrue(hasPreVoted);
   }
@@ -63,7 +63,12 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     assertEquals(List.of(), fixture.pass(ReplicaFixture.TIMEOUT_NS - 1));
     final List<String> sent = fixture.pass(ReplicaFixture.TIMEOUT_NS);
-    assertTrue(sent.containsAll(List.of("preVote 2 1.1 0", "preVote 3 1.1 0")), sent::toString);
+    assertTrue(
+        sent.containsAll(
+            List.of(
+                "preVote to=2 ballot=1.1 appliedThrough=0",
+                "preVote to=3 ballot=1.1 appliedThrough=0")),
+        sent::toString);
     assertEquals(Ballot.NONE, fixture.replica.status().ballot());
   }
 
@@ -98,15 +103,15 @@ class ElectionTest {
     fixture.heartbeat(B12, 1, 0, 0);
     fixture.run();
     fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
-    assertEquals(List.of("preVoteReply 3 5.3 false"), fixture.peers.take());
+    assertEquals(List.of("preVoteReply to=3 ballot=5.3 granted=false"), fixture.peers.take());
     fixture.nowNs += ReplicaFixture.TIMEOUT_NS;
     fixture.replica.doWork(fixture.nowNs);
     fixture.pass(ReplicaFixture.TIMEOUT_NS / 4);
     fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
-    assertTrue(fixture.peers.take().contains("preVoteReply 3 5.3 false"));
+    assertTrue(fixture.peers.take().contains("preVoteReply to=3 ballot=5.3 granted=false"));
     fixture.pass(ReplicaFixture.TIMEOUT_NS);
     fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
-    assertTrue(fixture.peers.take().contains("preVoteReply 3 5.3 true"));
+    assertTrue(fixture.peers.take().contains("preVoteReply to=3 ballot=5.3 granted=true"));
   }
 
   @Test
@@ -114,7 +119,7 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.lead();
     fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
-    assertEquals(List.of("preVoteReply 3 5.3 false"), fixture.peers.take());
+    assertEquals(List.of("preVoteReply to=3 ballot=5.3 granted=false"), fixture.peers.take());
     assertTrue(fixture.replica.status().isLeader());
   }
 
@@ -128,9 +133,9 @@ class ElectionTest {
     fixture.run();
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
     fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
-    assertTrue(fixture.peers.take().contains("preVoteReply 3 5.3 false"));
+    assertTrue(fixture.peers.take().contains("preVoteReply to=3 ballot=5.3 granted=false"));
     fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 1);
-    assertTrue(fixture.peers.take().contains("preVoteReply 3 5.3 true"));
+    assertTrue(fixture.peers.take().contains("preVoteReply to=3 ballot=5.3 granted=true"));
   }
 
   @Test
@@ -142,7 +147,7 @@ class ElectionTest {
     fixture.heartbeat(B12, 1, 17, 17);
     fixture.pass(3 * ReplicaFixture.TIMEOUT_NS);
     fixture.replica.inbox().onPreVote(3, Ballot.of(5, 3), 0);
-    assertEquals(List.of("preVoteReply 3 5.3 true"), fixture.peers.take());
+    assertEquals(List.of("preVoteReply to=3 ballot=5.3 granted=true"), fixture.peers.take());
   }
 
   @Test
@@ -171,7 +176,9 @@ class ElectionTest {
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
     fixture.replica.prefix().resumeApplying();
     final List<String> sent = fixture.run();
-    assertTrue(sent.toString().matches(".*preVote 2 [0-9.]+ 0\\b.*"), sent::toString);
+    assertTrue(
+        sent.toString().matches(".*preVote to=2 ballot=[0-9.]+ appliedThrough=0\\b.*"),
+        sent::toString);
   }
 
   @Test
@@ -180,7 +187,7 @@ class ElectionTest {
     fixture.replica.inbox().onPrepare(2, Ballot.of(5, 2), 1, 0);
     fixture.run();
     fixture.replica.inbox().onPreVote(3, Ballot.of(4, 3), 0);
-    assertEquals(List.of("reject 3 4.3 5.2"), fixture.peers.take());
+    assertEquals(List.of("reject to=3 ballot=4.3 promised=5.2"), fixture.peers.take());
   }
 
   @Test
@@ -188,7 +195,10 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
     fixture.replica.inbox().onReject(3, Ballot.of(1, 1), Ballot.of(7, 2));
-    assertEquals(List.of("preVote 2 8.1 0", "preVote 3 8.1 0"), fixture.run());
+    assertEquals(
+        List.of(
+            "preVote to=2 ballot=8.1 appliedThrough=0", "preVote to=3 ballot=8.1 appliedThrough=0"),
+        fixture.run());
   }
 
   @Test
@@ -218,9 +228,12 @@ class ElectionTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.campaign();
     final List<String> sent = fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
-    assertTrue(sent.contains("prepare 2 1.1 1 0"));
+    assertTrue(sent.contains("prepare to=2 ballot=1.1 from=1 attempt=0"));
     assertTrue(sent.stream().noneMatch(line -> line.startsWith("preVote")), sent::toString);
-    assertTrue(fixture.pass(ReplicaFixture.TIMEOUT_NS).contains("preVote 2 2.1 0"));
+    assertTrue(
+        fixture
+            .pass(ReplicaFixture.TIMEOUT_NS)
+            .contains("preVote to=2 ballot=2.1 appliedThrough=0"));
   }
 
   @Test
@@ -253,7 +266,7 @@ class ElectionTest {
     fixture.replica.campaign();
     fixture.run();
     fixture.replica.inbox().onPrepare(1, Ballot.of(1, 1), 1, 0);
-    assertEquals(List.of("reject 1 1.1 1.2"), fixture.run());
+    assertEquals(List.of("reject to=1 ballot=1.1 promised=1.2"), fixture.run());
     fixture.promise(3, Ballot.of(1, 2), 0, ReplicaFixture.none());
     fixture.run();
     assertTrue(fixture.replica.status().isLeader());

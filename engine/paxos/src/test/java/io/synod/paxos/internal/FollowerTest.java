@@ -15,14 +15,20 @@ class FollowerTest {
   void shouldAnswerOnlyWhenItsVoteIsDurable() {
     final ReplicaFixture fixture = ReplicaFixture.ofThreeSyncedLate(1);
     fixture.accept(B12, 1, 1, 0, "a");
-    assertEquals(List.of("accepted 2 1.2 0 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=0 appliedThrough=0 sequence=0"),
+        fixture.run());
     fixture.accept(B12, 1, 2, 0, "b");
     assertEquals(List.of(), fixture.run());
     fixture.store.sync();
     fixture.accept(B12, 1, 3, 0, "c");
-    assertEquals(List.of("accepted 2 1.2 2 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=2 appliedThrough=0 sequence=0"),
+        fixture.run());
     fixture.store.sync();
-    assertEquals(List.of("accepted 2 1.2 3 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=3 appliedThrough=0 sequence=0"),
+        fixture.run());
   }
 
   @Test
@@ -31,7 +37,9 @@ class FollowerTest {
     for (int i = 1; i <= 9; i++) {
       fixture.accept(B12, 1, i, 0, "a");
     }
-    assertEquals(List.of("accepted 2 1.2 9 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=9 appliedThrough=0 sequence=0"),
+        fixture.run());
   }
 
   @Test
@@ -40,7 +48,7 @@ class FollowerTest {
     fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.run();
     fixture.accept(B12, 1, 1, 0, "a");
-    assertEquals(List.of("reject 2 1.2 2.3"), fixture.run());
+    assertEquals(List.of("reject to=2 ballot=1.2 promised=2.3"), fixture.run());
     assertEquals(VoteStore.NOT_HELD, fixture.store.durableBallot(1));
   }
 
@@ -50,7 +58,9 @@ class FollowerTest {
     fixture.replica.inbox().onPrepare(3, Ballot.of(2, 3), 1, 0);
     fixture.run();
     fixture.accept(Ballot.of(2, 3), 1, 1, 0, "a");
-    assertEquals(List.of("accepted 3 2.3 1 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=3 ballot=2.3 acceptedThrough=1 appliedThrough=0 sequence=0"),
+        fixture.run());
   }
 
   @Test
@@ -72,7 +82,7 @@ class FollowerTest {
     fixture.store.crash();
     fixture.restart();
     fixture.replica.inbox().onPrepare(2, Ballot.of(1, 2), 1, 0);
-    assertEquals(List.of("reject 2 1.2 2.3"), fixture.run());
+    assertEquals(List.of("reject to=2 ballot=1.2 promised=2.3"), fixture.run());
   }
 
   @Test
@@ -81,7 +91,7 @@ class FollowerTest {
     fixture.heartbeat(Ballot.of(2, 3), 1, 0, 0);
     fixture.run();
     fixture.accept(B12, 1, 1, 0, "a");
-    assertEquals(List.of("reject 2 1.2 2.3"), fixture.run());
+    assertEquals(List.of("reject to=2 ballot=1.2 promised=2.3"), fixture.run());
   }
 
   @Test
@@ -97,9 +107,13 @@ class FollowerTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.accept(B12, 1, 3, 0, "c");
     fixture.accept(B12, 1, 1, 0, "a");
-    assertEquals(List.of("accepted 2 1.2 1 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=1 appliedThrough=0 sequence=0"),
+        fixture.run());
     fixture.accept(B12, 1, 2, 0, "b");
-    assertEquals(List.of("accepted 2 1.2 3 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=3 appliedThrough=0 sequence=0"),
+        fixture.run());
   }
 
   @Test
@@ -109,7 +123,9 @@ class FollowerTest {
     fixture.accept(B12, 1, 2, 0, "b");
     fixture.run();
     fixture.accept(Ballot.of(2, 3), 1, 1, 0, "a");
-    assertEquals(List.of("accepted 3 2.3 1 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=3 ballot=2.3 acceptedThrough=1 appliedThrough=0 sequence=0"),
+        fixture.run());
   }
 
   @Test
@@ -119,7 +135,9 @@ class FollowerTest {
     fixture.heartbeat(B12, 1, 1, 1);
     fixture.run();
     fixture.accept(Ballot.of(2, 3), 1, 1, 0, "a");
-    assertEquals(List.of("accepted 3 2.3 1 1 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=3 ballot=2.3 acceptedThrough=1 appliedThrough=1 sequence=0"),
+        fixture.run());
   }
 
   @Test
@@ -128,10 +146,15 @@ class FollowerTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.accept(B12, 1, 4, 0, "d");
     fixture.run();
-    assertTrue(fixture.pass(2 * ReplicaFixture.RETRY_NS).contains("resend 2 1.2 2 3"));
+    assertTrue(
+        fixture
+            .pass(2 * ReplicaFixture.RETRY_NS)
+            .contains("resend to=2 ballot=1.2 first=2 last=3"));
     fixture.accept(B12, 1, 2, 0, "b");
     fixture.accept(B12, 1, 3, 0, "c");
-    assertEquals(List.of("accepted 2 1.2 4 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=4 appliedThrough=0 sequence=0"),
+        fixture.run());
   }
 
   @Test
@@ -139,7 +162,10 @@ class FollowerTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.heartbeat(B12, 1, 0, 2);
     fixture.run();
-    assertTrue(fixture.pass(2 * ReplicaFixture.RETRY_NS).contains("resend 2 1.2 1 2"));
+    assertTrue(
+        fixture
+            .pass(2 * ReplicaFixture.RETRY_NS)
+            .contains("resend to=2 ballot=1.2 first=1 last=2"));
   }
 
   @Test
@@ -150,7 +176,10 @@ class FollowerTest {
     fixture.peers.refuse("resend");
     fixture.pass(2 * ReplicaFixture.RETRY_NS);
     fixture.peers.refuse();
-    assertTrue(fixture.pass(2 * ReplicaFixture.RETRY_NS).contains("resend 2 1.2 1 2"));
+    assertTrue(
+        fixture
+            .pass(2 * ReplicaFixture.RETRY_NS)
+            .contains("resend to=2 ballot=1.2 first=1 last=2"));
   }
 
   @Test
@@ -160,7 +189,9 @@ class FollowerTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.run();
     fixture.peers.refuse();
-    assertEquals(List.of("accepted 2 1.2 1 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=1 appliedThrough=0 sequence=0"),
+        fixture.run());
   }
 
   @Test
@@ -168,22 +199,33 @@ class FollowerTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.store.refuses(true);
     fixture.accept(B12, 1, 1, 0, "a");
-    assertEquals(List.of("accepted 2 1.2 0 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=0 appliedThrough=0 sequence=0"),
+        fixture.run());
     fixture.store.refuses(false);
-    assertTrue(fixture.pass(2 * ReplicaFixture.RETRY_NS).contains("resend 2 1.2 1 1"));
+    assertTrue(
+        fixture
+            .pass(2 * ReplicaFixture.RETRY_NS)
+            .contains("resend to=2 ballot=1.2 first=1 last=1"));
     fixture.accept(B12, 1, 1, 0, "a");
-    assertEquals(List.of("accepted 2 1.2 1 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=1 appliedThrough=0 sequence=0"),
+        fixture.run());
   }
 
   @Test
   void shouldAnswerAHeartbeatWhenItsSequenceIsNew() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 7, PeerSender.NO_INCARNATIONS);
-    assertEquals(List.of("accepted 2 1.2 0 0 7"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=0 appliedThrough=0 sequence=7"),
+        fixture.run());
     fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 7, PeerSender.NO_INCARNATIONS);
     assertEquals(List.of(), fixture.run());
     fixture.replica.inbox().onHeartbeat(2, B12, 1, 0, 0, 8, PeerSender.NO_INCARNATIONS);
-    assertEquals(List.of("accepted 2 1.2 0 0 8"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=0 appliedThrough=0 sequence=8"),
+        fixture.run());
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.synod.paxos.internal;
 
+import static io.synod.paxos.internal.ReplicaFixture.HEARTBEAT_NS;
+import static io.synod.paxos.internal.ReplicaFixture.RETRY_NS;
+import static io.synod.paxos.internal.ReplicaFixture.TIMEOUT_NS;
 import static io.synod.paxos.internal.ReplicaFixture.votes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,64 +16,53 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
+/** Scripts in which node 1 campaigns and leads. A ballot is written as {@code round.node}. */
 class LeaderTest {
-  private static final long B12 = Ballot.of(1, 2);
+  private static final long RIVAL = Ballot.of(1, 2);
 
   @Test
   void shouldStepDownWhenWhatIsChosenBelowItsBaseIsUnavailable() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.campaign();
-    final long ballot = fixture.replica.status().ballot();
-    fixture.run();
-    fixture.promise(2, ballot, 5, ReplicaFixture.none());
-    fixture.run();
-    assertTrue(fixture.replica.status().isLeader());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promisesWithChosenThrough(5);
+    node.run();
+    assertTrue(node.status().isLeader());
     for (int i = 0; i < 40; i++) {
-      fixture.pass(ReplicaFixture.RETRY_NS);
-      fixture.accepted(3, ballot, fixture.replica.status().tail());
+      node.pass(RETRY_NS);
+      node.peer(3, ballot).acceptsThrough(node.status().tail());
     }
-    assertFalse(fixture.replica.status().isLeader());
+    assertFalse(node.status().isLeader());
   }
 
   @Test
   void shouldFillWhatAFollowerAsksForAboveItsTailWithinItsWindow() {
-    final ReplicaFixture fixture =
-        new ReplicaFixture(
-            ReplicaFixture.window(1, Configuration.servers(1, 2, 3), 4, 1000),
-            new MemoryVoteStore(false),
-            0);
-    final long ballot = fixture.lead();
-    final long tail = fixture.replica.status().tail();
-    fixture.replica.inbox().onResend(2, ballot - 1, tail + 1, tail + 1);
-    fixture.run();
-    assertEquals(tail, fixture.replica.status().tail());
-    fixture.replica.inbox().onResend(2, ballot, tail + 2, tail + 2);
-    fixture.run();
-    assertEquals(tail + 2, fixture.replica.status().tail());
-    fixture.accepted(2, ballot, tail + 2);
-    fixture.replica.inbox().onResend(2, ballot, tail + 3, Long.MAX_VALUE);
-    fixture.run();
-    assertEquals(tail + 6, fixture.replica.status().tail());
+    final ReplicaFixture node = withWindowInstances(4);
+    final long ballot = node.lead();
+    final long tail = node.status().tail();
+    node.peer(2, ballot - 1).asksToResend(tail + 1, tail + 1);
+    node.run();
+    assertEquals(tail, node.status().tail());
+    node.peer(2, ballot).asksToResend(tail + 2, tail + 2);
+    node.run();
+    assertEquals(tail + 2, node.status().tail());
+    node.peer(2, ballot).acceptsThrough(tail + 2);
+    node.peer(2, ballot).asksToResend(tail + 3, Long.MAX_VALUE);
+    node.run();
+    assertEquals(tail + 6, node.status().tail());
   }
 
   @Test
   void shouldCountAnAcceptorThatKnowsMoreAsChosenThanIsProposed() {
-    final ReplicaFixture fixture =
-        new ReplicaFixture(
-            ReplicaFixture.window(1, Configuration.servers(1, 2, 3), 4, 1000),
-            new MemoryVoteStore(false),
-            0);
+    final ReplicaFixture node = withWindowInstances(4);
     for (int i = 1; i <= 8; i++) {
-      fixture.accept(B12, 1, i, 0, "v");
+      node.leaderOf(RIVAL).proposes(i, "v");
     }
-    fixture.replica.campaign();
-    final long ballot = fixture.replica.status().ballot();
-    fixture.run();
-    fixture.promise(2, ballot, 0, votes(1, 8, B12));
-    fixture.run();
-    fixture.accepted(3, ballot, 8);
-    fixture.run();
-    assertEquals(8, fixture.replica.status().chosenThrough());
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promises(votes(1, 8, RIVAL));
+    node.run();
+    node.peer(3, ballot).acceptsThrough(8);
+    node.run();
+    assertEquals(8, node.status().chosenThrough());
   }
 
   @Test
@@ -118,209 +110,199 @@ class LeaderTest {
 
   @Test
   void shouldReproposeWhatWasLearnedMeanwhileInPlaceOfTheVote() {
-    final ReplicaFixture fixture = ReplicaFixture.of(1, Configuration.servers(1, 2, 3, 4, 5));
-    fixture.replica.inbox().onReject(5, 1, Ballot.of(6, 5));
-    fixture.replica.campaign();
-    final long ballot = fixture.replica.status().ballot();
-    fixture.run();
-    fixture.promise(2, ballot, 0, votes(1, 1, B12));
-    fixture.promise(3, ballot, 0, ReplicaFixture.none());
-    fixture.run();
-    fixture.votedValue(2, ballot, 1, Ballot.of(3, 3), "x");
-    assertTrue(fixture.run().contains("accept 7.1 1 1 0 'x'"));
+    final ReplicaFixture node = ReplicaFixture.of(1, Configuration.servers(1, 2, 3, 4, 5));
+    node.peer(5, Ballot.of(1, 1)).rejectsFor(Ballot.of(6, 5));
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promises(votes(1, 1, RIVAL));
+    node.peer(3, ballot).promises();
+    node.run();
+    node.peer(2, ballot).sendsVote(1, Ballot.of(3, 3), "x");
+    assertTrue(node.run().contains("accept ballot=7.1 base=1 instance=1 chosenThrough=0 'x'"));
   }
 
   @Test
   void shouldStepDownWhenItCannotRepairWhatOnlyItKnowsAsChosen() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.accept(B12, 1, 1, 0, "a");
-    fixture.heartbeat(B12, 1, 1, 1);
-    fixture.run();
-    fixture.lead();
-    fixture.store.corrupt(1);
-    fixture.replica.inbox().onFetchChosen(2, 1, 1);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.leaderOf(RIVAL).proposes(1, "a");
+    node.leaderOf(RIVAL).announcesChosenThrough(1);
+    node.run();
+    node.lead();
+    node.store.corrupt(1);
+    node.peer(2, RIVAL).fetchesChosen(1);
     for (int i = 0; i < 40; i++) {
-      fixture.pass(ReplicaFixture.RETRY_NS);
-      fixture.accepted(2, fixture.replica.status().ballot(), fixture.replica.status().tail());
+      node.pass(RETRY_NS);
+      node.peer(2, node.status().ballot()).acceptsThrough(node.status().tail());
     }
-    assertFalse(fixture.replica.status().isLeader());
+    assertFalse(node.status().isLeader());
   }
 
   @Test
   void shouldStepDownWhenAnInFlightProposalOfItsOwnIsCorrupt() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    final long ballot = fixture.lead();
-    fixture.peers.refuse("accept");
-    fixture.propose("a");
-    fixture.propose("b");
-    fixture.store.corrupt(3);
-    fixture.peers.refuse();
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.lead();
+    node.peers.refuse("accept");
+    node.propose("a");
+    node.propose("b");
+    node.store.corrupt(3);
+    node.peers.refuse();
     for (int i = 0; i < 40; i++) {
-      fixture.pass(ReplicaFixture.RETRY_NS);
-      fixture.accepted(2, ballot, 2);
+      node.pass(RETRY_NS);
+      node.peer(2, ballot).acceptsThrough(2);
     }
-    assertFalse(fixture.replica.status().isLeader());
+    assertFalse(node.status().isLeader());
   }
 
   @Test
   void shouldTakeNoCommandWhenPhaseOneIsNotComplete() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    assertEquals(Replica.NOT_LEADER, fixture.propose("x"));
-    fixture.replica.campaign();
-    fixture.run();
-    assertEquals(Replica.NOT_LEADER, fixture.propose("x"));
-    assertFalse(fixture.replica.mayPropose(1));
-    fixture.promise(2, fixture.replica.status().ballot(), 0, votes(1, 1, B12));
-    fixture.run();
-    assertEquals(Replica.NOT_LEADER, fixture.propose("x"));
-    fixture.votedValue(2, fixture.replica.status().ballot(), 1, B12, "old");
-    fixture.run();
-    assertTrue(fixture.propose("x") > 1);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    assertEquals(Replica.NOT_LEADER, node.propose("x"));
+    final long ballot = node.campaign();
+    assertEquals(Replica.NOT_LEADER, node.propose("x"));
+    assertFalse(node.replica.mayPropose(1));
+    node.peer(2, ballot).promises(votes(1, 1, RIVAL));
+    node.run();
+    assertEquals(Replica.NOT_LEADER, node.propose("x"));
+    node.peer(2, ballot).sendsVote(1, RIVAL, "old");
+    node.run();
+    assertTrue(node.propose("x") > 1);
   }
 
   @Test
   void shouldCountAPromiseOnlyWhenItIsOfItsBallot() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.campaign();
-    fixture.run();
-    final long former = fixture.replica.status().ballot();
-    fixture.replica.campaign();
-    fixture.run();
-    fixture.promise(2, former, 0, ReplicaFixture.none());
-    fixture.promise(3, Ballot.of(9, 1), 0, ReplicaFixture.none());
-    assertEquals(List.of(), fixture.run());
-    fixture.promise(2, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
-    assertEquals(List.of("accept 2.1 1 1 0 ''"), fixture.run());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long former = node.campaign();
+    final long ballot = node.campaign();
+    node.peer(2, former).promises();
+    node.peer(3, Ballot.of(9, 1)).promises();
+    node.expectSilence();
+    node.peer(2, ballot).promises();
+    node.expectSent("accept ballot=2.1 base=1 instance=1 chosenThrough=0 ''");
   }
 
   @Test
   void shouldCountAPromiseOnlyWhenItsAttemptWasMade() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.campaign();
-    fixture.run();
-    fixture
-        .replica
-        .inbox()
-        .onPromise(2, 1, fixture.replica.status().ballot(), 1, 0, 0, 1, ReplicaFixture.none());
-    assertEquals(List.of(), fixture.run());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promisesInAttempt(1);
+    node.expectSilence();
   }
 
   @Test
   void shouldPrepareOnlyWhenItsOwnPromiseIsDurable() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThreeSyncedLate(1);
-    fixture.replica.campaign();
-    assertEquals(List.of(), fixture.run());
-    fixture.promise(2, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
-    fixture.store.sync();
-    assertEquals(List.of("prepare 2 1.1 1 0", "prepare 3 1.1 1 0"), fixture.run());
+    final ReplicaFixture node = ReplicaFixture.ofThreeSyncedLate(1);
+    node.replica.campaign();
+    node.expectSilence();
+    node.peer(2, node.status().ballot()).promises();
+    node.store.sync();
+    node.expectSent(
+        "prepare to=2 ballot=1.1 from=1 attempt=0", "prepare to=3 ballot=1.1 from=1 attempt=0");
   }
 
   @Test
   void shouldPrepareAgainWhenNoQuorumAnswers() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.campaign();
-    fixture.run();
-    fixture.promise(2, Ballot.of(7, 1), 0, ReplicaFixture.none());
-    final List<String> sent = fixture.pass(2 * ReplicaFixture.RETRY_NS);
-    assertTrue(sent.contains("prepare 2 1.1 1 1"), sent::toString);
-    assertTrue(sent.contains("prepare 3 1.1 1 1"), sent::toString);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.campaign();
+    node.peer(2, Ballot.of(7, 1)).promises();
+    final List<String> sent = node.pass(2 * RETRY_NS);
+    assertTrue(sent.contains("prepare to=2 ballot=1.1 from=1 attempt=1"), sent::toString);
+    assertTrue(sent.contains("prepare to=3 ballot=1.1 from=1 attempt=1"), sent::toString);
   }
 
   @Test
   void shouldProposeANoOpOfItsOwnWhenItBeginsToLead() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.campaign();
-    fixture.run();
-    fixture.promise(2, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
-    assertEquals(List.of("accept 1.1 1 1 0 ''"), fixture.run());
-    assertEquals(List.of("leading 1.1"), fixture.events);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promises();
+    node.expectSent("accept ballot=1.1 base=1 instance=1 chosenThrough=0 ''");
+    assertEquals(List.of("leading 1.1"), node.events);
   }
 
   @Test
   void shouldReproposeAndFillGapsBeforeItsOwnWhenOthersHadVoted() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.accept(B12, 1, 1, 0, "a");
-    fixture.replica.campaign();
-    fixture.run();
-    final long ballot = fixture.replica.status().ballot();
-    fixture.promise(2, ballot, 0, votes(3, 3, B12));
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.leaderOf(RIVAL).proposes(1, "a");
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promises(votes(3, 3, RIVAL));
     assertEquals(
-        List.of("accept 2.1 1 1 0 'a'", "accept 2.1 1 2 0 ''", "fetchVotes 2 2.1 3 3"),
-        sorted(fixture.run()));
-    fixture.votedValue(2, ballot, 3, B12, "c");
-    assertEquals(List.of("accept 2.1 1 3 0 'c'", "accept 2.1 1 4 0 ''"), fixture.run());
+        List.of(
+            "accept ballot=2.1 base=1 instance=1 chosenThrough=0 'a'",
+            "accept ballot=2.1 base=1 instance=2 chosenThrough=0 ''",
+            "fetchVotes to=2 ballot=2.1 first=3 last=3"),
+        sorted(node.run()));
+    node.peer(2, ballot).sendsVote(3, RIVAL, "c");
+    node.expectSent(
+        "accept ballot=2.1 base=1 instance=3 chosenThrough=0 'c'",
+        "accept ballot=2.1 base=1 instance=4 chosenThrough=0 ''");
   }
 
   @Test
   void shouldTakeNoValueWhenItIsOfAnotherInstanceOrBallotThanAskedFor() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.campaign();
-    fixture.run();
-    final long ballot = fixture.replica.status().ballot();
-    fixture.promise(2, ballot, 0, votes(1, 2, Ballot.of(5, 2)));
-    fixture.run();
-    fixture.votedValue(2, ballot, 2, Ballot.of(5, 2), "b");
-    fixture.votedValue(2, ballot, 1, B12, "stale");
-    fixture.votedValue(2, Ballot.of(9, 1), 1, Ballot.of(5, 2), "other");
-    fixture.votedValue(3, ballot, 1, Ballot.of(6, 3), "higher");
-    assertEquals(List.of(), fixture.run());
-    fixture.votedValue(2, ballot, 1, Ballot.of(5, 2), "a");
-    assertEquals(List.of("accept 1.1 1 1 0 'a'"), fixture.run());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.campaign();
+    node.promise(2, ballot, 0, votes(1, 2, Ballot.of(5, 2)));
+    node.run();
+    node.peer(2, ballot).sendsVote(2, Ballot.of(5, 2), "b");
+    node.peer(2, ballot).sendsVote(1, RIVAL, "stale");
+    node.peer(2, Ballot.of(9, 1)).sendsVote(1, Ballot.of(5, 2), "other");
+    node.peer(3, ballot).sendsVote(1, Ballot.of(6, 3), "higher");
+    node.expectSilence();
+    node.peer(2, ballot).sendsVote(1, Ballot.of(5, 2), "a");
+    node.expectSent("accept ballot=1.1 base=1 instance=1 chosenThrough=0 'a'");
   }
 
   @Test
   void shouldCountVotesOnlyWhenTheyAreOfItsBallot() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    final long former = fixture.lead();
-    final long ballot = fixture.lead();
-    fixture.votedValue(2, ballot, 1, former, "");
-    fixture.run();
-    fixture.accepted(2, former, 1);
-    fixture.accepted(3, Ballot.of(9, 1), 1);
-    fixture.run();
-    assertEquals(0, fixture.replica.status().chosenThrough());
-    fixture.accepted(2, ballot, 1);
-    fixture.run();
-    assertEquals(1, fixture.replica.status().chosenThrough());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long former = node.lead();
+    final long ballot = node.lead();
+    node.peer(2, ballot).sendsVote(1, former, "");
+    node.run();
+    node.peer(2, former).acceptsThrough(1);
+    node.peer(3, Ballot.of(9, 1)).acceptsThrough(1);
+    node.run();
+    assertEquals(0, node.status().chosenThrough());
+    node.peer(2, ballot).acceptsThrough(1);
+    node.run();
+    assertEquals(1, node.status().chosenThrough());
   }
 
   @Test
   void shouldCountVotesOnlyWhenTheyAreOfTheNewestIncarnation() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    final long ballot = fixture.lead();
-    fixture.replica.inbox().onAccepted(2, 2, ballot, 0, 0, 0);
-    fixture.replica.inbox().onAccepted(2, 1, ballot, 1, 0, 0);
-    fixture.run();
-    assertEquals(0, fixture.replica.status().chosenThrough());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.lead();
+    node.peer(2, ballot).answersAsIncarnation(2);
+    node.peer(2, ballot).acceptsThrough(1); // A delayed message of the first incarnation.
+    node.run();
+    assertEquals(0, node.status().chosenThrough());
   }
 
   @Test
   void shouldCountItsOwnVoteOnlyWhenItIsDurable() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThreeSyncedLate(1);
-    final long ballot = fixture.lead();
-    fixture.accepted(2, ballot, 1);
-    fixture.run();
-    assertEquals(1, fixture.replica.status().appliedThrough());
-    fixture.propose("x");
-    fixture.run();
-    fixture.accepted(2, ballot, 2);
-    fixture.run();
-    assertEquals(1, fixture.replica.status().appliedThrough());
-    fixture.store.sync();
-    fixture.run();
-    assertEquals(2, fixture.replica.status().appliedThrough());
+    final ReplicaFixture node = ReplicaFixture.ofThreeSyncedLate(1);
+    final long ballot = node.lead();
+    node.peer(2, ballot).acceptsThrough(1);
+    node.run();
+    assertEquals(1, node.status().appliedThrough());
+    node.propose("x");
+    node.run();
+    node.peer(2, ballot).acceptsThrough(2);
+    node.run();
+    assertEquals(1, node.status().appliedThrough());
+    node.store.sync();
+    node.run();
+    assertEquals(2, node.status().appliedThrough());
   }
 
   @Test
   void shouldChooseWithoutItsOwnVoteWhenOthersMakeAQuorum() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThreeSyncedLate(1);
-    final long ballot = fixture.lead();
-    fixture.propose("x");
-    fixture.run();
-    fixture.accepted(2, ballot, 2);
-    fixture.accepted(3, ballot, 2);
-    fixture.run();
-    assertEquals(2, fixture.replica.status().appliedThrough());
+    final ReplicaFixture node = ReplicaFixture.ofThreeSyncedLate(1);
+    final long ballot = node.lead();
+    node.propose("x");
+    node.run();
+    node.peer(2, ballot).acceptsThrough(2);
+    node.peer(3, ballot).acceptsThrough(2);
+    node.run();
+    assertEquals(2, node.status().appliedThrough());
   }
 
   @Test
@@ -330,200 +312,191 @@ class LeaderTest {
             1,
             List.of(Member.server(1), Member.server(2), new Member(3, Set.of(Role.LEARNER))),
             Quorums.majority(2));
-    final ReplicaFixture fixture = ReplicaFixture.of(1, configuration);
-    fixture.replica.campaign();
-    fixture.run();
-    fixture.promise(3, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
-    fixture.run();
-    assertEquals(0, fixture.replica.status().inFlightInstances());
-    fixture.promise(2, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
-    fixture.run();
-    fixture.accepted(3, fixture.replica.status().ballot(), 1);
-    fixture.run();
-    assertEquals(0, fixture.replica.status().chosenThrough());
+    final ReplicaFixture node = ReplicaFixture.of(1, configuration);
+    final long ballot = node.campaign();
+    node.peer(3, ballot).promises();
+    node.run();
+    assertEquals(0, node.status().inFlightInstances());
+    node.peer(2, ballot).promises();
+    node.run();
+    node.peer(3, ballot).acceptsThrough(1);
+    node.run();
+    assertEquals(0, node.status().chosenThrough());
   }
 
   @Test
   void shouldProposeWithoutWaitingWhenTheWindowHasCapacity() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.lead();
-    assertEquals(2, fixture.propose("a"));
-    assertEquals(3, fixture.propose("b"));
-    assertEquals(List.of("accept 1.1 1 2 0 'a'", "accept 1.1 1 3 0 'b'"), fixture.peers.take());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.lead();
+    assertEquals(2, node.propose("a"));
+    assertEquals(3, node.propose("b"));
+    assertEquals(
+        List.of(
+            "accept ballot=1.1 base=1 instance=2 chosenThrough=0 'a'",
+            "accept ballot=1.1 base=1 instance=3 chosenThrough=0 'b'"),
+        node.peers.take());
   }
 
   @Test
   void shouldRefuseWhenTheWindowIsFullOfInstances() {
-    final ReplicaFixture fixture =
-        new ReplicaFixture(
-            ReplicaFixture.window(1, Configuration.servers(1, 2, 3), 4, 1000),
-            new MemoryVoteStore(false),
-            0);
-    final long ballot = fixture.lead();
+    final ReplicaFixture node = withWindowInstances(4);
+    final long ballot = node.lead();
     for (int i = 2; i <= 4; i++) {
-      assertEquals(i, fixture.propose("x"));
+      assertEquals(i, node.propose("x"));
     }
-    assertEquals(Replica.WINDOW_FULL, fixture.propose("x"));
-    assertFalse(fixture.replica.mayPropose(1));
-    fixture.accepted(2, ballot, 1);
-    fixture.run();
-    assertEquals(5, fixture.propose("x"));
-    assertEquals(4, fixture.replica.status().inFlightInstances());
+    assertEquals(Replica.WINDOW_FULL, node.propose("x"));
+    assertFalse(node.replica.mayPropose(1));
+    node.peer(2, ballot).acceptsThrough(1);
+    node.run();
+    assertEquals(5, node.propose("x"));
+    assertEquals(4, node.status().inFlightInstances());
   }
 
   @Test
   void shouldRefuseWhenTheWindowIsFullOfBytes() {
-    final ReplicaFixture fixture =
-        new ReplicaFixture(
-            ReplicaFixture.window(1, Configuration.servers(1, 2, 3), 16, 10),
-            new MemoryVoteStore(false),
-            0);
-    final long ballot = fixture.lead();
-    assertEquals(2, fixture.propose("123456"));
-    assertEquals(Replica.WINDOW_FULL, fixture.propose("12345"));
-    assertEquals(3, fixture.propose("1234"));
-    assertEquals(10, fixture.replica.status().inFlightBytes());
-    fixture.accepted(2, ballot, 2);
-    fixture.run();
-    assertEquals(4, fixture.replica.status().inFlightBytes());
+    final ReplicaFixture node = withWindowBytes(10);
+    final long ballot = node.lead();
+    assertEquals(2, node.propose("123456"));
+    assertEquals(Replica.WINDOW_FULL, node.propose("12345"));
+    assertEquals(3, node.propose("1234"));
+    assertEquals(10, node.status().inFlightBytes());
+    node.peer(2, ballot).acceptsThrough(2);
+    node.run();
+    assertEquals(4, node.status().inFlightBytes());
   }
 
   @Test
   void shouldTakeAValueAboveTheWindowsBytesWhenNothingElseIsInFlight() {
-    final ReplicaFixture fixture =
-        new ReplicaFixture(
-            ReplicaFixture.window(1, Configuration.servers(1, 2, 3), 16, 4),
-            new MemoryVoteStore(false),
-            0);
-    final long ballot = fixture.lead();
-    assertEquals(Replica.WINDOW_FULL, fixture.propose("123456"));
-    fixture.accepted(2, ballot, 1);
-    fixture.run();
-    assertEquals(2, fixture.propose("123456"));
-    assertEquals(Replica.WINDOW_FULL, fixture.propose("1"));
+    final ReplicaFixture node = withWindowBytes(4);
+    final long ballot = node.lead();
+    assertEquals(Replica.WINDOW_FULL, node.propose("123456"));
+    node.peer(2, ballot).acceptsThrough(1);
+    node.run();
+    assertEquals(2, node.propose("123456"));
+    assertEquals(Replica.WINDOW_FULL, node.propose("1"));
   }
 
   @Test
   void shouldSendFromItsLogInOrderWhenTheTransportRefused() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.lead();
-    fixture.peers.refuse("accept");
-    fixture.propose("a");
-    fixture.peers.refuse();
-    fixture.propose("b");
-    assertEquals(List.of("accept 1.1 1 2 0 'a'", "accept 1.1 1 3 0 'b'"), fixture.run());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.lead();
+    node.peers.refuse("accept");
+    node.propose("a");
+    node.peers.refuse();
+    node.propose("b");
+    node.expectSent(
+        "accept ballot=1.1 base=1 instance=2 chosenThrough=0 'a'",
+        "accept ballot=1.1 base=1 instance=3 chosenThrough=0 'b'");
   }
 
   @Test
   void shouldSendNothingWhenTheStoreRefuses() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.lead();
-    fixture.store.refuses(true);
-    assertEquals(Replica.REFUSED, fixture.propose("a"));
-    assertEquals(List.of(), fixture.run());
-    fixture.store.refuses(false);
-    assertEquals(2, fixture.propose("a"));
-    assertEquals(List.of("accept 1.1 1 2 0 'a'"), fixture.run());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.lead();
+    node.store.refuses(true);
+    assertEquals(Replica.REFUSED, node.propose("a"));
+    node.expectSilence();
+    node.store.refuses(false);
+    assertEquals(2, node.propose("a"));
+    node.expectSent("accept ballot=1.1 base=1 instance=2 chosenThrough=0 'a'");
   }
 
   @Test
   void shouldStepDownWhenNoQuorumIsHeard() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.lead();
-    fixture.pass(ReplicaFixture.TIMEOUT_NS - 1);
-    assertTrue(fixture.replica.status().isLeader());
-    fixture.pass(2);
-    assertFalse(fixture.replica.status().isLeader());
-    assertEquals(List.of("leading 1.1", "following -1 1.1"), fixture.events);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.lead();
+    node.pass(TIMEOUT_NS - 1);
+    assertTrue(node.status().isLeader());
+    node.pass(2);
+    assertFalse(node.status().isLeader());
+    assertEquals(List.of("leading 1.1", "following -1 1.1"), node.events);
   }
 
   @Test
   void shouldKeepLeadingWhenAQuorumIsHeard() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    final long ballot = fixture.lead();
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.lead();
     for (int i = 0; i < 10; i++) {
-      fixture.pass(ReplicaFixture.TIMEOUT_NS / 2);
-      fixture.accepted(3, ballot, 1);
+      node.pass(TIMEOUT_NS / 2);
+      node.peer(3, ballot).acceptsThrough(1);
     }
-    assertTrue(fixture.replica.status().isLeader());
+    assertTrue(node.status().isLeader());
   }
 
   @Test
   void shouldSendHeartbeatsAtAFixedIntervalWhenItLeads() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.lead();
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.lead();
     assertEquals(
-        List.of("heartbeat 1.1 1 0 1 1 [0, 0, 0]"), fixture.pass(ReplicaFixture.HEARTBEAT_NS));
-    fixture.pass(ReplicaFixture.HEARTBEAT_NS / 2);
-    fixture.propose("x");
-    fixture.peers.take();
+        List.of("heartbeat ballot=1.1 base=1 chosenThrough=0 tail=1 sequence=1 [0, 0, 0]"),
+        node.pass(HEARTBEAT_NS));
+    node.pass(HEARTBEAT_NS / 2);
+    node.propose("x");
+    node.peers.take();
     assertEquals(
-        List.of("heartbeat 1.1 1 0 2 2 [0, 0, 0]"),
-        fixture.pass(ReplicaFixture.HEARTBEAT_NS - ReplicaFixture.HEARTBEAT_NS / 2));
-    assertEquals(List.of(), fixture.pass(ReplicaFixture.HEARTBEAT_NS - 1));
+        List.of("heartbeat ballot=1.1 base=1 chosenThrough=0 tail=2 sequence=2 [0, 0, 0]"),
+        node.pass(HEARTBEAT_NS - HEARTBEAT_NS / 2));
+    assertEquals(List.of(), node.pass(HEARTBEAT_NS - 1));
   }
 
   @Test
   void shouldStepDownWhenItsBallotIsRejected() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    final long ballot = fixture.lead();
-    fixture.replica.inbox().onReject(3, ballot, Ballot.of(5, 3));
-    assertFalse(fixture.replica.status().isLeader());
-    assertEquals(Replica.NOT_LEADER, fixture.propose("x"));
-    fixture.replica.campaign();
-    assertEquals(Ballot.of(6, 1), fixture.replica.status().ballot());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.lead();
+    node.peer(3, ballot).rejectsFor(Ballot.of(5, 3));
+    assertFalse(node.status().isLeader());
+    assertEquals(Replica.NOT_LEADER, node.propose("x"));
+    node.replica.campaign();
+    assertEquals(Ballot.of(6, 1), node.status().ballot());
   }
 
   @Test
   void shouldKeepLeadingWhenAnEarlierBallotIsRejected() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    final long former = fixture.lead();
-    final long ballot = fixture.lead();
-    fixture.votedValue(2, ballot, 1, former, "");
-    fixture.run();
-    fixture.replica.inbox().onReject(3, former, ballot);
-    assertTrue(fixture.replica.status().isLeader());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long former = node.lead();
+    final long ballot = node.lead();
+    node.peer(2, ballot).sendsVote(1, former, "");
+    node.run();
+    node.peer(3, former).rejectsFor(ballot);
+    assertTrue(node.status().isLeader());
   }
 
   @Test
   void shouldStepDownWhenAHigherBallotIsPreparedOrHeard() {
     final ReplicaFixture prepared = ReplicaFixture.ofThree(1);
     prepared.lead();
-    prepared.replica.inbox().onPrepare(3, Ballot.of(5, 3), 1, 0);
-    assertFalse(prepared.replica.status().isLeader());
+    prepared.leaderOf(Ballot.of(5, 3)).prepares();
+    assertFalse(prepared.status().isLeader());
     final ReplicaFixture heard = ReplicaFixture.ofThree(1);
     heard.lead();
-    heard.heartbeat(Ballot.of(5, 3), 1, 0, 0);
-    assertFalse(heard.replica.status().isLeader());
+    heard.leaderOf(Ballot.of(5, 3)).announcesTail(0);
+    assertFalse(heard.status().isLeader());
     assertEquals(List.of("leading 1.1", "following -1 1.1", "following 3 5.3"), heard.events);
   }
 
   @Test
   void shouldNeverLeadAgainInABallotWhenItWasDeposed() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.campaign();
-    fixture.run();
-    final long ballot = fixture.replica.status().ballot();
-    fixture.promise(2, ballot, 0, votes(1, 1, B12));
-    fixture.run();
-    fixture.replica.inbox().onReject(3, ballot, Ballot.of(5, 3));
-    fixture.votedValue(2, ballot, 1, B12, "a");
-    fixture.promise(3, ballot, 0, ReplicaFixture.none());
-    fixture.accepted(2, ballot, 1);
-    fixture.run();
-    assertFalse(fixture.replica.status().isLeader());
-    assertEquals(List.of(), fixture.events);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promises(votes(1, 1, RIVAL));
+    node.run();
+    node.peer(3, ballot).rejectsFor(Ballot.of(5, 3));
+    node.peer(2, ballot).sendsVote(1, RIVAL, "a");
+    node.peer(3, ballot).promises();
+    node.peer(2, ballot).acceptsThrough(1);
+    node.run();
+    assertFalse(node.status().isLeader());
+    assertEquals(List.of(), node.events);
   }
 
   @Test
   void shouldUseANewBallotWhenItCampaignsAgainAfterARestart() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.campaign();
-    fixture.run();
-    fixture.store.crash();
-    fixture.restart();
-    fixture.replica.campaign();
-    assertEquals(Ballot.of(2, 1), fixture.replica.status().ballot());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.campaign();
+    node.store.crash();
+    node.restart();
+    node.replica.campaign();
+    assertEquals(Ballot.of(2, 1), node.status().ballot());
   }
 
   @Test
@@ -533,13 +506,13 @@ class LeaderTest {
             1,
             List.of(Member.server(1), Member.server(2), new Member(3, Set.of(Role.LEARNER))),
             Quorums.majority(2));
-    final ReplicaFixture fixture = ReplicaFixture.of(1, configuration);
-    final long ballot = fixture.lead();
-    fixture.peers.refuse("announce");
-    fixture.accepted(2, ballot, 1);
-    fixture.run();
-    fixture.peers.refuse();
-    assertEquals(List.of("announce 3 1.1 1 1 1"), fixture.run());
+    final ReplicaFixture node = ReplicaFixture.of(1, configuration);
+    final long ballot = node.lead();
+    node.peers.refuse("announce");
+    node.peer(2, ballot).acceptsThrough(1);
+    node.run();
+    node.peers.refuse();
+    node.expectSent("announce to=3 ballot=1.1 base=1 chosenThrough=1 tail=1");
   }
 
   @Test
@@ -553,15 +526,14 @@ class LeaderTest {
                 new Member(3, Set.of(Role.LEARNER)),
                 new Member(4, Set.of(Role.LEARNER))),
             Quorums.majority(2));
-    final ReplicaFixture fixture = ReplicaFixture.of(1, configuration);
-    final long ballot = fixture.lead();
-    fixture.accepted(2, ballot, 1);
-    fixture.peers.remaining(1);
-    assertEquals(List.of("announce 3 1.1 1 1 1"), fixture.run());
-    assertEquals(
-        0, fixture.replica.doWork(fixture.nowNs), "an unreachable node must not prevent idling");
-    fixture.peers.remaining(Integer.MAX_VALUE);
-    assertEquals(List.of("announce 4 1.1 1 1 1"), fixture.run());
+    final ReplicaFixture node = ReplicaFixture.of(1, configuration);
+    final long ballot = node.lead();
+    node.peer(2, ballot).acceptsThrough(1);
+    node.peers.remaining(1);
+    node.expectSent("announce to=3 ballot=1.1 base=1 chosenThrough=1 tail=1");
+    assertEquals(0, node.replica.doWork(node.nowNs), "an unreachable node must not prevent idling");
+    node.peers.remaining(Integer.MAX_VALUE);
+    node.expectSent("announce to=4 ballot=1.1 base=1 chosenThrough=1 tail=1");
   }
 
   /**
@@ -569,203 +541,203 @@ class LeaderTest {
    */
   @Test
   void shouldSendItsProposalAgainWhenItHoldsItInAnOlderBallotAsChosen() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.heartbeat(B12, 1, 0, 1);
-    fixture.replica.campaign();
-    fixture.run();
-    final long ballot = fixture.replica.status().ballot();
-    fixture.promise(2, ballot, 0, votes(1, 1, B12));
-    fixture.run();
-    fixture.votedValue(2, ballot, 1, B12, "a");
-    fixture.run();
-    fixture.learn(3, 1, B12, "a");
-    fixture.run();
-    assertEquals(1, fixture.replica.status().chosenThrough());
-    fixture.store.corrupt(1);
-    fixture.replica.inbox().onFetchChosen(3, 1, 1);
-    fixture.pass(3 * ReplicaFixture.RETRY_NS);
-    fixture.learn(3, 1, B12, "a");
-    fixture.run();
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.leaderOf(RIVAL).announcesTail(1);
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promises(votes(1, 1, RIVAL));
+    node.run();
+    node.peer(2, ballot).sendsVote(1, RIVAL, "a");
+    node.run();
+    node.peer(3, RIVAL).sendsChosen(1, "a");
+    node.run();
+    assertEquals(1, node.status().chosenThrough());
+    node.store.corrupt(1);
+    node.peer(3, RIVAL).fetchesChosen(1);
+    node.pass(3 * RETRY_NS);
+    node.peer(3, RIVAL).sendsChosen(1, "a");
+    node.run();
 
-    fixture.replica.inbox().onResend(2, ballot, 1, 1);
-    final List<String> sent = fixture.run();
+    node.peer(2, ballot).asksToResend(1, 1);
+    final List<String> sent = node.run();
     assertTrue(sent.stream().anyMatch(line -> line.contains("'a'")), sent.toString());
   }
 
   @Test
   void shouldReproposeInSeveralWindowsWhenThereIsMoreThanOneHolds() {
-    final ReplicaFixture fixture =
-        new ReplicaFixture(
-            ReplicaFixture.window(1, Configuration.servers(1, 2, 3), 2, 1000),
-            new MemoryVoteStore(false),
-            0);
+    final ReplicaFixture node = withWindowInstances(2);
     for (int i = 1; i <= 5; i++) {
-      fixture.accept(B12, 1, i, 0, "v" + i);
+      node.leaderOf(RIVAL).proposes(i, "v" + i);
     }
-    fixture.replica.campaign();
-    fixture.run();
-    final long ballot = fixture.replica.status().ballot();
-    fixture.promise(2, ballot, 0, ReplicaFixture.none());
-    fixture.run();
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promises();
+    node.run();
     for (int i = 1; i <= 6; i++) {
-      assertTrue(fixture.replica.status().inFlightInstances() <= 2);
-      fixture.accepted(2, ballot, i);
-      fixture.run();
+      assertTrue(node.status().inFlightInstances() <= 2);
+      node.peer(2, ballot).acceptsThrough(i);
+      node.run();
     }
-    assertTrue(fixture.events.contains("chosen 5 'v5'"), fixture.events::toString);
-    assertTrue(fixture.replica.status().isLeader());
+    assertTrue(node.events.contains("chosen 5 'v5'"), node.events::toString);
+    assertTrue(node.status().isLeader());
   }
 
   @Test
   void shouldWorkWhenTheClockIsBelowZero() {
-    final ReplicaFixture fixture =
+    final ReplicaFixture node =
         new ReplicaFixture(
             ReplicaFixture.settings(1, Configuration.servers(1, 2, 3)),
             new MemoryVoteStore(false),
             Long.MIN_VALUE + 5);
-    assertTrue(fixture.pass(2 * ReplicaFixture.TIMEOUT_NS).contains("preVote 2 1.1 0"));
-    final long ballot = fixture.lead();
-    fixture.accepted(2, ballot, 1);
-    fixture.run();
-    assertEquals(1, fixture.replica.status().appliedThrough());
-    fixture.pass(2 * ReplicaFixture.TIMEOUT_NS);
-    assertFalse(fixture.replica.status().isLeader());
+    assertTrue(node.pass(2 * TIMEOUT_NS).contains("preVote to=2 ballot=1.1 appliedThrough=0"));
+    final long ballot = node.lead();
+    node.peer(2, ballot).acceptsThrough(1);
+    node.run();
+    assertEquals(1, node.status().appliedThrough());
+    node.pass(2 * TIMEOUT_NS);
+    assertFalse(node.status().isLeader());
   }
 
   @Test
   void shouldFetchFromTheLastMemberWhenTheClusterIsOfTheLargestSize() {
     final int[] ids = IntStream.rangeClosed(1, Configuration.MAX_MEMBERS).toArray();
-    final ReplicaFixture fixture = ReplicaFixture.of(1, Configuration.servers(ids));
-    fixture.replica.campaign();
-    fixture.run();
-    final long ballot = fixture.replica.status().ballot();
+    final ReplicaFixture node = ReplicaFixture.of(1, Configuration.servers(ids));
+    final long ballot = node.campaign();
     for (int id = 17; id <= 32; id++) {
-      fixture.promise(id, ballot, 0, id == 32 ? votes(1, 1, B12) : ReplicaFixture.none());
+      node.peer(id, ballot).promises(id == 32 ? votes(1, 1, RIVAL) : ReplicaFixture.none());
     }
-    assertEquals(List.of("fetchVotes 32 1.1 1 1"), fixture.run());
+    node.expectSent("fetchVotes to=32 ballot=1.1 first=1 last=1");
   }
 
   @Test
   void shouldChooseAloneOnlyWhatIsDurableWhenItIsTheOnlyNode() {
-    final ReplicaFixture fixture =
+    final ReplicaFixture node =
         new ReplicaFixture(
             ReplicaFixture.settings(1, Configuration.servers(1)), new MemoryVoteStore(true), 0);
-    fixture.run();
-    fixture.run();
-    assertFalse(fixture.replica.status().isLeader());
-    fixture.store.sync();
-    fixture.run();
-    assertTrue(fixture.replica.status().isLeader());
-    final long instance = fixture.propose("x");
-    fixture.run();
-    assertEquals(0, fixture.replica.status().appliedThrough());
-    fixture.store.sync();
-    fixture.run();
-    assertEquals(instance, fixture.replica.status().appliedThrough());
+    node.run();
+    node.run();
+    assertFalse(node.status().isLeader());
+    node.store.sync();
+    node.run();
+    assertTrue(node.status().isLeader());
+    final long instance = node.propose("x");
+    node.run();
+    assertEquals(0, node.status().appliedThrough());
+    node.store.sync();
+    node.run();
+    assertEquals(instance, node.status().appliedThrough());
   }
 
   @Test
   void shouldAskForTheNextVotesAtOnceWhenTheFirstHaveCome() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.replica.campaign();
-    fixture.run();
-    final long ballot = fixture.replica.status().ballot();
-    final VoteRanges ranges = votes(1, 1, B12);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.campaign();
+    final VoteRanges ranges = votes(1, 1, RIVAL);
     ranges.record(2, 4, Ballot.of(1, 3), VoteRanges.VOTE);
-    fixture.promise(2, ballot, 0, ranges);
-    assertEquals(List.of("fetchVotes 2 1.1 1 1"), fixture.run());
-    fixture.votedValue(2, ballot, 1, B12, "a");
-    assertTrue(fixture.run().contains("fetchVotes 2 1.1 2 4"));
+    node.peer(2, ballot).promises(ranges);
+    node.expectSent("fetchVotes to=2 ballot=1.1 first=1 last=1");
+    node.peer(2, ballot).sendsVote(1, RIVAL, "a");
+    assertTrue(node.run().contains("fetchVotes to=2 ballot=1.1 first=2 last=4"));
   }
 
   @Test
   void shouldNotCountItsDurableVoteOfAnEarlierBallot() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThreeSyncedLate(1);
-    fixture.lead();
-    fixture.replica.campaign();
-    fixture.store.sync();
-    fixture.run();
-    final long ballot = fixture.replica.status().ballot();
-    fixture.promise(2, ballot, 0, ReplicaFixture.none());
-    fixture.run();
+    final ReplicaFixture node = ReplicaFixture.ofThreeSyncedLate(1);
+    node.lead();
+    final long ballot = node.campaign();
+    node.peer(2, ballot).promises();
+    node.run();
 
-    fixture.accepted(2, ballot, 1);
-    fixture.run();
-    assertEquals(0, fixture.replica.status().chosenThrough());
-    fixture.store.sync();
-    fixture.run();
-    assertEquals(1, fixture.replica.status().chosenThrough());
+    node.peer(2, ballot).acceptsThrough(1);
+    node.run();
+    assertEquals(0, node.status().chosenThrough());
+    node.store.sync();
+    node.run();
+    assertEquals(1, node.status().chosenThrough());
   }
 
   @Test
   void shouldCheckTheBallotOfEachFetchedVoteIfSeveralArriveInOneCycle() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
     final long higher = Ballot.of(1, 3);
-    fixture.heartbeat(higher, 1, 0, 0);
-    fixture.replica.campaign();
-    fixture.run();
-    final long ballot = fixture.replica.status().ballot();
-    final VoteRanges ranges = votes(1, 1, B12);
+    node.leaderOf(higher).announcesTail(0);
+    final long ballot = node.campaign();
+    final VoteRanges ranges = votes(1, 1, RIVAL);
     ranges.record(2, 2, higher, VoteRanges.VOTE);
-    fixture.promise(2, ballot, 0, ranges);
-    fixture.run();
+    node.peer(2, ballot).promises(ranges);
+    node.run();
 
-    fixture.votedValue(2, ballot, 1, B12, "a");
-    fixture.votedValue(3, ballot, 2, B12, "stale");
-    fixture.votedValue(2, ballot, 2, higher, "b");
-    assertEquals(List.of("accept 2.1 1 1 0 'a'", "accept 2.1 1 2 0 'b'"), fixture.peers.take());
+    node.peer(2, ballot).sendsVote(1, RIVAL, "a");
+    node.peer(3, ballot).sendsVote(2, RIVAL, "stale");
+    node.peer(2, ballot).sendsVote(2, higher, "b");
+    assertEquals(
+        List.of(
+            "accept ballot=2.1 base=1 instance=1 chosenThrough=0 'a'",
+            "accept ballot=2.1 base=1 instance=2 chosenThrough=0 'b'"),
+        node.peers.take());
   }
 
   @Test
   void shouldNotResendAProposalWhoseRecordIsCorrupt() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    final long ballot = fixture.lead();
-    fixture.propose("a");
-    fixture.propose("b");
-    fixture.run();
-    fixture.store.corrupt(3);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.lead();
+    node.propose("a");
+    node.propose("b");
+    node.run();
+    node.store.corrupt(3);
 
-    fixture.replica.inbox().onResend(2, ballot, 2, 3);
-    assertEquals(List.of("retransmitAccept 2 1.1 1 2 0 'a'"), fixture.run());
+    node.peer(2, ballot).asksToResend(2, 3);
+    node.expectSent("retransmitAccept to=2 ballot=1.1 base=1 instance=2 chosenThrough=0 'a'");
   }
 
   @Test
   void shouldWaitForAnotherPromiseIfACorruptRecordCouldHideAVote() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.heartbeat(B12, 1, 0, 0);
-    fixture.replica.campaign();
-    fixture.run();
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.leaderOf(RIVAL).announcesTail(0);
+    final long ballot = node.campaign();
     final VoteRanges corrupt = new VoteRanges();
-    corrupt.record(1, B12, VoteRanges.FAULTY);
-    fixture.promise(2, fixture.replica.status().ballot(), 0, corrupt);
-    fixture.run();
-    assertFalse(fixture.replica.status().isLeader());
+    corrupt.record(1, RIVAL, VoteRanges.FAULTY);
+    node.peer(2, ballot).promises(corrupt);
+    node.run();
+    assertFalse(node.status().isLeader());
 
-    fixture.promise(3, fixture.replica.status().ballot(), 0, ReplicaFixture.none());
-    fixture.run();
-    assertTrue(fixture.replica.status().isLeader());
+    node.peer(3, ballot).promises();
+    node.run();
+    assertTrue(node.status().isLeader());
   }
 
   @Test
   void shouldNotBlameItsFollowersForItsOwnStall() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    fixture.lead();
-    fixture.nowNs += 10 * ReplicaFixture.TIMEOUT_NS;
-    fixture.run();
-    assertTrue(fixture.replica.status().isLeader());
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.lead();
+    node.nowNs += 10 * TIMEOUT_NS;
+    node.run();
+    assertTrue(node.status().isLeader());
   }
 
   @Test
   void shouldReportWhatEachFollowerHasAcknowledged() {
-    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
-    final long ballot = fixture.lead();
-    fixture.pass(ReplicaFixture.HEARTBEAT_NS);
-    fixture.accepted(2, ballot, 1);
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    final long ballot = node.lead();
+    node.pass(HEARTBEAT_NS);
+    node.peer(2, ballot).acceptsThrough(1);
 
-    assertEquals(1, fixture.replica.status().heldThrough(2));
-    assertEquals(0, fixture.replica.status().heldThrough(3));
-    assertTrue(fixture.replica.status().hasHeard(2, fixture.nowNs, ReplicaFixture.RETRY_NS));
-    assertFalse(fixture.replica.status().hasHeard(3, fixture.nowNs, ReplicaFixture.RETRY_NS));
+    assertEquals(1, node.status().heldThrough(2));
+    assertEquals(0, node.status().heldThrough(3));
+    assertTrue(node.status().hasHeard(2, node.nowNs, RETRY_NS));
+    assertFalse(node.status().hasHeard(3, node.nowNs, RETRY_NS));
+  }
+
+  private static ReplicaFixture withWindowInstances(final int instances) {
+    return withWindow(instances, 1000);
+  }
+
+  private static ReplicaFixture withWindowBytes(final int bytes) {
+    return withWindow(16, bytes);
+  }
+
+  private static ReplicaFixture withWindow(final int instances, final int bytes) {
+    final ReplicaSettings settings =
+        ReplicaFixture.window(1, Configuration.servers(1, 2, 3), instances, bytes);
+    return new ReplicaFixture(settings, new MemoryVoteStore(false), 0);
   }
 
   private static List<String> sorted(final List<String> lines) {

@@ -32,7 +32,9 @@ class LeadershipTransferTest {
     assertTrue(fixture.replica.status().isLeader());
 
     fixture.accepted(3, ballot, 2);
-    assertEquals(List.of("resign " + Ballot.format(ballot) + " 1 2 3"), resigned(fixture.run()));
+    assertEquals(
+        List.of("resign ballot=" + Ballot.format(ballot) + " base=1 chosenThrough=2 successor=3"),
+        resigned(fixture.run()));
     assertFalse(fixture.replica.status().isLeader());
     assertTrue(fixture.events.get(fixture.events.size() - 1).startsWith("following -1"));
     assertEquals(1, fixture.replica.status().counts().of(ReplicaCounter.LEADERSHIP_TRANSFERS));

@@ -31,11 +31,12 @@ class LearnerTest {
     fixture.run();
     fixture.store.corrupt(1);
     fixture.replica.inbox().onFetchChosen(3, 1, 1);
-    assertTrue(fixture.pass(3 * ReplicaFixture.RETRY_NS).contains("fetchChosen 2 1 1"));
+    assertTrue(
+        fixture.pass(3 * ReplicaFixture.RETRY_NS).contains("fetchChosen to=2 first=1 last=1"));
     fixture.learn(2, 1, B12, "a");
     fixture.run();
     fixture.replica.inbox().onFetchChosen(3, 1, 1);
-    assertEquals(List.of("learn 3 1 1.2 'a'"), fixture.run());
+    assertEquals(List.of("learn to=3 instance=1 ballot=1.2 'a'"), fixture.run());
   }
 
   @Test
@@ -69,7 +70,7 @@ class LearnerTest {
     fixture.heartbeat(Ballot.of(2, 3), 1, 1, 1);
     final List<String> sent = fixture.pass(2 * ReplicaFixture.RETRY_NS);
     assertEquals(0, fixture.replica.status().appliedThrough());
-    assertTrue(sent.contains("fetchChosen 3 1 1"), sent::toString);
+    assertTrue(sent.contains("fetchChosen to=3 first=1 last=1"), sent::toString);
     fixture.learn(3, 1, Ballot.of(2, 3), "new");
     fixture.run();
     assertEquals("chosen 1 'new'", fixture.events.get(fixture.events.size() - 1));
@@ -97,7 +98,8 @@ class LearnerTest {
     fixture.run();
     assertEquals(0, fixture.replica.status().chosenThrough());
     fixture.store.refuses(false);
-    assertTrue(fixture.pass(3 * ReplicaFixture.RETRY_NS).contains("fetchChosen 2 1 2"));
+    assertTrue(
+        fixture.pass(3 * ReplicaFixture.RETRY_NS).contains("fetchChosen to=2 first=1 last=2"));
     fixture.learn(2, 1, B12, "a");
     fixture.run();
     assertEquals(1, fixture.replica.status().appliedThrough());
@@ -108,8 +110,8 @@ class LearnerTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.heartbeat(B12, 3, 2, 2);
     final List<String> sent = fixture.pass(30 * ReplicaFixture.RETRY_NS);
-    assertTrue(sent.contains("fetchChosen 2 1 2"), sent::toString);
-    assertTrue(sent.contains("fetchChosen 3 1 1"), sent::toString);
+    assertTrue(sent.contains("fetchChosen to=2 first=1 last=2"), sent::toString);
+    assertTrue(sent.contains("fetchChosen to=3 first=1 last=1"), sent::toString);
   }
 
   @Test
@@ -117,8 +119,8 @@ class LearnerTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.heartbeat(B12, 3, 5_000, 5_000);
     final List<String> sent = fixture.pass(2 * ReplicaFixture.RETRY_NS);
-    assertTrue(sent.contains("fetchChosen 3 1 8"), sent::toString);
-    assertFalse(sent.toString().contains("fetchChosen 2"), sent::toString);
+    assertTrue(sent.contains("fetchChosen to=3 first=1 last=8"), sent::toString);
+    assertFalse(sent.toString().contains("fetchChosen to=2"), sent::toString);
   }
 
   @Test
@@ -126,14 +128,15 @@ class LearnerTest {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     fixture.accept(B12, 1, 2, 0, "v");
     fixture.heartbeat(B12, 1, 2, 2);
-    assertTrue(fixture.pass(2 * ReplicaFixture.RETRY_NS).contains("fetchChosen 2 1 1"));
+    assertTrue(
+        fixture.pass(2 * ReplicaFixture.RETRY_NS).contains("fetchChosen to=2 first=1 last=1"));
     fixture.learn(2, 1, B12, "v");
     for (int i = 3; i <= 10; i++) {
       fixture.accept(B12, 1, i, 2, "v");
     }
     fixture.accept(B12, 1, 12, 12, "v");
     final List<String> sent = fixture.run();
-    assertTrue(sent.contains("fetchChosen 2 11 11"), sent::toString);
+    assertTrue(sent.contains("fetchChosen to=2 first=11 last=11"), sent::toString);
   }
 
   @Test
@@ -153,7 +156,7 @@ class LearnerTest {
     fixture.replica.prefix().suspendFetching(true);
     assertFalse(fixture.pass(10 * ReplicaFixture.RETRY_NS).toString().contains("fetchChosen"));
     fixture.replica.prefix().suspendFetching(false);
-    assertEquals(List.of("fetchChosen 2 1 2"), fixture.run());
+    assertEquals(List.of("fetchChosen to=2 first=1 last=2"), fixture.run());
   }
 
   @Test
@@ -165,10 +168,11 @@ class LearnerTest {
       fixture.learn(3, i, B12, "v");
       fixture.run();
     }
-    assertEquals(List.of("fetchChosen 2 201 201"), fixture.pass(3 * ReplicaFixture.RETRY_NS));
+    assertEquals(
+        List.of("fetchChosen to=2 first=201 last=201"), fixture.pass(3 * ReplicaFixture.RETRY_NS));
     fixture.learn(2, 201, B12, "v");
     assertEquals(
-        List.of("fetchChosen 2 202 209", "fetchChosen 3 202 202"),
+        List.of("fetchChosen to=2 first=202 last=209", "fetchChosen to=3 first=202 last=202"),
         fixture.pass(7 * ReplicaFixture.RETRY_NS).subList(0, 2));
   }
 
@@ -179,7 +183,7 @@ class LearnerTest {
     fixture.learn(2, 1, B12, "a");
     fixture.run();
     fixture.replica.inbox().onFetchVotes(2, Ballot.of(3, 2), 1, 1);
-    assertTrue(fixture.run().contains("votedValue 2 3.2 1 2.3 'a'"));
+    assertTrue(fixture.run().contains("votedValue to=2 ballot=3.2 instance=1 voted=2.3 'a'"));
   }
 
   @Test

@@ -28,7 +28,8 @@ class PausedApplyingTest {
 
     final List<String> sent = fixture.run();
 
-    assertTrue(sent.toString().contains("accepted 2 1.2 4"), sent::toString);
+    assertTrue(
+        sent.toString().contains("accepted to=2 ballot=1.2 acceptedThrough=4"), sent::toString);
     assertEquals(3, fixture.replica.status().chosenThrough());
     assertEquals(List.of("following 2 1.2", "chosen 1 'a'"), fixture.events);
   }
@@ -55,7 +56,7 @@ class PausedApplyingTest {
     assertFalse(fixture.pass(4 * ReplicaFixture.TIMEOUT_NS).toString().contains("preVote "));
     fixture.replica.inbox().onPreVote(3, Ballot.of(1, 3), 0);
     assertTrue(
-        fixture.run().toString().contains("preVoteReply 3 1.3 true"),
+        fixture.run().toString().contains("preVoteReply to=3 ballot=1.3 granted=true"),
         "it still helps to elect other nodes");
 
     fixture.replica.prefix().resumeApplying();
@@ -69,12 +70,18 @@ class PausedApplyingTest {
     fixture.heartbeat(B12, 1, 1, 1);
     fixture.run();
     beat(1);
-    assertTrue(fixture.run().contains("accepted 2 1.2 1 1 1"));
+    assertTrue(
+        fixture
+            .run()
+            .contains("accepted to=2 ballot=1.2 acceptedThrough=1 appliedThrough=1 sequence=1"));
 
     fixture.replica.prefix().pauseApplying();
     beat(2);
 
-    assertTrue(fixture.run().contains("accepted 2 1.2 1 -1 2"));
+    assertTrue(
+        fixture
+            .run()
+            .contains("accepted to=2 ballot=1.2 acceptedThrough=1 appliedThrough=-1 sequence=2"));
   }
 
   @Test

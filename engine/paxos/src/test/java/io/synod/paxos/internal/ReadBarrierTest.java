@@ -111,7 +111,7 @@ class ReadBarrierTest {
     fixture.run();
 
     final long round = fixture.replica.reads().join();
-    assertTrue(fixture.run().contains("requestReadIndex 2 " + round));
+    assertTrue(fixture.run().contains("requestReadIndex to=2 request=" + round));
     fixture.replica.inbox().onReadIndex(2, fixture.store.incarnation(), round, 1);
     fixture.run();
     assertTrue(fixture.replica.reads().readable() < round, "the index is not applied");
@@ -149,7 +149,7 @@ class ReadBarrierTest {
     five.accept(later, 1, 1, 0, "new");
     five.heartbeat(later, 1, 1, 1);
     final long request = round + 1;
-    assertTrue(five.run().contains("requestReadIndex 5 " + request));
+    assertTrue(five.run().contains("requestReadIndex to=5 request=" + request));
     five.replica.inbox().onReadIndex(5, five.store.incarnation(), request, 1);
     five.run();
     assertTrue(five.replica.reads().readable() >= round);
@@ -187,7 +187,7 @@ class ReadBarrierTest {
     fixture.replica.inbox().onReadIndexRequest(3, 4, 7);
     assertFalse(fixture.run().stream().anyMatch(line -> line.startsWith("readIndex")));
     answer(2, ballot, 1, 1);
-    assertTrue(fixture.run().contains("readIndex 3 4 7 1"));
+    assertTrue(fixture.run().contains("readIndex to=3 incarnation=4 request=7 index=1"));
   }
 
   private void answer(final int from, final long ballot, final long through, final long sequence) {

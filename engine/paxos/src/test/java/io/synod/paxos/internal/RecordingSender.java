@@ -1,5 +1,7 @@
 package io.synod.paxos.internal;
 
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,9 +12,9 @@ import java.util.Set;
 import org.agrona.DirectBuffer;
 
 /**
- * Records each message that a replica sends as one line with the method's name and arguments.
- * Ballots are formatted as {@code round.node}, values as text, and ranges as by {@link
- * VoteRanges#toString}. Instances must stay below 65,536, so that they are not mistaken for
+ * Records each message that a replica sends as one line, such as {@code resend to=2 ballot=1.2
+ * first=3 last=4}. Ballots are formatted as {@code round.node}, values as text, and ranges as by
+ * {@link VoteRanges#toString}. Instances must stay below 65,536, so that they are not mistaken for
  * ballots.
  */
 final class RecordingSender {
@@ -34,7 +36,7 @@ final class RecordingSender {
                 return false;
               }
               remaining--;
-              sent.add(line(method.getName(), arguments));
+              sent.add(line(method, arguments));
               return true;
             });
   }
@@ -61,10 +63,14 @@ final class RecordingSender {
     return taken;
   }
 
-  private static String line(final String name, final Object[] arguments) {
-    final StringBuilder text = new StringBuilder(name);
+  private static String line(final Method method, final Object[] arguments) {
+    final StringBuilder text = new StringBuilder(method.getName());
+    final Parameter[] parameters = method.getParameters();
     for (int i = 0; i < arguments.length; i++) {
       text.append(' ');
+      if (parameters[i].getType().isPrimitive()) {
+        text.append(parameters[i].getName()).append('=');
+      }
       if (arguments[i] instanceof VoteRanges ranges) {
         text.append(part(ranges, (int) arguments[i + 1], (int) arguments[i + 2]));
         i += 2;

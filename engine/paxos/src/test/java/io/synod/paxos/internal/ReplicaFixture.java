@@ -1,5 +1,7 @@
 package io.synod.paxos.internal;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,15 +103,43 @@ final class ReplicaFixture implements ReplicaListener {
     return peers.take();
   }
 
+  /** Starts phase 1, lets the replica send its Prepares, and returns its ballot. */
+  long campaign() {
+    replica.campaign();
+    store.sync();
+    run();
+    return status().ballot();
+  }
+
+  /** Runs the replica until it is idle, and asserts that it has sent exactly these messages. */
+  void expectSent(final String... messages) {
+    assertEquals(List.of(messages), run());
+  }
+
+  void expectSilence() {
+    expectSent();
+  }
+
+  ReplicaStatus status() {
+    return replica.status();
+  }
+
+  /** Returns another node, which sends its messages in the given ballot. */
+  ScriptedPeer peer(final int id, final long ballot) {
+    return new ScriptedPeer(this, id, ballot);
+  }
+
+  /** Returns the owner of a ballot, as a leader whose first instance is 1. */
+  ScriptedPeer leaderOf(final long ballot) {
+    return peer(Ballot.nodeId(ballot), ballot);
+  }
+
   /**
    * Elects this node, which must be node 1 of three, in its next ballot. The promises report no
    * votes.
    */
   long lead() {
-    replica.campaign();
-    store.sync();
-    run();
-    final long ballot = replica.status().ballot();
+    final long ballot = campaign();
     promise(2, ballot, 0, none());
     run();
     store.sync();

@@ -40,7 +40,7 @@ class SealTest {
     fixture.heartbeat(old, 1, 0, 2);
 
     assertEquals(
-        List.of("configuration 3 " + fixture.replica.status().configuration()), fixture.run());
+        List.of("configuration to=3 " + fixture.replica.status().configuration()), fixture.run());
     assertEquals(1, fixture.replica.status().tail());
   }
 

@@ -21,7 +21,7 @@ class VoteRecoveryTest {
     final ReplicaFixture fixture = recovering();
     fixture.replica.inbox().onPreVote(3, B23, 0);
     fixture.replica.inbox().onPrepare(3, B23, 1, 0);
-    assertEquals(List.of("preVoteReply 3 2.3 false"), fixture.run());
+    assertEquals(List.of("preVoteReply to=3 ballot=2.3 granted=false"), fixture.run());
     assertEquals(B12, fixture.store.promised());
   }
 
@@ -37,7 +37,9 @@ class VoteRecoveryTest {
     final ReplicaFixture fixture = recovering();
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.accept(B12, 1, 2, 1, "b");
-    assertEquals(List.of("accepted 2 1.2 0 0 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=0 appliedThrough=0 sequence=0"),
+        fixture.run());
     assertEquals(B12, fixture.store.durableBallot(2));
   }
 
@@ -53,11 +55,15 @@ class VoteRecoveryTest {
     // Recovery does not wait for instances that are proposed later.
     heartbeat(fixture, B12, 1, 9, PRESENT);
     fixture.accept(B12, 1, 2, 1, "b");
-    assertEquals(List.of("accepted 2 1.2 2 1 0"), fixture.run());
+    assertEquals(
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=2 appliedThrough=1 sequence=0"),
+        fixture.run());
     assertFalse(fixture.replica.status().isRecoveringVotes());
     assertFalse(fixture.store.mayHaveLostVotes());
     fixture.replica.inbox().onPrepare(3, B23, 1, 0);
-    assertEquals(List.of("promise 3 2.3 0 1 0 1 [1..2@1.2]"), fixture.run());
+    assertEquals(
+        List.of("promise to=3 ballot=2.3 attempt=0 chosenThrough=1 page=0 pages=1 [1..2@1.2]"),
+        fixture.run());
   }
 
   @Test
@@ -79,7 +85,7 @@ class VoteRecoveryTest {
     fixture.run();
     crashHost(fixture);
     heartbeat(fixture, B12, 0, 0, PRESENT);
-    assertEquals(List.of("reject 2 1.2 2.3"), fixture.run());
+    assertEquals(List.of("reject to=2 ballot=1.2 promised=2.3"), fixture.run());
     assertTrue(fixture.replica.status().isRecoveringVotes());
     heartbeat(fixture, B23, 0, 0, PRESENT);
     fixture.run();
@@ -101,7 +107,10 @@ class VoteRecoveryTest {
     crashHost(fixture);
     fixture.accept(B23, 1, 1, 0, "a");
     heartbeat(fixture, B23, 0, 1, PRESENT);
-    assertTrue(fixture.pass(2 * ReplicaFixture.RETRY_NS).contains("resend 3 2.3 2 2"));
+    assertTrue(
+        fixture
+            .pass(2 * ReplicaFixture.RETRY_NS)
+            .contains("resend to=3 ballot=2.3 first=2 last=2"));
     assertTrue(fixture.replica.status().isRecoveringVotes());
     fixture.accept(B23, 1, 2, 0, "");
     fixture.run();
@@ -129,7 +138,9 @@ class VoteRecoveryTest {
     heartbeat(fixture, B23, 0, 9, PRESENT);
     final List<String> sent = fixture.run();
     assertTrue(
-        sent.stream().anyMatch(each -> each.startsWith("accepted 3 2.3 8 ")), sent::toString);
+        sent.stream()
+            .anyMatch(each -> each.startsWith("accepted to=3 ballot=2.3 acceptedThrough=8 ")),
+        sent::toString);
     assertTrue(fixture.replica.status().isRecoveringVotes());
 
     fixture.learn(3, 1, B23, "a");
@@ -199,12 +210,12 @@ class VoteRecoveryTest {
     fixture.run();
     fixture.replica.inbox().onAccepted(3, 7, ballot, 0, 0, 0);
     assertEquals(
-        List.of("heartbeat 1.1 1 0 0 1 []"),
+        List.of("heartbeat ballot=1.1 base=1 chosenThrough=0 tail=0 sequence=1 []"),
         heartbeats(fixture.pass(ReplicaFixture.HEARTBEAT_NS)).toList());
     fixture.votedValue(2, ballot, 1, Ballot.of(1, 0), "a");
     fixture.votedValue(2, ballot, 2, Ballot.of(1, 0), "b");
     assertEquals(
-        List.of("heartbeat 1.1 1 0 3 2 [0, 0, 7]"),
+        List.of("heartbeat ballot=1.1 base=1 chosenThrough=0 tail=3 sequence=2 [0, 0, 7]"),
         heartbeats(fixture.pass(ReplicaFixture.HEARTBEAT_NS)).toList());
   }
 
