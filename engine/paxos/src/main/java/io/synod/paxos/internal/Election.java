@@ -219,6 +219,10 @@ final class Election {
     }
   }
 
+  boolean isPreVotingIn(final long ballot) {
+    return isPreVoting && ballot == this.ballot;
+  }
+
   void onPreVoteReply(final int index, final long ballot, final boolean granted) {
     if (!isPreVoting || ballot != this.ballot) {
       counts.increment(ReplicaCounter.STALE_MESSAGES);

@@ -269,9 +269,11 @@ final class ReplicaInbox implements PeerHandler {
     return true;
   }
 
-  /** No value can be chosen in this node's current ballot before this node has proposed it. */
+  /**
+   * No value can be chosen in this node's current or next ballot before this node has proposed it.
+   */
   private boolean isUnproposed(final long instance, final long ballot) {
-    return state.transitions.isOwn(ballot)
+    return (state.transitions.isOwn(ballot) || state.election.isPreVotingIn(ballot))
         && !(state.leader.isActive() && instance <= state.leader.tail());
   }
 

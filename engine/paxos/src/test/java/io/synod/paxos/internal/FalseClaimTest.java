@@ -30,6 +30,16 @@ class FalseClaimTest {
   private final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
 
   @Test
+  void shouldNotLearnAValueOfTheBallotInWhichItIsAboutToCampaign() {
+    final ReplicaFixture node = ReplicaFixture.ofThree(1);
+    node.pass(2 * ReplicaFixture.TIMEOUT_NS);
+
+    node.peer(3, Ballot.of(1, 1)).sendsChosen(1, "false");
+
+    assertEquals(0, node.status().chosenThrough());
+  }
+
+  @Test
   void shouldNotLearnAValueOfItsOwnBallotThatItHasNotProposed() {
     final ReplicaFixture leader = ReplicaFixture.ofThree(1);
     final long ballot = leader.lead();
