@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -34,6 +36,16 @@ public final class OwnedDirectory implements AutoCloseable {
    */
   private static final Set<Path> HELD_LOCKS = ConcurrentHashMap.newKeySet();
 
+  /**
+   * Ends the unique names of this process. A copy of this class in another class loader has its own
+   * {@link #HELD_LOCKS}, and recognises by this mark the lock files that it must not open.
+   */
+  private static final String PROCESS_MARK =
+      HexFormat.of()
+          .toHexDigits(
+              Objects.hash(
+                  ProcessHandle.current().pid(), ProcessHandle.current().info().startInstant()));
+
   private final Path path;
   private final Path lockPath;
   private final FileChannel lock;
@@ -54,7 +66,8 @@ public final class OwnedDirectory implements AutoCloseable {
   public static OwnedDirectory unique(final Path parent, final String name) {
     removeLeftovers(parent);
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
-      final String suffix = Long.toHexString(ThreadLocalRandom.current().nextLong());
+      final String suffix =
+          Integer.toHexString(ThreadLocalRandom.current().nextInt()) + PROCESS_MARK;
       final OwnedDirectory directory = lock(parent.resolve(prefix() + name + "-" + suffix));
       if (directory != null) {
         return directory;
@@ -209,6 +222,9 @@ public final class OwnedDirectory implements AutoCloseable {
 
   private static void removeIfDead(final Path lockPath) {
     final String name = lockPath.getFileName().toString();
+    if (name.endsWith(PROCESS_MARK + LOCK_SUFFIX)) {
+      return;
+    }
     try {
       CloseHelper.close(
           lock(lockPath.resolveSibling(name.substring(0, name.length() - LOCK_SUFFIX.length()))));

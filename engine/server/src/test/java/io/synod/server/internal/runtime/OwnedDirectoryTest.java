@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +49,27 @@ class OwnedDirectoryTest {
       assertFalse(Files.exists(dead));
     }
     assertTrue(Files.exists(precious.resolve("file")));
+  }
+
+  @Test
+  void shouldKeepItsLockIfAnotherClassLoaderRemovesLeftovers() throws Exception {
+    final URL[] classPath =
+        Stream.of(OwnedDirectory.class, CloseHelper.class)
+            .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+            .toArray(URL[]::new);
+    try (OwnedDirectory living = OwnedDirectory.unique(temporary, "1");
+        URLClassLoader loader = new URLClassLoader(classPath, null)) {
+      final Method unique =
+          loader
+              .loadClass(OwnedDirectory.class.getName())
+              .getMethod("unique", Path.class, String.class);
+      ((AutoCloseable) unique.invoke(null, temporary, "2")).close();
+
+      final Object inode = Files.getAttribute(lockOf(living.path()), "unix:ino");
+      assertTrue(
+          Files.readAllLines(Path.of("/proc/locks")).stream()
+              .anyMatch(lock -> lock.contains(":" + inode + " ")));
+    }
   }
 
   private static Path leftOver(final OwnedDirectory living) throws IOException {
