@@ -171,7 +171,10 @@ class ReconfigurationTest {
     cluster.restart(1);
     cluster.replica(1).inbox().onReject(3, Ballot.NONE, cluster.replica(3).status().ballot());
 
+    cluster.lose(message -> message.is("accepted"));
     cluster.elect(adopter);
+    assertEquals(3, cluster.replica(adopter).proposedThrough(), "the change is the last proposal");
+    cluster.heal();
     cluster.settle();
 
     assertEquals(List.of("", "", "C2", ""), cluster.log());
