@@ -3,6 +3,7 @@ package io.synod.simulator.internal.client;
 import io.synod.api.ReadConsistency;
 import io.synod.client.internal.core.ConnectResponse;
 import io.synod.client.internal.core.EgressHandler;
+import io.synod.server.internal.frontend.ConnectionLimits;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.plan.SeededRandom;
@@ -28,16 +29,21 @@ final class GreedyClient {
   /** A connection then falls silent, so that its session expires. */
   private static final int MAX_ACTIONS = 16;
 
+  private static final long DISTANT_SESSION = 1L << 50;
+
   private final ClientEnvironment environment;
   private final SeededRandom random;
   private final List<Connection> admitted = new ArrayList<>();
+  private final List<Visitor> visitors = new ArrayList<>();
   private boolean mayFlood;
+  private boolean mayCrowd;
 
   GreedyClient(final ClientEnvironment environment) {
     this.environment = environment;
     random = environment.random();
     // A flood is slow to simulate.
     mayFlood = random.nextInt(3) == 0;
+    mayCrowd = !mayFlood;
   }
 
   /** Opens more connections, and uses those that have a session. */
@@ -45,6 +51,11 @@ final class GreedyClient {
     final SimulatedNode leader = environment.cluster().leader();
     admitted.removeIf(each -> !environment.recorder().isOpen(each.response.sessionId()));
     admitted.forEach(Connection::misbehave);
+    visitors.forEach(visitor -> visitor.client.close());
+    visitors.clear();
+    if (leader != null && mayCrowd) {
+      crowd(leader.id());
+    }
     if (leader == null || random.nextInt(4) == 0) {
       open(environment.any(environment.nodes(member -> true)), true);
     } else if (random.nextInt(1 + admitted.size()) == 0) {
@@ -53,9 +64,47 @@ final class GreedyClient {
     }
   }
 
+  /** Claims a session beyond the log, and connects more readers than a node admits. */
+  private void crowd(final int node) {
+    mayCrowd = false;
+    visitors.add(new Visitor(node, DISTANT_SESSION));
+    for (int i = ConnectionLimits.maxConnections(environment.plan().sessionLimit()) / 2;
+        i >= 0;
+        i--) {
+      visitors.add(new Visitor(node, 0));
+    }
+  }
+
   private void open(final int node, final boolean isReadOnly) {
     new Connection(node, isReadOnly)
         .client.authenticate(environment.principals().statedName(CLIENT));
+  }
+
+  /** A connection that only asks to be admitted: to a session, or as a reader if the id is 0. */
+  private final class Visitor implements EgressHandler {
+    private final HostileClient client;
+    private final long sessionId;
+
+    Visitor(final int node, final long sessionId) {
+      this.sessionId = sessionId;
+      final Principals principals = environment.principals();
+      client =
+          new HostileClient(
+              environment.network(), CLIENT, node, principals.certifiedName(CLIENT), this);
+      client.authenticate(principals.statedName(CLIENT));
+    }
+
+    @Override
+    public void onLeader(final int leaderId, final long ballot) {
+      client.connect(environment.network().newId(), sessionId, 1, sessionId == 0 ? 0 : 1);
+    }
+
+    @Override
+    public void onConnected(final ConnectResponse response) {
+      if (sessionId != 0) {
+        throw new SimulationFailure("a client is admitted to a session that was never opened");
+      }
+    }
   }
 
   private final class Connection implements EgressHandler {

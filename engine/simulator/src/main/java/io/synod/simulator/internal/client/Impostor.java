@@ -52,9 +52,13 @@ final class Impostor {
     private final HostileClient client;
     private final boolean isLie;
 
+    /** Whether the liar repeats the request that has opened the session, instead of naming it. */
+    private final boolean reopens;
+
     Attempt(final int node, final int principal, final boolean hasFalseName) {
       final Principals principals = environment.principals();
       isLie = principal != CLIENT || hasFalseName;
+      reopens = principal != CLIENT && !hasFalseName && environment.random().nextBoolean();
       client =
           new HostileClient(
               environment.network(), CLIENT, node, principals.certifiedName(principal), this);
@@ -65,13 +69,16 @@ final class Impostor {
     @Override
     public void onLeader(final int leaderId, final long ballot) {
       if (ballot != 0) {
-        client.connect(clientId, sessionId, 1, 1);
+        client.connect(clientId, reopens ? 0 : sessionId, 1, 1);
       }
     }
 
     @Override
     public void onConnected(final ConnectResponse response) {
-      if (isLie) {
+      if (reopens && response.sessionId() != sessionId) {
+        // The session has ended, so its client id was free for any principal.
+        hasEnded = true;
+      } else if (isLie) {
         throw new SimulationFailure("a client is admitted under a false name");
       }
       sessionId = sessionId == 0 ? response.sessionId() : sessionId;

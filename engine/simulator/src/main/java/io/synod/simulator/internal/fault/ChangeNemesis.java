@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.paxos.internal.Member;
 import io.synod.simulator.internal.client.SimulatedClients;
 import io.synod.simulator.internal.cluster.CrashSignal;
 import io.synod.simulator.internal.cluster.Message;
@@ -40,6 +41,7 @@ final class ChangeNemesis {
           Fault.HOLES_BEFORE_CHANGE,
           Fault.ABSENT_MEMBER,
           Fault.MIGRATION,
+          Fault.REPLACEMENT,
           Fault.SLOW_SNAPSHOT,
           Fault.RISKY_REQUEST);
 
@@ -114,6 +116,7 @@ final class ChangeNemesis {
           }
         }
         case MIGRATION -> migrate(leader);
+        case REPLACEMENT -> replace(leader);
         case SLOW_SNAPSHOT -> shrinkDuringFetch(leader);
         default -> requestRiskily(leader);
       }
@@ -204,11 +207,11 @@ final class ChangeNemesis {
             && !(message instanceof Message.Accept accept && accept.instance() <= through);
   }
 
-  /** Stops the leader, or crashes a host, at a random step of a change. */
+  /** Stops the leader, fills its disk, or crashes a host, at a random step of a change. */
   private void interrupt(final SimulatedNode leader) {
     final int number = leader.sealedNumber();
     final SimulatedNode victim = random.nextBoolean() ? leader : any(cluster.members());
-    final int kind = random.nextInt(5);
+    final int kind = random.nextInt(6);
     final Runnable arm =
         () -> {
           if (kind == 0) {
@@ -216,13 +219,15 @@ final class ChangeNemesis {
                 1 + random.nextInt(8 * cluster.members().size()), new CrashSignal());
           } else if (kind == 1) {
             muteAfter(leader, random.nextInt(3 * cluster.members().size()));
+          } else if (kind == 2) {
+            leader.disk().refuses(true);
           }
         };
     if (!operator.propose(leader, operator.draw(leader), arm) || !victim.runs()) {
       return;
     }
     final long instance = leader.replica().status().tail();
-    if (kind > 1) {
+    if (kind > 2) {
       final boolean isBefore = random.nextBoolean();
       cluster.runUntil(
           () ->
@@ -461,6 +466,34 @@ final class ChangeNemesis {
         restart(promoted);
       }
     }
+  }
+
+  /** Adds two observers. One of them or a new node then replaces the other, or an old member. */
+  private void replace(final SimulatedNode leader) {
+    final Configuration old = leader.replica().status().configuration();
+    if (!operator.start(leader, operator.draft(leader).add(true).add(true))
+        || awaitChange(old) == null) {
+      return;
+    }
+    cluster.runFor(2 * plan.heartbeatNs());
+    calm();
+    cluster.runFor(plan.electionNs());
+    final SimulatedNode next = awaitLeader();
+    final List<Member> joiners =
+        cluster.configuration().members().stream()
+            .filter(member -> old.indexOf(member.id()) < 0)
+            .toList();
+    if (next == null || joiners.size() < 2) {
+      return;
+    }
+    final Member leaving =
+        random.nextBoolean() ? joiners.get(0) : any(cluster.configuration().members());
+    if (random.nextBoolean()) {
+      operator.replace(next, leaving, joiners.get(1));
+    } else {
+      operator.replace(next, leaving.id());
+    }
+    cluster.runUntil(() -> !operator.requests().isReplacing(), TIMEOUTS * plan.electionNs());
   }
 
   /** Stalls the leader's fetch of a snapshot, while two changes remove and forget all its peers. */

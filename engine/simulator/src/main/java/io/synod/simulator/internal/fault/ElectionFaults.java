@@ -6,12 +6,15 @@ import io.synod.paxos.internal.Member;
 import io.synod.paxos.internal.Quorums;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
+import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
@@ -21,9 +24,11 @@ public final class ElectionFaults {
   private static final int MAX_SYNCS = 30;
   private static final int FALSE_NUMBER = 1_000;
   private static final long FALSE_INSTANCE = 1L << 50;
+  private static final long FALSE_INCARNATION = 1L << 40;
 
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
+  private final FaultInjector faults;
   private final Set<Integer> dead;
   private final ClientLoad commands;
   private final SeededRandom random;
@@ -31,10 +36,12 @@ public final class ElectionFaults {
   public ElectionFaults(
       final SimulationPlan plan,
       final SimulatedCluster cluster,
+      final FaultInjector faults,
       final Set<Integer> dead,
       final ClientLoad commands) {
     this.plan = plan;
     this.cluster = cluster;
+    this.faults = faults;
     this.dead = dead;
     this.commands = commands;
     random = plan.random("election faults");
@@ -43,6 +50,9 @@ public final class ElectionFaults {
   public void attempt() {
     if (plan.has(Fault.SLOW_ELECTION)) {
       electOnSlowDisks();
+    }
+    if (plan.has(Fault.FALSE_CLAIM)) {
+      sendFalseNumbers();
     }
     // The simulated operator acts on what the nodes believe, and cannot tell a false configuration.
     if (plan.has(Fault.FALSE_CLAIM) && !plan.has(Fault.RECONFIGURATION)) {
@@ -59,6 +69,59 @@ public final class ElectionFaults {
     }
     live().forEach(node -> node.disk().syncDelayNs(MILLISECOND / 10, MILLISECOND));
     commands.commit(1, "the disks were slow");
+  }
+
+  /** Repeats a real heartbeat with a distant tail or incarnation, and acknowledges it falsely. */
+  private void sendFalseNumbers() {
+    final Message.Heartbeat real = awaitHeartbeat();
+    if (real == null) {
+      return;
+    }
+    final SimulatedNode leader = cluster.node(Ballot.nodeId(real.ballot()));
+    for (final SimulatedNode node : live()) {
+      if (node != leader && node.isUp() && leader.isUp()) {
+        cluster.act(node, () -> repeatFalsely(real, node));
+        cluster.act(
+            leader,
+            () ->
+                leader
+                    .replica()
+                    .onAccepted(node.id(), FALSE_INCARNATION, real.ballot(), real.tail(), 0, 0));
+      }
+    }
+    cluster.runFor(plan.electionNs());
+    commands.commit(1, "heartbeats and acknowledgements had false numbers");
+  }
+
+  /** Returns the next heartbeat after it has had time to arrive, or null if none is sent. */
+  private Message.Heartbeat awaitHeartbeat() {
+    final List<Message.Heartbeat> sent = new ArrayList<>();
+    faults.restrict(
+        (from, to, message) -> {
+          if (message instanceof Message.Heartbeat heartbeat && !dead.contains(from)) {
+            sent.add(heartbeat);
+          }
+          return true;
+        });
+    cluster.runUntil(() -> !sent.isEmpty(), plan.electionNs());
+    faults.rejoin();
+    cluster.runFor(2 * MILLISECOND);
+    return sent.isEmpty() ? null : sent.get(0);
+  }
+
+  private void repeatFalsely(final Message.Heartbeat real, final SimulatedNode to) {
+    final boolean accuses = random.nextBoolean();
+    final long[] incarnations = new long[accuses ? real.incarnations().size() : 0];
+    Arrays.fill(incarnations, FALSE_INCARNATION);
+    to.replica()
+        .onHeartbeat(
+            Ballot.nodeId(real.ballot()),
+            real.ballot(),
+            real.firstInstanceOfBallot(),
+            real.chosenThrough(),
+            accuses ? real.tail() : FALSE_INSTANCE,
+            real.sequence(),
+            incarnations);
   }
 
   private void makeFalseClaims() {

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Changes the configuration at random while the other faults occur. Most changes go through the
@@ -91,13 +92,13 @@ public final class Operator {
       wipe(drawMember(cluster.configuration(), member -> true));
     }
     final SimulatedNode leader = cluster.leader();
-    if (leader == null || !leader.runs() || randomChanges == MAX_RANDOM_CHANGES) {
+    if (leader == null || !leader.runs() || randomChanges >= MAX_RANDOM_CHANGES) {
       return;
     }
     switch (random.nextInt(12)) {
       case 0, 1, 2 -> randomChanges += start(leader, draw(leader)) ? 1 : 0;
       case 3 -> requests.repeat(leader);
-      case 4 -> replace(leader);
+      case 4 -> replace(leader, drawReplaced(leader.replica().status().configuration()));
       default -> {
         // Most rounds leave the configuration alone.
       }
@@ -284,13 +285,8 @@ public final class Operator {
                 base.members().stream()
                     .<Edit>map(member -> new Edit.Remove(member.id()))
                     .toList()));
-    // These replacements have already been made, or name the address of a member that is needed.
-    for (int id = 1; id <= base.highestId(); id++) {
-      if (base.indexOf(id) < 0) {
-        mistakes.add(List.of(new Edit.Replace(id, leader.address())));
-      }
-    }
-    if (!base.quorums().equals(Quorums.majority(base.quorums().acceptors()))) {
+    needlessReplacements(base, leader).forEach(edit -> mistakes.add(List.of(edit)));
+    if (!hasMajorities(base)) {
       // These quorums need more than one voter.
       mistakes.add(
           base.members().stream()
@@ -300,6 +296,32 @@ public final class Operator {
               .toList());
     }
     return mistakes;
+  }
+
+  /** Returns replacements that have been made, keep the node, or name a needed member's address. */
+  private static List<Edit> needlessReplacements(final Configuration base, final Member leader) {
+    final List<Edit> edits = new ArrayList<>();
+    for (int id = 1; id <= base.highestId(); id++) {
+      if (base.indexOf(id) < 0) {
+        edits.add(new Edit.Replace(id, leader.address()));
+      }
+    }
+    for (final Member member : base.members()) {
+      final int predecessor = member.predecessor().id();
+      if (predecessor > 0
+          && base.indexOf(predecessor) < 0
+          && successors(base, predecessor).noneMatch(each -> each.predecessor().isPending())) {
+        edits.add(new Edit.Replace(predecessor, ""));
+      }
+      if (successors(base, member.id()).findAny().isEmpty()) {
+        edits.add(new Edit.Replace(member.id(), member.takesPart() ? leader.address() : ""));
+      }
+    }
+    return edits;
+  }
+
+  private static Stream<Member> successors(final Configuration base, final int id) {
+    return base.members().stream().filter(member -> member.predecessor().id() == id);
   }
 
   private void edit(final Draft draft, final SimulatedNode leader) {
@@ -369,13 +391,10 @@ public final class Operator {
    * Asks for a replacement. If the old node does not answer, the coordinator removes it first, so
    * the budget must allow that. A lost node's replacement may take its address.
    */
-  private void replace(final SimulatedNode leader) {
+  void replace(final SimulatedNode leader, final int id) {
     final Configuration base = leader.replica().status().configuration();
-    final boolean isLost = budget.lost().stream().anyMatch(id -> base.indexOf(id) >= 0);
-    final int id = isLost ? plan.fragile() : drawMember(base, member -> true);
-    final boolean hasMajorities =
-        base.quorums().equals(Quorums.majority(base.quorums().acceptors()));
-    if (hasMajorities
+    final boolean isLost = budget.lost().contains(id);
+    if (hasMajorities(base)
         && budget.needed().size() == 1
         && allows(draft(leader).remove(id).add(true))
         && allows(draft(leader).add(true))) {
@@ -383,14 +402,42 @@ public final class Operator {
       final boolean keepsAddress = isLost && random.nextBoolean() && base.member(id).isAcceptor();
       final String address = keepsAddress ? "" : clients.contexts().newAddress();
       randomChanges++;
-      clients.supply(COMMANDS_PER_CHANGE);
-      requests.send(
-          leader,
-          new ChangeRequest(
-              ++lastRequestId,
-              base.number(),
-              8 * plan.electionNs(),
-              List.of(new Edit.Replace(id, address))));
+      requestReplacement(leader, id, address);
     }
+  }
+
+  /** Asks for an observer to take the place of a server or of another observer. */
+  void replace(final SimulatedNode leader, final Member old, final Member observer) {
+    final Draft draft = draft(leader).remove(old.id());
+    if (old.isServer()) {
+      draft.promote(observer.id());
+    }
+    if ((old.isServer() || !old.takesPart())
+        && old.id() != observer.id()
+        && cluster.node(observer.id()).isUp()
+        && hasMajorities(draft.base())
+        && allows(draft)) {
+      budget.onRequested(draft.build(0, 0));
+      requestReplacement(leader, old.id(), observer.address());
+    }
+  }
+
+  private void requestReplacement(final SimulatedNode leader, final int id, final String address) {
+    clients.supply(COMMANDS_PER_CHANGE);
+    requests.send(
+        leader,
+        new ChangeRequest(
+            ++lastRequestId,
+            leader.replica().status().configuration().number(),
+            8 * plan.electionNs(),
+            List.of(new Edit.Replace(id, address))));
+  }
+
+  private int drawReplaced(final Configuration base) {
+    return drawMember(base, member -> budget.lost().contains(member.id()));
+  }
+
+  private static boolean hasMajorities(final Configuration configuration) {
+    return configuration.quorums().equals(Quorums.majority(configuration.quorums().acceptors()));
   }
 }

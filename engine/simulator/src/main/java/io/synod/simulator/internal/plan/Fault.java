@@ -102,7 +102,7 @@ public enum Fault {
   WRONG_CLOCK(0.15),
   /** After the other faults, a leader must be elected while an fsync takes several timeouts. */
   SLOW_ELECTION(0.1),
-  /** After the other faults, nodes get messages with the highest round or a false configuration. */
+  /** After the other faults, nodes get messages with distant numbers or a false configuration. */
   FALSE_CLAIM(0.1),
   /** Operations on snapshot files fail or corrupt data, and compacted logs cannot be deleted. */
   SNAPSHOT_ERROR(0.25),
@@ -132,6 +132,9 @@ public enum Fault {
   ABSENT_MEMBER(RECONFIGURATION),
   /** New nodes join and take the place of some or all of the old ones. */
   MIGRATION(RECONFIGURATION),
+
+  /** Members are replaced by new nodes, or by observers that have joined before. */
+  REPLACEMENT(RECONFIGURATION),
   /** The coordinator is asked for changes that it must reject. */
   RISKY_REQUEST(RECONFIGURATION);
 

@@ -101,6 +101,12 @@ public record SimulationPlan(
   private static final int RUNS_PER_LONG_RUN = 128;
 
   private static final int LONG_RUN_ROUNDS = 12;
+
+  /**
+   * A long run has about this many times the instances, and each checkpoint copies 1,000 replies.
+   */
+  private static final int LONG_RUN_CHECKPOINT_FACTOR = 32;
+
   private static final int LONG_RUN_COMMANDS = 6000;
   private static final int LONG_RUN_WINDOW = 1 << 10;
   private static final int LONG_RUN_WINDOW_BYTES = 1 << 17;
@@ -181,7 +187,7 @@ public record SimulationPlan(
         (1 + random.nextInt(isLong ? 3 : 20)) * MILLISECOND,
         (50 + random.nextInt(400)) * MILLISECOND,
         (1 + random.nextInt(5)) * MILLISECOND,
-        1 + random.nextInt(32),
+        (1 + random.nextInt(32)) * (isLong ? LONG_RUN_CHECKPOINT_FACTOR : 1),
         (5 + random.nextInt(25)) * (isLong ? LONG_RUN_ROUNDS : 1),
         (10 + random.nextInt(290)) * MILLISECOND,
         faults,
@@ -374,7 +380,7 @@ public record SimulationPlan(
     return hasCustomWorkload() ? MAX_CUSTOM_REPLY_LENGTH : MAX_WORKLOAD_REPLY_LENGTH;
   }
 
-  /** In one run of eight, every node has a different limit, small enough to evict replies. */
+  /** In some runs, every node has a different limit, small enough to evict replies. */
   public long replyCacheBytes(final int node) {
     return hasSmallReplyCache()
         ? ReplyCache.MIN_LIMIT + random("reply cache " + node).nextLong(128L * clients)
@@ -383,7 +389,7 @@ public record SimulationPlan(
 
   /** Scenarios and other runs without faults never lose a reply. */
   private boolean hasSmallReplyCache() {
-    return !faults.isEmpty() && oneIn(8, "small reply cache");
+    return !faults.isEmpty() && oneIn(has(Fault.SLOW_CLIENT) ? 2 : 8, "small reply cache");
   }
 
   public boolean has(final Fault fault) {

@@ -431,7 +431,7 @@ public final class SimulationRun {
     await(this::isCaughtUp, "the partial partition ended");
     new WrongClock(plan, cluster, checker, dead, this::commit).attempt();
     await(this::isCaughtUp, "a clock went wrong");
-    new ElectionFaults(plan, cluster, dead, this::commit).attempt();
+    new ElectionFaults(plan, cluster, faults, dead, this::commit).attempt();
     await(this::isCaughtUp, "an election was disturbed");
     DivergedNode.attempt(plan, cluster, clients, dead);
     if (plan.has(Fault.RECONFIGURATION)) {
