@@ -45,6 +45,11 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   Map.entry(
                       "Log.export: exportableAfter =",
                       "needs a record that decays after a restart, as in LogTest"),
+                  Map.entry(
+                      "ReplicaState.blockingReason: return \"has seen", "needs millions of elections"),
+                  Map.entry(
+                      "ReproposalPlan.truncateAfter: size--",
+                      "needs a promise of records that were never written"),
                   Map.entry("ReplicaInbox.onReject: return;", "needs a defective peer"),
                   Map.entry("ReplicaInbox.onLearn: return;", "needs a defective peer"),
                   Map.entry(
@@ -62,6 +67,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "MembershipWatch",
                   "ConfigurationGossip"),
               Map.ofEntries(
+                  Map.entry("MembershipWatch.revoked:", "only the host calls it"),
                   Map.entry("MembershipWatch.heard:", "only the host calls it"),
                   Map.entry("MembershipWatch.isLost:", "only the host calls it"))),
           new ProtocolArea(
@@ -100,14 +106,22 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "ReplyCache",
                   "CommandApplier"),
               Map.of(
-                  "ReplyCache.maxMemory:", "only the host's memory budget calls it",
-                  "ReplyCache.allocatedBytes:", "only tests call it",
-                  "ReplyCache.allocate:", "only selects the kind of memory",
-                  "CommandApplier.CommandApplier: this(", "only offline tools and tests call it",
+                  "ReplyCache.maxMemory:",
+                  "only the host's memory budget calls it",
+                  "ReplyCache.allocatedBytes:",
+                  "only tests call it",
+                  "SessionReplies.visitedPages:",
+                  "only tests call it",
+                  "CommandApplier.resendReply: replies.onReplyTooLong",
+                  "the simulated nodes have one limit, which every reply keeps",
+                  "ReplyCache.allocate:",
+                  "only selects the kind of memory",
+                  "CommandApplier.CommandApplier: this(",
+                  "only offline tools and tests call it",
                   "CommandApplier.apply: versions.check",
-                      "JaCoCo does not count a call that throws",
+                  "JaCoCo does not count a call that throws",
                   "CommandApplier.firstCached: return 0",
-                      "a slow client is evicted long before its session can expire")),
+                  "a slow client is evicted long before its session can expire")),
           new ProtocolArea(
               "reads",
               List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),

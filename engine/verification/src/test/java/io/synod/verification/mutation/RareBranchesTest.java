@@ -55,13 +55,16 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Tag("simulation")
 class RareBranchesTest {
-  private static final int SEEDS = Integer.getInteger("synod.test.coverageSeeds", 400);
+  private static final int SEEDS = Integer.getInteger("synod.test.coverageSeeds", 200);
 
   /**
-   * If a branch is still unreached, the campaign continues up to this seed. Otherwise every change
-   * of the simulator could fail the test by chance.
+   * While a branch is still unreached, the campaign continues with that branch's {@link
+   * BranchBias}, up to this seed. The limit is high because every change of the code gives each
+   * seed another run.
    */
-  private static final int MAX_SEEDS = Integer.getInteger("synod.test.maxCoverageSeeds", 4 * SEEDS);
+  private static final int MAX_SEEDS = Integer.getInteger("synod.test.maxCoverageSeeds", 3000);
+
+  private static final int SEEDS_PER_CHECK = 10;
 
   /** Faults that every run has, for work on one situation. */
   private static final List<String> FAULTS =
@@ -92,6 +95,7 @@ class RareBranchesTest {
   private final ExecutionDataStore campaign = new ExecutionDataStore();
   private final AtomicLong lastSeed = new AtomicLong();
   private final AtomicLong seedsDone = new AtomicLong();
+  private volatile List<Branch> missed = List.of();
   private volatile boolean isComplete;
   private final List<String> report = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
@@ -141,17 +145,19 @@ class RareBranchesTest {
     try {
       final ObjIntConsumer<String> situations =
           (name, count) -> seedsBySituation.merge(name, count, Integer::sum);
-      final SeedRunner runner =
-          new SeedRunner(new MutantLoader(instrumented), CountedRuns.class, FAULTS, situations);
+      final ClassLoader loader = new MutantLoader(instrumented);
       for (long seed = lastSeed.incrementAndGet();
           seed <= MAX_SEEDS && !isComplete;
           seed = lastSeed.incrementAndGet()) {
-        final String violation = runner.violation(seed);
+        final List<String> faults = faultsOf(seed);
+        final String violation =
+            new SeedRunner(loader, CountedRuns.class, faults, situations).violation(seed);
         if (violation != null) {
-          fail("./ops/synod simulate --seed " + seed + ": " + violation);
+          final String option = faults.isEmpty() ? "" : " --fault " + String.join(",", faults);
+          fail("./ops/synod simulate --seed " + seed + option + ": " + violation);
         }
         count(take(data));
-        if (seedsDone.incrementAndGet() % 50 == 0) {
+        if (seedsDone.incrementAndGet() % SEEDS_PER_CHECK == 0) {
           checkProgress();
         }
       }
@@ -159,6 +165,13 @@ class RareBranchesTest {
       runtime.shutdown();
     }
     return null;
+  }
+
+  private List<String> faultsOf(final long seed) {
+    final List<Branch> targets = missed;
+    return seed <= SEEDS || targets.isEmpty()
+        ? FAULTS
+        : BranchBias.faultsFor(targets.get((int) (seed % targets.size())).text());
   }
 
   /** Returns what has been executed since the last call. */
@@ -176,7 +189,7 @@ class RareBranchesTest {
   private void count(final ExecutionDataStore executions) throws IOException {
     lines(executions, ProtocolArea::contains)
         .forEach((line, isReached) -> seedsByLine.merge(line, isReached ? 1 : 0, Integer::sum));
-    synchronized (campaign) {
+    synchronized (this) {
       executions.accept(campaign);
     }
   }
@@ -205,11 +218,16 @@ class RareBranchesTest {
     return lines;
   }
 
-  private void checkProgress() {
-    final long missed =
-        rareBranches().values().stream().flatMap(List::stream).filter(Branch::isMissed).count();
-    System.out.println(seedsDone + "/" + SEEDS + " seeds, " + missed + " branches not reached");
-    isComplete = missed == 0 && seedsDone.get() >= SEEDS;
+  private synchronized void checkProgress() throws IOException {
+    missed =
+        rareBranches().values().stream().flatMap(List::stream).filter(Branch::isMissed).toList();
+    System.out.println(
+        seedsDone + "/" + SEEDS + " seeds, " + missed.size() + " branches not reached");
+    isComplete =
+        missed.isEmpty()
+            && seedsDone.get() >= SEEDS
+            && (seedsDone.get() >= 3L * SEEDS
+                || packageShares().entrySet().stream().noneMatch(RareBranchesTest::isTooLow));
   }
 
   private Map<String, List<Branch>> rareBranches() {
@@ -271,23 +289,30 @@ class RareBranchesTest {
     return lines;
   }
 
-  private void reportPackages() throws IOException {
-    report.add("");
-    lines(campaign, type -> true).entrySet().stream()
+  private Map<String, Double> packageShares() throws IOException {
+    return lines(campaign, type -> true).entrySet().stream()
         .collect(
             Collectors.groupingBy(
                 line -> line.getKey().packageName().replace('/', '.'),
                 TreeMap::new,
-                Collectors.averagingInt(line -> line.getValue() ? 1 : 0)))
-        .forEach(
-            (name, share) -> {
-              report.add(
-                  String.format(Locale.ROOT, "%5.1f%% of the lines of %s", 100 * share, name));
-              // Only the host reads the warnings and the probes.
-              if (share < MIN_PACKAGE_COVERAGE && !name.endsWith(".health")) {
-                fail("the campaign reaches too little of " + name);
-              }
-            });
+                Collectors.averagingInt(line -> line.getValue() ? 1 : 0)));
+  }
+
+  private static boolean isTooLow(final Map.Entry<String, Double> share) {
+    // Only the host reads the warnings and the probes.
+    return share.getValue() < MIN_PACKAGE_COVERAGE && !share.getKey().endsWith(".health");
+  }
+
+  private void reportPackages() throws IOException {
+    report.add("");
+    for (final Map.Entry<String, Double> share : packageShares().entrySet()) {
+      report.add(
+          String.format(
+              Locale.ROOT, "%5.1f%% of the lines of %s", 100 * share.getValue(), share.getKey()));
+      if (isTooLow(share)) {
+        fail("the campaign reaches too little of " + share.getKey());
+      }
+    }
   }
 
   private synchronized void fail(final String problem) {
