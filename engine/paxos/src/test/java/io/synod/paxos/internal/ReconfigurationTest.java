@@ -173,7 +173,8 @@ class ReconfigurationTest {
 
     cluster.lose(message -> message.is("accepted"));
     cluster.elect(adopter);
-    assertEquals(3, cluster.replica(adopter).proposedThrough(), "the change is the last proposal");
+    assertEquals(
+        3, cluster.replica(adopter).status().proposedThrough(), "the change is the last proposal");
     cluster.heal();
     cluster.settle();
 

@@ -16,9 +16,11 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
               .reach(
                   "Follower.forget",
                   "Follower.checkIncarnation",
+                  "Learner.indexOf",
                   "Progress",
                   "ConfigurationGossip"),
-          with(Fault.COMPETING_CHANGES)
+          // CRASH_HOST selects a cluster that can elect a leader without the previous one.
+          with(Fault.COMPETING_CHANGES, Fault.CRASH_HOST)
               .reach(
                   "ReproposalPlan",
                   "CHANGES_COMPETED",
@@ -27,35 +29,36 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
                   "CHANGE_ADOPTED"),
           with(Fault.INTERRUPTED_CHANGE, Fault.DISK_CORRUPTION)
               .reach("CHANGE_CORRUPTED", "Learner.apply"),
-          with(Fault.INTERRUPTED_CHANGE)
+          with(Fault.INTERRUPTED_CHANGE, Fault.CRASH_HOST)
               .reach("Leader.proposeChange", "HOST_CRASHED", "VoteRecovery", "Replica.start"),
-          with(Fault.HOLES_BEFORE_CHANGE, Fault.DISK_CORRUPTION, Fault.LATENT_SECTOR_ERROR)
+          with(
+                  Fault.HOLES_BEFORE_CHANGE,
+                  Fault.DISK_CORRUPTION,
+                  Fault.LATENT_SECTOR_ERROR,
+                  Fault.PARTITION)
               .reach(
                   "SEAL_DELAYED",
                   "Log.isSealDelayed",
                   "Learner.onLearn",
                   "SnapshotManager.replaceCorrupt"),
-          with(Fault.INTERRUPTED_REQUEST).reach("ChangeCoordinator"),
+          with(Fault.INTERRUPTED_REQUEST, Fault.CRASH_HOST).reach("ChangeCoordinator"),
           with(Fault.REPLACEMENT).reach("ChangePlanner"),
           with(Fault.RISKY_REQUEST, Fault.UPGRADE)
               .reach("ChangeCheck", "CHANGED_WHILE", "REJECTED_FOR"),
           with(Fault.ABSENT_MEMBER, Fault.MIGRATION)
-              .reach("MembershipWatch", "Learner.indexOf", "REMOVED_NODE", "UNKNOWN_MEMBER"),
-          with(Fault.MIGRATION, Fault.PREFERRED_LEADER).reach("PREFERRED_LEADER"),
+              .reach("MembershipWatch", "REMOVED_NODE", "UNKNOWN_MEMBER"),
+          with(Fault.MIGRATION, Fault.PREFERRED_LEADER)
+              .reach(
+                  "PREFERRED_LEADER",
+                  "TransferCoordinator.betterPreferred",
+                  "TransferCoordinator.bestPeer"),
           with(Fault.MIGRATION, Fault.WIPED_DISK).reach("VOTER_WIPED", "WITNESS", "GROWN"),
-          with(
-                  Fault.CAMPAIGN,
-                  Fault.REPLAY,
-                  Fault.REORDERING,
-                  Fault.LOSS,
-                  Fault.LONG_DELAYS,
-                  Fault.CRASH_IN_STEP)
-              .reach("Promises.addPage", "Promises.isOlder"),
+          with(Fault.VOTE_GAP, Fault.REORDERING).reach("Promises.addPage", "Promises.isOlder"),
           with(Fault.DISK_CORRUPTION, Fault.CORRUPT_VOTE, Fault.CRASH)
               .reach("Promises", "Leader.start", "Leader.sendUnsent", "Log."),
           with(Fault.CAMPAIGN, Fault.LOSS, Fault.REFUSED_SENDS, Fault.FULL_DISK, Fault.VOTE_GAP)
               .reach("Leader.", "Follower", "Learner", "CatchUpServer"),
-          with(Fault.LEADERSHIP_TRANSFER, Fault.REFUSED_SENDS, Fault.LOSS, Fault.CRASH)
+          with(Fault.LEADERSHIP_TRANSFER, Fault.CRASH)
               .reach("LeadershipTransfer", "TransferCoordinator"),
           with(Fault.RECONFIGURATION, Fault.SLOW_SNAPSHOT, Fault.SNAPSHOT_ERROR).reach("Snapshot"),
           with(Fault.GREEDY_CLIENT).reach("SessionAdmission", "SessionExpiry", "QueryApplier"),

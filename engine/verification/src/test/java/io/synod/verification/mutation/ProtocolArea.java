@@ -46,7 +46,8 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                       "Log.export: exportableAfter =",
                       "needs a record that decays after a restart, as in LogTest"),
                   Map.entry(
-                      "ReplicaState.blockingReason: return \"has seen", "needs millions of elections"),
+                      "ReplicaState.blockingReason: return \"has seen",
+                      "needs millions of elections"),
                   Map.entry(
                       "ReproposalPlan.truncateAfter: size--",
                       "needs a promise of records that were never written"),

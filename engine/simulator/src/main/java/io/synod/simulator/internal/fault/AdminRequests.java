@@ -126,6 +126,10 @@ public final class AdminRequests {
                             || random.nextInt(8) == 0
                             || cluster.members().size() == 1)
                 .id();
+    requestTransfer(node, successor);
+  }
+
+  void requestTransfer(final SimulatedNode node, final int successor) {
     watch(
         node,
         "a leadership transfer",

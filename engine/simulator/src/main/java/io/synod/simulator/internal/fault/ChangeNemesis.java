@@ -488,6 +488,9 @@ final class ChangeNemesis {
     }
     final Member leaving =
         random.nextBoolean() ? joiners.get(0) : any(cluster.configuration().members());
+    if (leaving.id() != next.id() && cluster.node(leaving.id()).isUp() && random.nextInt(3) == 0) {
+      cluster.crash(leaving.id());
+    }
     if (random.nextBoolean()) {
       operator.replace(next, leaving, joiners.get(1));
     } else {

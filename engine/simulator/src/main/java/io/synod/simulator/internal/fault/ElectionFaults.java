@@ -86,6 +86,7 @@ public final class ElectionFaults {
             () ->
                 leader
                     .replica()
+                    .inbox()
                     .onAccepted(node.id(), FALSE_INCARNATION, real.ballot(), real.tail(), 0, 0));
       }
     }
@@ -98,7 +99,9 @@ public final class ElectionFaults {
     final List<Message.Heartbeat> sent = new ArrayList<>();
     faults.restrict(
         (from, to, message) -> {
-          if (message instanceof Message.Heartbeat heartbeat && !dead.contains(from)) {
+          if (message instanceof Message.Heartbeat heartbeat
+              && heartbeat.sequence() != 0
+              && !dead.contains(from)) {
             sent.add(heartbeat);
           }
           return true;
@@ -114,6 +117,7 @@ public final class ElectionFaults {
     final long[] incarnations = new long[accuses ? real.incarnations().size() : 0];
     Arrays.fill(incarnations, FALSE_INCARNATION);
     to.replica()
+        .inbox()
         .onHeartbeat(
             Ballot.nodeId(real.ballot()),
             real.ballot(),
@@ -125,8 +129,14 @@ public final class ElectionFaults {
   }
 
   private void makeFalseClaims() {
-    if (random.nextBoolean()) {
+    // Only a node without a leader considers a claim.
+    final int kind = random.nextInt(3);
+    if (kind == 0) {
       restartAll();
+    } else if (kind == 1) {
+      faults.restrict((from, to, message) -> false);
+      cluster.runFor(2 * plan.electionNs());
+      faults.rejoin();
     }
     final Configuration real = cluster.configuration();
     final int sender = SimulationPlan.draw(real, Member::isProposer, random);

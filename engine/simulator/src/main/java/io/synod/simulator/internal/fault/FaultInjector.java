@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.internal.Configuration;
+import io.synod.server.internal.group.TransferCoordinator;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.client.SimulatedClients;
@@ -27,6 +28,7 @@ public final class FaultInjector {
   private static final double MAX_SHARE = 0.3;
   private static final double MAX_TAIL = 0.1;
   private static final double MAX_ERROR_RATE = 0.1;
+  private static final int MAX_RANGES_PER_PAGE = 3;
 
   private final SimulationPlan plan;
   private final FaultBudget budget;
@@ -72,7 +74,7 @@ public final class FaultInjector {
     corruptVote = new CorruptVote(plan, cluster, operator);
     laggingSuccessor = new LaggingSuccessor(plan, cluster, clients);
     tornTail = new TornTailFault(plan, cluster, clients);
-    cluster.network().rangesPerPage(1 + random.nextInt(3));
+    cluster.network().rangesPerPage(1 + random.nextInt(MAX_RANGES_PER_PAGE));
     cluster.network().remembers(plan.has(Fault.REPLAY) || plan.has(Fault.DUPLICATION));
   }
 
@@ -243,7 +245,13 @@ public final class FaultInjector {
     if (plan.has(Fault.VOTE_GAP) && random.nextInt(8) == 0) {
       withLeader(this::leaveGap);
     }
-    if (plan.has(Fault.DISK_CORRUPTION) && plan.fragile() > 0 && random.nextInt(32) == 0) {
+    if (plan.has(Fault.VOTE_GAP) && plan.has(Fault.REORDERING) && random.nextInt(16) == 0) {
+      withLeader(this::scatterPromises);
+    }
+    if (plan.has(Fault.LEADERSHIP_TRANSFER) && random.nextInt(32) == 0) {
+      withLeader(this::hinderTransfer);
+    }
+    if (plan.has(Fault.DISK_CORRUPTION) && plan.fragile() > 0 && random.nextInt(16) == 0) {
       withLeader(this::leaveFragileBehind);
     }
     if (plan.has(Fault.PARTITIONED_LEADER) && random.nextInt(3) == 0) {
@@ -291,6 +299,41 @@ public final class FaultInjector {
     }
     cluster.runFor(3 * plan.electionNs());
     cluster.nodes().forEach(this::changeDisk);
+  }
+
+  /**
+   * Loses every second proposal, so that the next promises have several pages. Only their first
+   * pages arrive, repeatedly and out of order.
+   */
+  private void scatterPromises(final SimulatedNode leader) {
+    final SimulatedNetwork network = cluster.network();
+    network.filter(
+        (from, to, message) ->
+            !(message instanceof Message.Accept accept && accept.instance() % 2 == 0));
+    for (int i = 0; i < 2 * (MAX_RANGES_PER_PAGE + 1); i++) {
+      operator.proposeFiller(leader);
+    }
+    cluster.runFor(plan.retryNs());
+    network
+        .delayNs(10_000, 3 * plan.retryNs())
+        .faults(0, MAX_SHARE, 0, 0)
+        .ordered(false)
+        .filter(
+            (from, to, message) ->
+                from != leader.id()
+                    && !(message instanceof Message.Promise promise && promise.page() > 0));
+    cluster.runFor(3 * plan.electionNs());
+  }
+
+  /** Back-pressures a leader's resignation, and then lets no successor be elected for a while. */
+  private void hinderTransfer(final SimulatedNode leader) {
+    cluster
+        .network()
+        .refuses((from, message) -> message instanceof Message.Resign && random.nextBoolean())
+        .filter((from, to, message) -> !(message instanceof Message.Prepare));
+    admin.requestTransfer(leader, TransferCoordinator.ANY);
+    cluster.runFor(5 * plan.electionNs());
+    cluster.network().refuses((from, message) -> false);
   }
 
   /** Cuts the fragile node off until it must install a snapshot, which its disk then loses. */

@@ -95,6 +95,12 @@ final class InterruptedRequest {
       operator.propose(cluster.leader(), operator.draw(cluster.leader()), () -> {});
       cluster.runFor(plan.electionNs());
     }
+    final SimulatedNode successor = cluster.leader();
+    if (successor != null && successor != leader) {
+      final long lastChange = cluster.configuration().instance();
+      operator.fillUntil(
+          successor, () -> successor.replica().prefix().compactedThrough() > lastChange);
+    }
     cluster.runFor((random.nextInt(4) == 0 ? LONG_TIMEOUTS : 1) * plan.electionNs());
     cluster.network().filter((from, to, message) -> true);
     cluster.runFor(2 * plan.electionNs());
