@@ -4,6 +4,7 @@ import io.synod.paxos.internal.ClusterTerms;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.LeaseTerms;
 import io.synod.paxos.internal.Member;
+import io.synod.paxos.internal.Predecessor;
 import io.synod.paxos.internal.Quorums;
 import io.synod.paxos.internal.Role;
 import io.synod.server.internal.config.NodeSettings;
@@ -96,7 +97,8 @@ final class Draft {
       put(
           member
               .withRoles(member.isLearner() ? EnumSet.allOf(Role.class) : Set.of(Role.ACCEPTOR))
-              .withDiskId(cluster.node(id).diskId()));
+              .withDiskId(cluster.node(id).diskId())
+              .withPredecessor(new Predecessor(member.predecessor().id(), Set.of())));
       edits.add(new Edit.Promote(id));
     }
     return this;
