@@ -30,7 +30,7 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
           with(Fault.INTERRUPTED_CHANGE, Fault.DISK_CORRUPTION)
               .reach("CHANGE_CORRUPTED", "Learner.apply"),
           with(Fault.INTERRUPTED_CHANGE, Fault.CRASH_HOST)
-              .reach("Leader.proposeChange", "HOST_CRASHED", "VoteRecovery", "Replica.start"),
+              .reach("Leader.proposeChange", "HOST_CRASHED", "VoteRecovery", "ReplicaState.start"),
           with(
                   Fault.HOLES_BEFORE_CHANGE,
                   Fault.DISK_CORRUPTION,

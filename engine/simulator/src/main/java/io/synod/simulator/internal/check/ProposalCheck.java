@@ -71,6 +71,11 @@ final class ProposalCheck {
     final Map<Long, byte[]> earlier = new HashMap<>(proposed.get(accept.instance()));
     cast.forEach((ballot, of) -> earlier.put(ballot, of.value()));
     earlier.putAll(recorded.getOrDefault(accept.instance(), Map.of()));
+    // This comes first, because the no-op of the ballot that has passed the change also allows it.
+    if (accept.value().length == 0 && isVoidChange(earlier, promised, cast, accept)) {
+      cluster.history().note(ChangeFeature.CHANGE_VOIDED, true);
+      return true;
+    }
     for (final Map.Entry<Long, byte[]> entry : earlier.entrySet()) {
       if (entry.getKey() > floor
           && entry.getKey() < accept.ballot()
@@ -78,10 +83,6 @@ final class ProposalCheck {
           && quorumBelow(promised, cast, accept.ballot(), entry.getKey())) {
         return true;
       }
-    }
-    if (accept.value().length == 0 && isVoidChange(earlier, promised, cast, accept)) {
-      cluster.history().note(ChangeFeature.CHANGE_VOIDED, true);
-      return true;
     }
     final Chosen decided = chosen.get(accept.instance());
     return decided != null
@@ -98,6 +99,9 @@ final class ProposalCheck {
       final long promised,
       final Map<Long, Votes> cast,
       final Message.Accept accept) {
+    if (earlier.values().stream().allMatch(value -> ConfigurationHistory.parse(value) == null)) {
+      return false;
+    }
     final long passed =
         votes.entrySet().stream()
             .filter(later -> later.getKey() > accept.instance())

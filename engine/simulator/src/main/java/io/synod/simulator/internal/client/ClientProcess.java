@@ -120,6 +120,12 @@ class ClientProcess implements ConnectionListener {
     core.close();
   }
 
+  /** Closes the client, but leaves its session open for a successor. */
+  final void detach() {
+    core.detach();
+    kill();
+  }
+
   /** Ends the process without telling the cluster. */
   final void kill() {
     isStopped = true;

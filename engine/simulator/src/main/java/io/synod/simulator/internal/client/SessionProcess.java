@@ -118,6 +118,9 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
     if (!offer(command)) {
       return false;
     }
+    if (!core().isInFlight(sequence) || !core().hasInFlightCommands()) {
+      throw failure("an accepted command is not in flight: " + name(sequence));
+    }
     if (isOwner) {
       session.unanswered.put(session.nextSequence++, command);
       environment.recorder().onInvoke(client, session.id(), sequence, command);

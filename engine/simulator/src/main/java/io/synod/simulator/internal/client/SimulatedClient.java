@@ -246,6 +246,8 @@ public final class SimulatedClient {
       predecessor = process;
     } else if (canResume && random.nextInt(8) == 0) {
       process.close();
+    } else if (canResume && random.nextInt(4) == 0) {
+      process.detach();
     } else {
       process.kill();
     }

@@ -3,7 +3,7 @@ package io.synod.simulator.internal.cluster;
 import io.synod.codec.internal.frame.DropReason;
 import io.synod.codec.internal.frame.WireChecksum;
 import io.synod.codec.internal.peer.Durability;
-import io.synod.codec.internal.peer.MessageHeaderDecoder;
+import io.synod.codec.internal.peer.MessageHeaderEncoder;
 import io.synod.codec.internal.peer.SenderEncoder;
 import io.synod.paxos.internal.Configuration;
 import io.synod.paxos.internal.Member;
@@ -49,6 +49,8 @@ public final class PeerEndpoint extends MessageOutput
     /** Called after the node has handled a valid message. */
     void afterReceive(int from, Message message);
   }
+
+  private record Falsehood(String flaw, Runnable write) {}
 
   /** Aeron's default time without a status message after which a publication is disconnected. */
   public static final long CONNECTION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
@@ -126,26 +128,36 @@ public final class PeerEndpoint extends MessageOutput
   @Override
   public MessageCorruptor.Flawed stray(final byte[] original, final SeededRandom random) {
     final UnsafeBuffer copy = new UnsafeBuffer(original.clone());
-    final SenderEncoder sender =
-        new SenderEncoder().wrap(copy, MessageHeaderDecoder.ENCODED_LENGTH);
-    final int distance = 1 + random.nextInt(MAX_STRAY_DISTANCE);
-    final String flaw;
-    switch (random.nextInt(3)) {
-      case 0 -> {
-        sender.clusterId(Addresses.CLUSTER_ID + distance);
-        flaw = "from another cluster";
-      }
-      case 1 -> {
-        sender.fingerprint(config.fingerprint() + distance);
-        flaw = "from another configuration";
-      }
-      default -> {
-        sender.nodeId(nodeId() + distance);
-        flaw = "from a node that does not own the stream";
-      }
-    }
+    final String flaw = falsify(copy, random);
     new WireChecksum().seal(copy, 0, original.length, null, 0, 0);
     return new MessageCorruptor.Flawed(copy.byteArray(), flaw);
+  }
+
+  /** Changes one field of a message's headers, and describes the result. */
+  private String falsify(final UnsafeBuffer message, final SeededRandom random) {
+    final MessageHeaderEncoder header = new MessageHeaderEncoder().wrap(message, 0);
+    final SenderEncoder sender = new SenderEncoder().wrap(message, header.encodedLength());
+    final int distance = 1 + random.nextInt(MAX_STRAY_DISTANCE);
+    final List<Falsehood> all =
+        List.of(
+            new Falsehood(
+                "from another cluster", () -> sender.clusterId(Addresses.CLUSTER_ID + distance)),
+            new Falsehood(
+                "from another configuration",
+                () -> sender.fingerprint(config.fingerprint() + distance)),
+            new Falsehood(
+                "from a node that does not own the stream",
+                () -> sender.nodeId(nodeId() + distance)),
+            new Falsehood("from another group", () -> sender.groupId((short) distance)),
+            new Falsehood("from a negative incarnation", () -> sender.incarnation(-distance)),
+            new Falsehood(
+                "of another schema",
+                () -> header.schemaId(MessageHeaderEncoder.SCHEMA_ID + distance)),
+            new Falsehood("of an unknown type", () -> header.templateId(Short.MAX_VALUE)),
+            new Falsehood("without its fields", () -> header.blockLength(0)));
+    final Falsehood drawn = all.get(random.nextInt(all.size()));
+    drawn.write.run();
+    return drawn.flaw;
   }
 
   @Override

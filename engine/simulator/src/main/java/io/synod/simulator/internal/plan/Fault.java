@@ -17,7 +17,7 @@ public enum Fault {
   REPLAY,
   /** Messages are corrupted in transit: bits flip, the length changes, or bytes become garbage. */
   CORRUPTION,
-  /** Messages arrive that name another cluster, configuration or sender. */
+  /** Messages arrive that name another cluster, configuration, sender or format. */
   STRAYS,
   /** Messages on one link overtake each other. */
   REORDERING,
