@@ -105,7 +105,9 @@ final class ReadMutants {
               .needs(Fault.GREEDY_CLIENT),
           mutant("postponed query loses its principal", "a query runs as the client that sent it")
               .edit("QueryApplier", "ringPrincipals.addLast(principal);", "")
-              .needs(Fault.GREEDY_CLIENT),
+              .failsTest(
+                  "server.internal.rsm.QueryApplierTest",
+                  "shouldKeepEachPrincipalWhenQueriesWaitAndOvertakeEachOther"),
           mutant("lease grant shorter than the lease", "a lease grant lasts as long as the lease")
               .edit("LeaseGrant", ">= terms.durationNs()", ">= terms.durationNs() / 4"));
 

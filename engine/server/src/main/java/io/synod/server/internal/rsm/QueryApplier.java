@@ -228,15 +228,18 @@ public final class QueryApplier {
 
   /** Answers the queued queries that are ready, and returns the work count. */
   public int doWork() {
-    return answer(waitingStale) + answer(waiting);
+    return answer(waitingStale, stalePrincipals.size()) + answer(waiting, principals.size());
   }
 
-  private int answer(final OneToOneRingBuffer ring) {
+  private int answer(final OneToOneRingBuffer ring, final int queued) {
     if (ring == null || ring.size() == 0 || !isReadable()) {
       return 0;
     }
     beginSlice();
-    return ring.controlledRead(waitingHandler, ANSWER_LIMIT);
+    final long sentBefore = answered + rejected;
+    final int read = ring.controlledRead(waitingHandler, Math.min(queued, ANSWER_LIMIT));
+    // A whole pass that only requeues is no work, or one slow client would keep the node busy.
+    return read < queued ? read : (int) (answered + rejected - sentBefore);
   }
 
   private boolean isReadable() {

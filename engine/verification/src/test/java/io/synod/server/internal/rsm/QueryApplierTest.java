@@ -169,6 +169,18 @@ class QueryApplierTest {
     assertEquals(List.of("bob", "ann", "slow and stale", "slow"), principals);
   }
 
+  @Test
+  void shouldBeIdleWhileOnlyTheQueriesOfASlowClientWait() {
+    isSnapshotInProgress = true;
+    slowSessionId = 1;
+    offer(1, "slow", QueryConsistency.STALE);
+    isSnapshotInProgress = false;
+    assertEquals(0, queries.doWork());
+
+    slowSessionId = 0;
+    assertEquals(1, queries.doWork());
+  }
+
   private void offer(final long sessionId, final String principal, final QueryConsistency kind) {
     assertTrue(queries.offer(sessionId, principal, 1, kind, QUERY, 0, 1));
   }
