@@ -40,7 +40,6 @@
     <!-- Modules that only a checkout needs set this to true. -->
     <synod.unpublished>false</synod.unpublished>
     <maven.deploy.skip>${synod.unpublished}</maven.deploy.skip>
-    <javadoc.excluded.packages>*.internal:*.internal.*</javadoc.excluded.packages>
 
     <aeron.version>1.51.0</aeron.version>
     <affinity.version>2026.2</affinity.version>
@@ -118,6 +117,11 @@
       </dependency>
       <dependency>
         <groupId>io.synod</groupId>
+        <artifactId>synod-net</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.synod</groupId>
         <artifactId>synod-client</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -133,17 +137,17 @@
       </dependency>
       <dependency>
         <groupId>io.synod</groupId>
-        <artifactId>synod-console</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.synod</groupId>
         <artifactId>synod-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.synod</groupId>
         <artifactId>synod-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.synod</groupId>
+        <artifactId>synod-counter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -751,7 +755,7 @@
                 </goals>
                 <configuration>
                   <skip>${synod.unpublished}</skip>
-                  <excludePackageNames>${javadoc.excluded.packages}</excludePackageNames>
+                  <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
                   <doclint>all,-missing</doclint>
                   <detectOfflineLinks>false</detectOfflineLinks>
                   <notimestamp>true</notimestamp>

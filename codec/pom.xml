@@ -8,12 +8,10 @@
   </parent>
   <artifactId>synod-codec</artifactId>
   <name>Synod codec</name>
-  <description>SBE schemas, framing, checksums and signatures.</description>
+  <description>SBE schemas, framing and checksums.</description>
 
   <properties>
     <module.name>io.synod.codec</module.name>
-    <!-- This module has only internal packages, and its Javadoc jar must not be empty. -->
-    <javadoc.excluded.packages>none</javadoc.excluded.packages>
   </properties>
 
   <dependencies>

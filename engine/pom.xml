@@ -14,13 +14,14 @@
   <modules>
     <module>bom</module>
     <module>api</module>
+    <module>net</module>
     <module>paxos</module>
-    <module>client</module>
+    <module>clients/java</module>
     <module>server</module>
-    <module>admin</module>
-    <module>testkit</module>
-    <module>simulator</module>
-    <module>examples</module>
-    <module>verification</module>
+    <module>testing/testkit</module>
+    <module>testing/simulator</module>
+    <module>examples/exchange</module>
+    <module>examples/counter</module>
+    <module>testing/verification</module>
   </modules>
 </project>

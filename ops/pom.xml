@@ -12,12 +12,12 @@
   <description>The synod command.</description>
 
   <modules>
-    <module>console</module>
+    <module>admin</module>
     <module>archive</module>
     <module>cli</module>
     <module>dist</module>
-    <module>checkout</module>
     <module>kafka</module>
+    <module>acceptance</module>
   </modules>
 
   <profiles>
@@ -25,7 +25,7 @@
       <!-- Also builds the container image. This needs Linux with glibc. -->
       <id>image</id>
       <modules>
-        <module>image</module>
+        <module>dist/image</module>
       </modules>
     </profile>
     <profile>

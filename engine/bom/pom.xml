@@ -35,11 +35,6 @@
       </dependency>
       <dependency>
         <groupId>io.synod</groupId>
-        <artifactId>synod-console</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.synod</groupId>
         <artifactId>synod-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -61,6 +56,11 @@
       <dependency>
         <groupId>io.synod</groupId>
         <artifactId>synod-paxos</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.synod</groupId>
+        <artifactId>synod-net</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

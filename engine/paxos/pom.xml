@@ -13,14 +13,17 @@
   <properties>
     <module.name>io.synod.paxos</module.name>
     <forkCount>${test.forks}</forkCount>
-    <!-- This module has only internal packages, and its Javadoc jar must not be empty. -->
-    <javadoc.excluded.packages>none</javadoc.excluded.packages>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-codec</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Only for ProbeTimer, which is as pure as this module. ArchitectureTest enforces both. -->
+      <groupId>io.synod</groupId>
+      <artifactId>synod-net</artifactId>
     </dependency>
     <dependency>
       <groupId>org.agrona</groupId>

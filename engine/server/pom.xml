@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
+      <artifactId>synod-net</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
       <artifactId>synod-client</artifactId>
     </dependency>
     <dependency>
@@ -65,7 +69,7 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
-      <artifactId>synod-client</artifactId>
+      <artifactId>synod-net</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

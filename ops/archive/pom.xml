@@ -12,8 +12,6 @@
 
   <properties>
     <module.name>io.synod.archive</module.name>
-    <!-- This module has only internal packages, and its Javadoc jar must not be empty. -->
-    <javadoc.excluded.packages>none</javadoc.excluded.packages>
   </properties>
 
   <dependencies>

@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>io.synod</groupId>
-      <artifactId>synod-console</artifactId>
+      <artifactId>synod-admin</artifactId>
       <exclusions>
         <exclusion>
           <groupId>io.aeron</groupId>
@@ -68,7 +68,7 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
-      <artifactId>synod-client</artifactId>
+      <artifactId>synod-net</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -62,7 +62,7 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>../cli/src/main/resources/io/synod/cli/internal/jvm.properties</source>
+      <source>../cli/src/main/resources/io/synod/cli/jvm.properties</source>
       <outputDirectory>lib</outputDirectory>
       <filtered>true</filtered>
       <fileMode>0644</fileMode>

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * <p>Usage: {@code java PackageDocumentation.java CHECKOUT OUTPUT}
  */
 final class PackageDocumentation {
-  private static final Path PAGES = Path.of("engine/doc");
+  private static final Path PAGES = Path.of("engine/docs");
+  private static final Path INDEX = Path.of("engine/README.md");
   private static final Path DOC = Path.of("doc");
 
   /** The destination of a relative link, inline or in a definition, without its anchor. */
@@ -28,7 +29,7 @@ final class PackageDocumentation {
   /** Where assembly/directory.xml puts the files of a checkout. */
   private static final Map<String, String> LAYOUT =
       Map.of(
-          "engine/doc", "doc",
+          "engine/docs", "doc",
           "LICENSE", "LICENSE",
           "ops/node.properties", "conf/node.properties",
           "ops/dist/src/README.md", "README.md",
@@ -41,7 +42,7 @@ final class PackageDocumentation {
 
   public static void main(final String[] args) throws IOException {
     final Path checkout = Path.of(args[0]).toRealPath();
-    final Deque<Path> pending = new ArrayDeque<>(List.of(PAGES));
+    final Deque<Path> pending = new ArrayDeque<>(List.of(INDEX, PAGES));
     final Set<Path> seen = new HashSet<>();
     while (!pending.isEmpty()) {
       final Path file = pending.remove();
@@ -85,6 +86,9 @@ final class PackageDocumentation {
   }
 
   private static Path inArchive(final Path file) {
+    if (file.equals(INDEX)) {
+      return DOC.resolve("README.md");
+    }
     for (final Map.Entry<String, String> entry : LAYOUT.entrySet()) {
       if (file.startsWith(entry.getKey())) {
         return Path.of(entry.getValue()).resolve(Path.of(entry.getKey()).relativize(file));

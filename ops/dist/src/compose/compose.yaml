@@ -1,5 +1,5 @@
 # Three nodes of the example exchange and an archiver on one host, with TLS and the small profile.
-# See engine/doc/operations/containers.md.
+# See engine/docs/operations/containers.md.
 #
 #   sudo install -d -o 10001 -m 700 secrets archive
 #   docker compose run --rm init                   # once

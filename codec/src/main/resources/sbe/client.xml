@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- The messages between a client and a node. engine/doc/reference/client-protocol.md specifies their use. -->
+<!-- The messages between a client and a node. engine/docs/reference/client-protocol.md specifies their use. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.client"
+                   package="io.synod.codec.client"
                    id="7002"
                    version="0"
                    semanticVersion="0.1"

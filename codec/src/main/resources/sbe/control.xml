@@ -3,7 +3,7 @@
   Messages between members on TCP. Each follows its length as an int32. A connection carries one request and one answer.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.control"
+                   package="io.synod.codec.control"
                    id="7007"
                    version="0"
                    semanticVersion="0.1"

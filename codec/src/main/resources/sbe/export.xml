@@ -4,7 +4,7 @@
   its length as an int32. The node speaks first, with an ExportStatus or an ExportRefusal.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.export"
+                   package="io.synod.codec.export"
                    id="7008"
                    version="0"
                    semanticVersion="0.1"

@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
   Messages between a subscriber of the event feed and a node. On TCP, each follows its length as an int32.
-  engine/doc/reference/client-protocol.md describes the conversation.
+  engine/docs/reference/client-protocol.md describes the conversation.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.feed"
+                   package="io.synod.codec.feed"
                    id="7005"
                    version="0"
                    semanticVersion="0.1"

@@ -7,7 +7,7 @@
   The low byte of a block length must be below 128, or Chronicle's reader takes the record for its own wire format.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.journal"
+                   package="io.synod.codec.journal"
                    id="7004"
                    version="2"
                    semanticVersion="0.1"

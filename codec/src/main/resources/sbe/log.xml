@@ -10,7 +10,7 @@
   a SessionEvent block and no payload. TIME has neither a second block nor a payload.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.log"
+                   package="io.synod.codec.log"
                    id="7003"
                    version="4"
                    semanticVersion="0.1"

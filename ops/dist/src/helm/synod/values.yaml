@@ -1,4 +1,4 @@
-# See engine/doc/operations/kubernetes.md.
+# See engine/docs/operations/kubernetes.md.
 
 # An image with your state machine in /opt/app. The tag defaults to the chart's appVersion.
 image:

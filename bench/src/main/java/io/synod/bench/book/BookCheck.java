@@ -2,7 +2,7 @@ package io.synod.bench.book;
 
 import io.synod.bench.flow.LobsterMessages;
 import io.synod.bench.flow.PriceBand;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package io.synod.bench.book;
 
-import io.synod.cli.internal.Arguments;
+import io.synod.cli.Arguments;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 package io.synod.bench.book;
 
 import io.synod.bench.flow.CsvRows;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import io.synod.examples.exchange.codec.Side;
 import java.nio.file.Path;
 

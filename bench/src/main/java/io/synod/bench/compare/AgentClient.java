@@ -1,10 +1,10 @@
 package io.synod.bench.compare;
 
 import com.google.gson.JsonParseException;
-import io.synod.cli.internal.Json;
-import io.synod.cli.internal.UserException;
-import io.synod.client.internal.protocol.Endpoint;
-import io.synod.codec.internal.frame.PrivateFile;
+import io.synod.cli.Json;
+import io.synod.cli.UserException;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.tls.PrivateFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

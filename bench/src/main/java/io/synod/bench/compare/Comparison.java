@@ -1,9 +1,9 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.report.Report;
-import io.synod.cli.internal.Durations;
-import io.synod.cli.internal.TaskProgress;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.Durations;
+import io.synod.cli.TaskProgress;
+import io.synod.cli.UserException;
 import java.io.IOException;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package io.synod.bench.compare;
 
 import io.synod.bench.load.Idle;
 import io.synod.bench.report.Report;
-import io.synod.cli.internal.Choice;
-import io.synod.cli.internal.Durations;
-import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.cli.Choice;
+import io.synod.cli.Durations;
+import io.synod.cli.UserException;
+import io.synod.cli.process.LoopbackCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

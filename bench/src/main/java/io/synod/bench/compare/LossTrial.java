@@ -4,8 +4,8 @@ import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.run.Measurement;
-import io.synod.cli.internal.process.LoopbackCluster;
-import io.synod.server.internal.metrics.Metric;
+import io.synod.cli.process.LoopbackCluster;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 import java.util.Map;
 

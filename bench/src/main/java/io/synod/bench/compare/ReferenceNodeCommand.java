@@ -1,7 +1,7 @@
 package io.synod.bench.compare;
 
-import io.synod.cli.internal.Json;
-import io.synod.cli.internal.Termination;
+import io.synod.cli.Json;
+import io.synod.cli.Termination;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;

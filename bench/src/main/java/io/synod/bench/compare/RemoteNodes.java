@@ -1,6 +1,6 @@
 package io.synod.bench.compare;
 
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;

@@ -1,7 +1,7 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.report.Spread;
-import io.synod.cli.internal.Choice;
+import io.synod.cli.Choice;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.report.Spread;
 import io.synod.bench.report.Table;
-import io.synod.cli.internal.Durations;
+import io.synod.cli.Durations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

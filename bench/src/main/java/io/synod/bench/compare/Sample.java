@@ -1,8 +1,8 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.report.PauseMeter.Pauses;
-import io.synod.cli.internal.Durations;
-import io.synod.server.internal.latency.LatencyStats;
+import io.synod.cli.Durations;
+import io.synod.server.internal.observe.latency.LatencyStats;
 import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;

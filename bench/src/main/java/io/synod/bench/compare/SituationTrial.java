@@ -5,7 +5,7 @@ import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.run.Measurement;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.synod.bench.compare;
 
-import io.synod.cli.internal.Durations;
+import io.synod.cli.Durations;
 import java.util.List;
 
 /** A value that is computed from the result of one load. */

@@ -3,9 +3,9 @@ package io.synod.bench.compare;
 import io.synod.bench.load.CommandSource;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.run.Measurement;
-import io.synod.cli.internal.process.LoopbackCluster;
-import io.synod.server.internal.latency.LatencyStats;
-import io.synod.server.internal.metrics.Metric;
+import io.synod.cli.process.LoopbackCluster;
+import io.synod.server.internal.observe.latency.LatencyStats;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 
 /** Measures the loads of a trial in sequence, for each of its payloads. */

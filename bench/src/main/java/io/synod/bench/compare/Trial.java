@@ -1,7 +1,7 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.load.CommandSource;
-import io.synod.cli.internal.Choice;
+import io.synod.cli.Choice;
 import java.util.List;
 import java.util.function.ToLongFunction;
 

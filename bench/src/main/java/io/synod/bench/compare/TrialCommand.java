@@ -1,10 +1,10 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.run.WorkDirectory;
-import io.synod.cli.internal.Json;
-import io.synod.cli.internal.Termination;
-import io.synod.cli.internal.process.ChildProcess;
-import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.cli.Json;
+import io.synod.cli.Termination;
+import io.synod.cli.process.ChildProcess;
+import io.synod.cli.process.LoopbackCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

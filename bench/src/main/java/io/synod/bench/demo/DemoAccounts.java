@@ -4,7 +4,7 @@ import io.synod.bench.flow.OrderFlow;
 import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
 import io.synod.bench.run.Market;
-import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;

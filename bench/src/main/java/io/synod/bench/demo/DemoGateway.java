@@ -1,9 +1,9 @@
 package io.synod.bench.demo;
 
 import io.synod.bench.run.Market;
-import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.process.LoopbackCluster;
-import io.synod.client.internal.tls.Identity.Role;
+import io.synod.cli.UserException;
+import io.synod.cli.process.LoopbackCluster;
+import io.synod.net.tls.Identity.Role;
 import io.synod.examples.exchange.fix.FixGateway;
 import io.synod.examples.exchange.fix.GatewaySettings;
 import io.synod.examples.exchange.protocol.AccountLimits;

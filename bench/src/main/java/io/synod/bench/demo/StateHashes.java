@@ -1,8 +1,8 @@
 package io.synod.bench.demo;
 
-import io.synod.cli.internal.AdminClient;
-import io.synod.cli.internal.UserException;
-import io.synod.client.internal.protocol.Endpoint;
+import io.synod.cli.AdminClient;
+import io.synod.cli.UserException;
+import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

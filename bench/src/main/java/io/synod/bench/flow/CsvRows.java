@@ -1,7 +1,7 @@
 package io.synod.bench.flow;
 
-import io.synod.cli.internal.FileProblem;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.FileProblem;
+import io.synod.cli.UserException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;

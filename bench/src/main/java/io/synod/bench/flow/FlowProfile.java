@@ -1,6 +1,6 @@
 package io.synod.bench.flow;
 
-import io.synod.cli.internal.Choice;
+import io.synod.cli.Choice;
 
 /** The mix of commands in a generated flow. The shares are given per thousand commands. */
 public enum FlowProfile {

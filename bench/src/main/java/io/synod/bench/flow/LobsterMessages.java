@@ -1,6 +1,6 @@
 package io.synod.bench.flow;
 
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import java.nio.file.Path;
 
 /**

@@ -1,6 +1,6 @@
 package io.synod.bench.flow;
 
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
 

@@ -1,16 +1,16 @@
 package io.synod.bench.jmh;
 
-import io.synod.codec.internal.peer.AcceptDecoder;
-import io.synod.codec.internal.peer.AcceptEncoder;
-import io.synod.codec.internal.peer.Durability;
-import io.synod.codec.internal.peer.MessageHeaderDecoder;
-import io.synod.codec.internal.peer.MessageHeaderEncoder;
-import io.synod.paxos.internal.Configuration;
-import io.synod.server.internal.wire.MessageKind;
-import io.synod.server.internal.wire.PeerEncoder;
-import io.synod.server.internal.wire.PeerOutput;
-import io.synod.server.internal.wire.PeerStream;
-import io.synod.server.internal.wire.WireConfig;
+import io.synod.codec.peer.AcceptDecoder;
+import io.synod.codec.peer.AcceptEncoder;
+import io.synod.codec.peer.Durability;
+import io.synod.codec.peer.MessageHeaderDecoder;
+import io.synod.codec.peer.MessageHeaderEncoder;
+import io.synod.paxos.Configuration;
+import io.synod.server.internal.peers.wire.MessageKind;
+import io.synod.server.internal.peers.wire.PeerEncoder;
+import io.synod.server.internal.peers.wire.PeerOutput;
+import io.synod.server.internal.peers.wire.PeerStream;
+import io.synod.server.internal.peers.wire.WireConfig;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;

@@ -1,13 +1,13 @@
 package io.synod.bench.jmh;
 
 import io.synod.api.ReadConsistency;
-import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.SynodClient;
 import io.synod.examples.echo.EchoMachine;
-import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.host.InProcessCluster;
-import io.synod.server.internal.host.InProcessCluster.Mode;
-import io.synod.server.internal.metrics.Metric;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.host.InProcessCluster;
+import io.synod.server.internal.node.host.InProcessCluster.Mode;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

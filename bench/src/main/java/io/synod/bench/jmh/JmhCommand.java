@@ -1,6 +1,6 @@
 package io.synod.bench.jmh;
 
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

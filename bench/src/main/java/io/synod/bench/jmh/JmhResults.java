@@ -1,9 +1,9 @@
 package io.synod.bench.jmh;
 
 import com.google.gson.annotations.SerializedName;
-import io.synod.cli.internal.FileProblem;
-import io.synod.cli.internal.Json;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.FileProblem;
+import io.synod.cli.Json;
+import io.synod.cli.UserException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.synod.bench.jmh;
 
-import io.synod.cli.internal.JvmFlags;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.JvmFlags;
+import io.synod.cli.UserException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package io.synod.bench.jmh;
 
-import io.synod.paxos.internal.Ballot;
-import io.synod.paxos.internal.ValueView;
-import io.synod.paxos.internal.VoteStore;
-import io.synod.server.internal.datadir.Directories;
-import io.synod.server.internal.journal.Journal;
+import io.synod.paxos.Ballot;
+import io.synod.paxos.ValueView;
+import io.synod.paxos.VoteStore;
+import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.journal.Journal;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.synod.bench.jmh;
 
-import io.synod.codec.internal.frame.DropReason;
-import io.synod.server.internal.wire.DecoderListener;
-import io.synod.server.internal.wire.MessageKind;
-import io.synod.server.internal.wire.PeerDecoder;
-import io.synod.server.internal.wire.PeerOutput;
-import io.synod.server.internal.wire.PeerStream;
+import io.synod.codec.frame.DropReason;
+import io.synod.server.internal.peers.wire.DecoderListener;
+import io.synod.server.internal.peers.wire.MessageKind;
+import io.synod.server.internal.peers.wire.PeerDecoder;
+import io.synod.server.internal.peers.wire.PeerOutput;
+import io.synod.server.internal.peers.wire.PeerStream;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -1,8 +1,8 @@
 package io.synod.bench.jmh;
 
-import io.synod.paxos.internal.Configuration;
-import io.synod.paxos.internal.ValueView;
-import io.synod.paxos.internal.VoteStore;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.ValueView;
+import io.synod.paxos.VoteStore;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,8 +1,8 @@
 package io.synod.bench.jmh;
 
-import io.synod.paxos.internal.VoteStore;
-import io.synod.server.internal.journal.Journal;
-import io.synod.server.internal.journal.JournalSettings;
+import io.synod.paxos.VoteStore;
+import io.synod.server.internal.storage.journal.Journal;
+import io.synod.server.internal.storage.journal.JournalSettings;
 import java.nio.file.Path;
 
 /** Does for the journals of benchmarks what a node does for its own. */

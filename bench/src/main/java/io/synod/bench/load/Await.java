@@ -1,6 +1,6 @@
 package io.synod.bench.load;
 
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 

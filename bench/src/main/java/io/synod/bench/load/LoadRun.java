@@ -1,7 +1,7 @@
 package io.synod.bench.load;
 
 import io.synod.bench.report.LatencyReport;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;

@@ -1,8 +1,8 @@
 package io.synod.bench.report;
 
-import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.latency.Plotter;
-import io.synod.cli.internal.latency.Plotter.Point;
+import io.synod.cli.UserException;
+import io.synod.cli.latency.Plotter;
+import io.synod.cli.latency.Plotter.Point;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.synod.bench.report;
 
-import io.synod.cli.internal.Durations;
+import io.synod.cli.Durations;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,6 +1,6 @@
 package io.synod.bench.report;
 
-import io.synod.cli.internal.Json;
+import io.synod.cli.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package io.synod.bench.report;
 
-import io.synod.cli.internal.Arguments;
-import io.synod.cli.internal.Termination;
+import io.synod.cli.Arguments;
+import io.synod.cli.Termination;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;

@@ -3,7 +3,7 @@ package io.synod.bench.run;
 import io.synod.api.ReadConsistency;
 import io.synod.bench.flow.OrderFlow;
 import io.synod.bench.report.Table;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.AccountStateDecoder;

@@ -1,6 +1,6 @@
 package io.synod.bench.run;
 
-import io.synod.cli.internal.Durations;
+import io.synod.cli.Durations;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.synod.bench.run;
 
-import io.synod.server.internal.host.CompilerActivity;
+import io.synod.server.internal.node.host.CompilerActivity;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

@@ -1,9 +1,9 @@
 package io.synod.bench.run;
 
-import io.synod.cli.internal.FileProblem;
-import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.process.Shell;
-import io.synod.server.internal.runtime.OwnedDirectory;
+import io.synod.cli.FileProblem;
+import io.synod.cli.UserException;
+import io.synod.cli.process.Shell;
+import io.synod.server.internal.node.runtime.OwnedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 

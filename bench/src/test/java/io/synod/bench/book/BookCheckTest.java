@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

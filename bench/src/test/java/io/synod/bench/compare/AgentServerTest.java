@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import io.synod.bench.load.Await;
-import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.Json;
-import io.synod.cli.internal.UserException;
-import io.synod.cli.internal.process.Hosts;
-import io.synod.client.internal.protocol.Endpoint;
+import io.synod.cli.CommandRun;
+import io.synod.cli.Json;
+import io.synod.cli.UserException;
+import io.synod.cli.process.Hosts;
+import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

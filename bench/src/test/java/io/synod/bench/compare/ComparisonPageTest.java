@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.Report;
-import io.synod.cli.internal.Json;
-import io.synod.server.internal.latency.LatencyStats;
+import io.synod.cli.Json;
+import io.synod.server.internal.observe.latency.LatencyStats;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.google.gson.JsonObject;
-import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.Json;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.CommandRun;
+import io.synod.cli.Json;
+import io.synod.cli.UserException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.synod.bench.demo;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.bench.load.Await;
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

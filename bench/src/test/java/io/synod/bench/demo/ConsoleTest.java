@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.load.Await;
-import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.process.ChildProcess;
-import io.synod.cli.internal.process.LoopbackCluster;
-import io.synod.cli.internal.process.Shell;
-import io.synod.client.internal.tls.Identity;
-import io.synod.server.internal.datadir.Directories;
+import io.synod.cli.CommandRun;
+import io.synod.cli.process.ChildProcess;
+import io.synod.cli.process.LoopbackCluster;
+import io.synod.cli.process.Shell;
+import io.synod.net.tls.Identity;
+import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -181,7 +181,7 @@ class ConsoleTest {
       TimeUnit.SECONDS.sleep(37);
       browser.await("#failover", "restarted and caught up");
       browser.await("#verdict", "Healthy");
-      browser.screenshot(Path.of("../engine/doc/console.png"));
+      browser.screenshot(Path.of("../engine/docs/console.png"));
     }
   }
 

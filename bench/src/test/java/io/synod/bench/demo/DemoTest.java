@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.process.ChildProcess;
-import io.synod.server.internal.runtime.OwnedDirectory;
+import io.synod.cli.CommandRun;
+import io.synod.cli.process.ChildProcess;
+import io.synod.server.internal.node.runtime.OwnedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.sun.net.httpserver.HttpServer;
-import io.synod.cli.internal.AdminClient;
-import io.synod.cli.internal.UserException;
-import io.synod.client.internal.protocol.Endpoint;
+import io.synod.cli.AdminClient;
+import io.synod.cli.UserException;
+import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

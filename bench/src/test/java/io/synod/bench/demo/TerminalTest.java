@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.cli.Synod;
-import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.JvmFlags;
+import io.synod.cli.CommandRun;
+import io.synod.cli.JvmFlags;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.cli.internal.UserException;
+import io.synod.cli.UserException;
 import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.engine.Book;

@@ -2,7 +2,7 @@ package io.synod.bench.jmh;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.server.internal.wire.MessageKind;
+import io.synod.server.internal.peers.wire.MessageKind;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.IdentityOption;
-import io.synod.cli.internal.process.LoopbackCluster;
-import io.synod.client.internal.protocol.Endpoint;
-import io.synod.client.internal.tls.Identity.Role;
+import io.synod.cli.CommandRun;
+import io.synod.cli.IdentityOption;
+import io.synod.cli.process.LoopbackCluster;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.tls.Identity.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

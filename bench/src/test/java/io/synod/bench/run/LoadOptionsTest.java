@@ -2,7 +2,7 @@ package io.synod.bench.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.cli.internal.Choice;
+import io.synod.cli.Choice;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

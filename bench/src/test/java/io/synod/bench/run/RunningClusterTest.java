@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.process.LoopbackCluster;
-import io.synod.client.internal.protocol.Endpoint;
+import io.synod.cli.CommandRun;
+import io.synod.cli.process.LoopbackCluster;
+import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

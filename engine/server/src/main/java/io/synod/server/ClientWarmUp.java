@@ -1,10 +1,10 @@
 package io.synod.server;
 
-import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeSettings;
-import io.synod.server.internal.host.WarmUp;
-import io.synod.server.internal.journal.RequiredJvmFlags;
-import io.synod.server.internal.runtime.NodeLogger;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.node.host.WarmUp;
+import io.synod.server.internal.storage.journal.RequiredJvmFlags;
+import io.synod.server.internal.node.runtime.NodeLogger;
 import java.time.Duration;
 
 /**

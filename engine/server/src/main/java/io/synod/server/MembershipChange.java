@@ -1,7 +1,7 @@
 package io.synod.server;
 
-import io.synod.server.internal.membership.ChangeRequest;
-import io.synod.server.internal.membership.Edit;
+import io.synod.server.internal.replica.membership.ChangeRequest;
+import io.synod.server.internal.replica.membership.Edit;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,13 +3,13 @@ package io.synod.server;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.WarmUpWorkload;
-import io.synod.client.internal.tls.TlsContext;
+import io.synod.net.tls.TlsContext;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
-import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.config.NodeSettings;
-import io.synod.server.internal.config.Setting;
-import io.synod.server.internal.journal.RequiredJvmFlags;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.node.config.Setting;
+import io.synod.server.internal.storage.journal.RequiredJvmFlags;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +30,7 @@ import org.agrona.concurrent.EpochNanoClock;
  * <p>The first four settings are required, except that a node that joins a running cluster replaces
  * the first three with {@link #join} and {@link #address}. Common settings have a method of their
  * own, and {@link #set(String, String)} sets any setting by name. The page {@code
- * engine/doc/reference/settings.md} gives the unit, bounds and default of each.
+ * engine/docs/reference/settings.md} gives the unit, bounds and default of each.
  *
  * <p>Setters do not validate. {@link #conclude()}, which {@link SynodNode} calls, reports all
  * problems in one exception. After it has succeeded, every setter throws {@link

@@ -3,9 +3,9 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
-import io.synod.server.internal.host.TestPorts;
-import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.transport.DriverTuning;
+import io.synod.server.internal.node.host.TestPorts;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.peers.transport.DriverTuning;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

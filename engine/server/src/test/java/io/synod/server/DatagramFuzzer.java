@@ -3,7 +3,7 @@ package io.synod.server;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.PublicationImage;
-import io.synod.server.internal.transport.RawFrames;
+import io.synod.server.internal.peers.transport.RawFrames;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

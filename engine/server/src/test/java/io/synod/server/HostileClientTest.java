@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
-import io.synod.codec.internal.client.CommandsEncoder;
-import io.synod.codec.internal.client.MessageHeaderEncoder;
-import io.synod.codec.internal.client.QueriesEncoder;
-import io.synod.codec.internal.frame.CommandEntry;
-import io.synod.server.internal.host.TestPorts;
-import io.synod.server.internal.metrics.Metric;
+import io.synod.codec.client.CommandsEncoder;
+import io.synod.codec.client.MessageHeaderEncoder;
+import io.synod.codec.client.QueriesEncoder;
+import io.synod.codec.frame.CommandEntry;
+import io.synod.server.internal.node.host.TestPorts;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.nio.file.Path;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -3,9 +3,9 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.client.internal.net.HostLookup;
-import io.synod.client.internal.protocol.Endpoint;
-import io.synod.server.internal.config.HostNames;
+import io.synod.net.socket.HostLookup;
+import io.synod.net.protocol.Endpoint;
+import io.synod.server.internal.node.config.HostNames;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.synod.client.OutcomeUnknownException;
 import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.SynodClient;
-import io.synod.server.internal.host.TestPorts;
+import io.synod.server.internal.node.host.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

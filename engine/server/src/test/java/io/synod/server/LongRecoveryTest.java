@@ -3,10 +3,10 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.CncFileDescriptor;
-import io.synod.server.internal.host.TestPorts;
-import io.synod.server.internal.journal.Journal;
-import io.synod.server.internal.journal.JournalSettings;
-import io.synod.server.internal.journal.RecoveryProgress;
+import io.synod.server.internal.node.host.TestPorts;
+import io.synod.server.internal.storage.journal.Journal;
+import io.synod.server.internal.storage.journal.JournalSettings;
+import io.synod.server.internal.storage.journal.RecoveryProgress;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;

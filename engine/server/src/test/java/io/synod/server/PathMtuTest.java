@@ -1,8 +1,8 @@
 package io.synod.server;
 
 import io.synod.client.SynodClient;
-import io.synod.server.internal.host.InProcessCluster.Mode;
-import io.synod.server.internal.transport.UdpRelay;
+import io.synod.server.internal.node.host.InProcessCluster.Mode;
+import io.synod.server.internal.peers.transport.UdpRelay;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

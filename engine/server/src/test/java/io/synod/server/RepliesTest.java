@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
-import io.synod.server.internal.host.TestPorts;
+import io.synod.server.internal.node.host.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

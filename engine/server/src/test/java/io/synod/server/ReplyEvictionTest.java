@@ -10,7 +10,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.ReplyEvictedException;
 import io.synod.client.ReplyTooLongException;
 import io.synod.client.SynodClient;
-import io.synod.server.internal.host.TestPorts;
+import io.synod.server.internal.node.host.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.metrics.Metric;
-import io.synod.server.internal.snapshot.SnapshotDirectory;
-import io.synod.server.internal.snapshot.SnapshotException;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

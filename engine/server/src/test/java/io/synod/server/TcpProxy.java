@@ -1,6 +1,6 @@
 package io.synod.server;
 
-import io.synod.client.internal.protocol.Endpoint;
+import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

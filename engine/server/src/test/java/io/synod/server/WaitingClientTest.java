@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
-import io.synod.codec.internal.client.ConnectedDecoder;
-import io.synod.server.internal.host.TestPorts;
-import io.synod.server.internal.metrics.Metric;
+import io.synod.codec.client.ConnectedDecoder;
+import io.synod.server.internal.node.host.TestPorts;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package io.synod.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.server.internal.host.TestPorts;
+import io.synod.server.internal.node.host.TestPorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

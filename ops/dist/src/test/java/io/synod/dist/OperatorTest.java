@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OperatorTest {
   private static final Path HOME = Path.of(System.getProperty("synod.dist"));
   private static final Path PAGE =
-      Path.of(System.getProperty("synod.project"), "engine/doc/operations/install.md");
+      Path.of(System.getProperty("synod.project"), "engine/docs/operations/install.md");
   private static final List<String> NODES =
       List.of("127.0.0.1:24700", "127.0.0.1:24720", "localhost:24740");
   private static final String CLUSTER = " 'my cluster/operator/cluster.properties'";

@@ -1,8 +1,5 @@
 package io.synod.kafka;
 
-import io.synod.kafka.internal.FeedOffset;
-import io.synod.kafka.internal.FeedTask;
-import io.synod.kafka.internal.SourceSettings;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.Config;

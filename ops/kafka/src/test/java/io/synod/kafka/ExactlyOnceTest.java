@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.cli.internal.CommandRun;
-import io.synod.cli.internal.process.Hosts;
-import io.synod.cli.internal.process.LoopbackCluster;
+import io.synod.cli.CommandRun;
+import io.synod.cli.process.Hosts;
+import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.AsyncClient;
-import io.synod.client.internal.tls.Identity;
-import io.synod.server.internal.metrics.Metric;
+import io.synod.net.tls.Identity;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -45,7 +45,7 @@ class PluginTest {
   @Test
   void shouldHoldOnlyTheConnectorAndTheClient() throws IOException {
     assertEquals(
-        List.of("agrona", "synod-api", "synod-client", "synod-codec", "synod-kafka"),
+        List.of("agrona", "synod-api", "synod-client", "synod-codec", "synod-kafka", "synod-net"),
         install(directory).stream()
             .map(jar -> jar.getFileName().toString().replaceAll("-\\d.*", ""))
             .sorted()

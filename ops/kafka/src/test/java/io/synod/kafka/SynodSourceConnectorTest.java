@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Authoriser;
 import io.synod.client.AsyncClient;
-import io.synod.kafka.internal.FeedOffset;
-import io.synod.kafka.internal.FeedTask;
 import io.synod.testkit.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +85,7 @@ class SynodSourceConnectorTest {
   void shouldListEverySettingInTheGuide() throws IOException {
     final String guide =
         Files.readString(
-            Path.of(System.getProperty("synod.project"), "engine/doc/guides/kafka.md"));
+            Path.of(System.getProperty("synod.project"), "engine/docs/guides/kafka.md"));
     for (final ConfigDef.ConfigKey key : connector.config().configKeys().values()) {
       assertContains("| `" + key.name + "` |", guide);
     }

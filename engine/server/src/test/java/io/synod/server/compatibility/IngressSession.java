@@ -2,14 +2,14 @@ package io.synod.server.compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.codec.internal.client.ConnectedDecoder;
-import io.synod.codec.internal.client.KeepAliveAckDecoder;
-import io.synod.codec.internal.client.LeaderDecoder;
-import io.synod.codec.internal.client.RepliesDecoder;
-import io.synod.codec.internal.frame.ReplyBuilder;
+import io.synod.codec.client.ConnectedDecoder;
+import io.synod.codec.client.KeepAliveAckDecoder;
+import io.synod.codec.client.LeaderDecoder;
+import io.synod.codec.client.RepliesDecoder;
+import io.synod.codec.frame.ReplyBuilder;
 import io.synod.server.RawClient;
 import io.synod.server.TestCluster;
-import io.synod.server.internal.metrics.Metric;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,0 @@
-/**
- * Endpoints, the greeting and framing, as shared by clients and nodes. This package is
- * deterministic: it uses no clock, threads or sockets.
- */
-package io.synod.client.internal.protocol;

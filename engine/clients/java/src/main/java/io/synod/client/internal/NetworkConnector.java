@@ -1,0 +1,58 @@
+package io.synod.client.internal;
+
+import io.synod.net.socket.SocketStream;
+import io.synod.client.internal.core.ClientConfig;
+import io.synod.client.internal.core.ClientCore;
+import io.synod.client.internal.core.ClientListeners;
+import io.synod.client.internal.core.Connector;
+import io.synod.net.protocol.ByteStream;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.protocol.Service;
+import io.synod.net.tls.TlsContext;
+import java.security.SecureRandom;
+import org.agrona.concurrent.SystemEpochNanoClock;
+import org.agrona.concurrent.SystemNanoClock;
+
+/** Connects a {@link ClientCore} to nodes over TCP. */
+public final class NetworkConnector implements Connector {
+  private final ClientConfig config;
+  private final TlsContext tls;
+
+  /**
+   * Creates a connector that has no resources of its own.
+   *
+   * @param tls null to connect without TLS.
+   */
+  public NetworkConnector(final ClientConfig config, final TlsContext tls) {
+    this.config = config;
+    this.tls = tls;
+  }
+
+  /** Creates a client with the system's clocks and randomness. */
+  public ClientCore newClient(final ClientListeners listeners) {
+    return new ClientCore(
+        config,
+        listeners,
+        this,
+        SystemNanoClock.INSTANCE,
+        new SystemEpochNanoClock(),
+        new SecureRandom());
+  }
+
+  @Override
+  public ByteStream open(final String endpoint, final int nodeId) {
+    final SocketStream stream =
+        SocketStream.connect(
+            Endpoint.parse(endpoint), Service.SESSION, nodeId, config.clusterId(), tls);
+    if (tls != null) {
+      HandshakeLimit.PROCESS.onStarted(
+          () -> stream.isOpen() || stream.failure() != null, System.nanoTime());
+    }
+    return stream;
+  }
+
+  @Override
+  public boolean mayOpen(final boolean isStandby) {
+    return tls == null || HandshakeLimit.PROCESS.mayStart(isStandby, System.nanoTime());
+  }
+}

@@ -1,0 +1,459 @@
+package io.synod.client.internal;
+
+import io.synod.client.NotSentException;
+import io.synod.client.OutcomeUnknownException;
+import io.synod.client.QueryListener;
+import io.synod.client.QueryTimeoutException;
+import io.synod.client.RejectedException;
+import io.synod.client.ReplyEvictedException;
+import io.synod.client.ReplyListener;
+import io.synod.client.ReplyTooLongException;
+import io.synod.client.SessionEndedException;
+import io.synod.client.internal.core.ClientCore;
+import io.synod.client.internal.core.ClientListeners;
+import io.synod.client.internal.core.OfferResult;
+import io.synod.client.internal.core.SessionToken;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+
+/**
+ * The thread of an {@code AsyncClient}. It passes the requests of other threads to the core, polls
+ * the core, and completes each request once: with its outcome, at its deadline, or when the client
+ * ends. Any thread may call the public methods.
+ */
+public final class RequestLoop {
+  /** A snapshot of the core's state. The token is null until a node has admitted the client. */
+  public record Status(
+      boolean isConnected,
+      boolean isRelayed,
+      List<String> endpoints,
+      boolean isPermanentlyRejected,
+      String problem,
+      long connectionCount,
+      SessionToken token) {
+    private static Status of(final ClientCore core) {
+      return new Status(
+          core.isConnected(),
+          core.isRelayed(),
+          core.endpoints(),
+          core.isPermanentlyRejected(),
+          core.connectionProblem(),
+          core.connectionCount(),
+          core.connectionCount() > 0 && core.hasSession() ? core.sessionToken() : null);
+    }
+
+    private boolean isStale(final ClientCore core) {
+      return isConnected != core.isConnected()
+          || connectionCount != core.connectionCount()
+          || !endpoints.equals(core.endpoints())
+          || isPermanentlyRejected != core.isPermanentlyRejected()
+          || !problem.equals(core.connectionProblem());
+    }
+  }
+
+  private static final long DEADLINE_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long AWAIT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final String ENDED = "the client has ended";
+
+  private final Thread thread = new Thread(this::run, "synod-client");
+  private final ClientCore core;
+  private final ReplyListener lateReplies;
+  private final QueryListener lateResults;
+  private final IdleStrategy idle;
+  private final int maxInFlight;
+  private final ManyToOneConcurrentArrayQueue<Request<?>> submitted;
+  private final Deque<Request<?>> waiting = new ArrayDeque<>();
+  private final Long2ObjectHashMap<Request<?>> commands = new Long2ObjectHashMap<>();
+  private final Long2ObjectHashMap<Request<?>> queries = new Long2ObjectHashMap<>();
+  private final List<Request<?>> overdue = new ArrayList<>();
+  private long lastOfferResult = OfferResult.NOT_CONNECTED;
+  private long deadlinesCheckedNs;
+  private volatile long nextSequence;
+  private volatile boolean isStopping;
+  private volatile boolean isDetaching;
+  private volatile boolean isReplaying;
+  private volatile Status status;
+
+  /** Why the loop has ended, or null while it runs. */
+  private volatile RuntimeException end;
+
+  /** Creates the core. The listeners get the outcomes that arrive after their deadline. */
+  public RequestLoop(
+      final NetworkConnector connector,
+      final ClientListeners listeners,
+      final int maxInFlight,
+      final IdleStrategy idle) {
+    this.maxInFlight = maxInFlight;
+    this.idle = idle;
+    lateReplies = listeners.replies();
+    lateResults = listeners.queries();
+    submitted = new ManyToOneConcurrentArrayQueue<>(Math.max(2, maxInFlight));
+    core = connector.newClient(listeners.with(new Replies(), new Results()));
+    status = Status.of(core);
+    isReplaying = core.isReplaying();
+  }
+
+  public void start() {
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  /** Queues a request. Its future fails at once if the queue is full or the loop has ended. */
+  public <T> CompletableFuture<T> submit(final Request<T> request) {
+    if (!submitted.offer(request)) {
+      rejectSurplus(request);
+    } else if (end != null) {
+      rejectSubmitted();
+    } else {
+      LockSupport.unpark(thread);
+    }
+    return request.future;
+  }
+
+  /** Queues a request and waits for its outcome. */
+  public <T> T await(final Request<T> request) {
+    checkMayWait();
+    try {
+      return submit(request).join();
+    } catch (final CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /**
+   * Waits until the client is connected. Returns false after the timeout, a permanent rejection or
+   * an interrupt.
+   */
+  public boolean awaitConnected(final Duration timeout) {
+    checkMayWait();
+    final long deadlineNs = Failures.deadlineNs(timeout);
+    while (!status.isConnected()
+        && !status.isPermanentlyRejected()
+        && !Thread.currentThread().isInterrupted()
+        && System.nanoTime() - deadlineNs < 0) {
+      LockSupport.parkNanos(AWAIT_INTERVAL_NS);
+    }
+    return status.isConnected();
+  }
+
+  /** Returns the state after the last duty cycle, or the current state on the loop's thread. */
+  public Status status() {
+    return Thread.currentThread() == thread && end == null ? Status.of(core) : status;
+  }
+
+  public long nextSequence() {
+    return Thread.currentThread() == thread && end == null ? core.nextSequence() : nextSequence;
+  }
+
+  /** Stops the loop and, unless it is the caller, waits for it. An interrupt is preserved. */
+  public void close() {
+    isStopping = true;
+    boolean isInterrupted = false;
+    while (Thread.currentThread() != thread && thread.isAlive()) {
+      try {
+        thread.join();
+      } catch (final InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Stops the loop like {@link #close}, but keeps the session open and returns its token. */
+  public String detach() {
+    isDetaching = true;
+    close();
+    // The core may be used here, because its thread has either terminated or is the caller.
+    return core.detach();
+  }
+
+  private void checkMayWait() {
+    if (Thread.currentThread() == thread) {
+      throw new IllegalStateException(
+          "the client's own thread must not block, because it delivers the outcome: use send or"
+              + " queryAsync, and continue when the future completes");
+    }
+  }
+
+  private void run() {
+    RuntimeException reason = new IllegalStateException("the client's thread has failed");
+    try {
+      while (!isStopping) {
+        final int work = offerRequests() + core.poll();
+        nextSequence = core.nextSequence();
+        isReplaying = core.isReplaying();
+        if (status.isStale(core)) {
+          status = Status.of(core);
+        }
+        // Publish the status first, because a caller whose request fails may read it at once.
+        idle.idle(work + expireRequests(System.nanoTime()));
+      }
+      reason = new IllegalStateException("the client is closed");
+    } catch (final RuntimeException e) {
+      reason = e;
+    } finally {
+      end = reason;
+      final String problem = reason.getMessage() == null ? reason.toString() : reason.getMessage();
+      final Status last = status;
+      status =
+          new Status(
+              false, false, last.endpoints(), true, problem, last.connectionCount(), last.token());
+      if (isDetaching) {
+        core.detach();
+      }
+      core.close();
+      failAll();
+    }
+  }
+
+  private int offerRequests() {
+    // Drain the queue even if many requests wait, because deadlines are checked only after that.
+    for (int i = 0; i < submitted.capacity(); i++) {
+      final Request<?> request = submitted.poll();
+      if (request == null) {
+        break;
+      }
+      waiting.add(request);
+    }
+    int offered = 0;
+    while (!isStopping && !waiting.isEmpty() && offer(waiting.peek())) {
+      waiting.remove();
+      offered++;
+    }
+    while (waiting.size() > maxInFlight + submitted.capacity()) {
+      rejectSurplus(waiting.removeLast());
+    }
+    return offered;
+  }
+
+  /** Returns false if the request must wait. */
+  private boolean offer(final Request<?> request) {
+    final int length = request.bytes.capacity();
+    try {
+      final long number =
+          request.isCommand()
+              ? core.offer(request.bytes, 0, length)
+              : core.offerQuery(request.bytes, 0, length, request.consistency);
+      if (number < 0) {
+        lastOfferResult = number;
+        return false;
+      }
+      request.number = number;
+      (request.isCommand() ? commands : queries).put(number, request);
+    } catch (final IllegalArgumentException | IllegalStateException e) {
+      isReplaying = core.isReplaying();
+      if (request.isCommand() && isReplaying) {
+        failUnsent(request, new NotSentException("not sent: " + e.getMessage(), e));
+      } else {
+        request.fail(e);
+      }
+    }
+    return true;
+  }
+
+  private int expireRequests(final long nowNs) {
+    if (nowNs - deadlinesCheckedNs < DEADLINE_CHECK_INTERVAL_NS) {
+      return 0;
+    }
+    deadlinesCheckedNs = nowNs;
+    if (core.isPermanentlyRejected()) {
+      waiting.forEach(request -> reject(request, core.connectionProblem(), null));
+      waiting.clear();
+    }
+    collectOverdue(waiting, nowNs);
+    collectOverdue(commands.values(), nowNs);
+    collectOverdue(queries.values(), nowNs);
+    final int count = overdue.size();
+    // Start with the newest, because only the last command can be withdrawn.
+    overdue.sort(Comparator.comparingLong((Request<?> request) -> request.number).reversed());
+    for (final Request<?> request : overdue) {
+      expire(request);
+    }
+    overdue.clear();
+    return count;
+  }
+
+  private void collectOverdue(final Iterable<Request<?>> requests, final long nowNs) {
+    for (final Request<?> request : requests) {
+      if (request.isOverdue(nowNs)) {
+        overdue.add(request);
+      }
+    }
+  }
+
+  private void expire(final Request<?> request) {
+    final long result = request.number == 0 ? lastOfferResult : request.number;
+    if (!request.isCommand()) {
+      waiting.remove(request);
+      if (queries.remove(request.number, request)) {
+        core.withdrawQuery(request.number);
+      }
+      request.fail(Failures.queryTimeout(core, result, request.consistency, request.timeout));
+    } else if (request.number == 0) {
+      waiting.remove(request);
+      failUnsent(request, Failures.notSent(request.timeout, Failures.describe(core, result)));
+    } else {
+      commands.remove(request.number);
+      final RuntimeException failure = Failures.abandon(core, request.number, request.timeout);
+      nextSequence = core.nextSequence();
+      request.fail(failure);
+    }
+  }
+
+  private void failAll() {
+    final long firstUnsent =
+        end instanceof SessionEndedException ended ? ended.firstUnsent() : withdrawUnsent();
+    for (final Request<?> request : new ArrayList<>(commands.values())) {
+      if (request.number < firstUnsent) {
+        request.fail(new OutcomeUnknownException(request.number, ENDED, end));
+      } else {
+        reject(request, ENDED, end);
+      }
+    }
+    for (final Request<?> request : new ArrayList<>(queries.values())) {
+      reject(request, ENDED, end);
+    }
+    waiting.forEach(request -> reject(request, ENDED, end));
+    rejectSubmitted();
+  }
+
+  /** Withdraws the commands that the core has never sent, and returns the first one's sequence. */
+  private long withdrawUnsent() {
+    long next = core.nextSequence();
+    while (core.withdraw(next - 1)) {
+      next--;
+    }
+    return next;
+  }
+
+  /** Drains the queue after the loop has ended. The lock keeps it single-consumer. */
+  private void rejectSubmitted() {
+    synchronized (submitted) {
+      for (Request<?> next = submitted.poll(); next != null; next = submitted.poll()) {
+        reject(next, ENDED, end);
+      }
+    }
+  }
+
+  private void rejectSurplus(final Request<?> request) {
+    reject(
+        request,
+        "more than maxInFlightCommands=" + maxInFlight + " requests are waiting to be sent",
+        null);
+  }
+
+  private void reject(final Request<?> request, final String reason, final RuntimeException cause) {
+    final String text = reason + (cause == null ? "" : ": " + cause.getMessage());
+    if (request.isCommand()) {
+      failUnsent(request, new NotSentException("not sent: " + text, cause));
+    } else {
+      request.fail(new QueryTimeoutException("no answer: " + text, cause));
+    }
+  }
+
+  private void failUnsent(final Request<?> request, final NotSentException reason) {
+    if (isReplaying) {
+      // The next command would take this one's sequence and get its reply.
+      isStopping = true;
+      request.fail(Failures.notReplayed(reason));
+    } else {
+      request.fail(reason);
+    }
+  }
+
+  private static void notifyLate(final Runnable callback) {
+    try {
+      callback.run();
+    } catch (final RejectedException | ReplyEvictedException | ReplyTooLongException ignored) {
+      // A default listener threw. The request's future is complete, so the client can continue.
+    }
+  }
+
+  private final class Replies implements ReplyListener {
+    @Override
+    public void onReply(
+        final long sequence,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      final Request<?> request = commands.remove(sequence);
+      if (request == null) {
+        lateReplies.onReply(sequence, instance, buffer, offset, length);
+      } else {
+        request.complete(instance, buffer, offset, length);
+      }
+    }
+
+    @Override
+    public void onRejected(final long sequence, final String reason) {
+      final Request<?> request = commands.remove(sequence);
+      if (request == null) {
+        notifyLate(() -> lateReplies.onRejected(sequence, reason));
+      } else {
+        request.fail(new RejectedException("command rejected: " + reason));
+      }
+    }
+
+    @Override
+    public void onReplyTooLong(final long sequence, final int maxLength) {
+      final Request<?> request = commands.remove(sequence);
+      if (request == null) {
+        notifyLate(() -> lateReplies.onReplyTooLong(sequence, maxLength));
+      } else {
+        request.fail(new ReplyTooLongException(sequence, maxLength));
+      }
+    }
+
+    @Override
+    public void onReplyEvicted(final long sequence) {
+      final Request<?> request = commands.remove(sequence);
+      if (request == null) {
+        notifyLate(() -> lateReplies.onReplyEvicted(sequence));
+      } else {
+        request.fail(new ReplyEvictedException(sequence));
+      }
+    }
+  }
+
+  private final class Results implements QueryListener {
+    @Override
+    public void onResult(
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      final Request<?> request = queries.remove(number);
+      if (request == null) {
+        lateResults.onResult(number, instance, buffer, offset, length);
+      } else {
+        request.complete(instance, buffer, offset, length);
+      }
+    }
+
+    @Override
+    public void onRejected(final long number, final String reason) {
+      final Request<?> request = queries.remove(number);
+      if (request == null) {
+        notifyLate(() -> lateResults.onRejected(number, reason));
+      } else {
+        request.fail(new RejectedException("query rejected: " + reason));
+      }
+    }
+  }
+}

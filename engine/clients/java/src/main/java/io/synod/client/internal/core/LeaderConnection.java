@@ -1,0 +1,502 @@
+package io.synod.client.internal.core;
+
+import io.synod.net.protocol.BufferBudget;
+import io.synod.net.protocol.ByteStream;
+import io.synod.net.protocol.FrameChannel;
+import io.synod.net.protocol.NodeAddress;
+import io.synod.codec.client.RejectCode;
+import io.synod.codec.client.ReplyKind;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+
+/**
+ * Finds the leader and keeps the connection to it. For a read-only client, the first node that
+ * admits it takes the place of the leader.
+ *
+ * <p>The client keeps an authenticated standby connection to each server. A node announces that it
+ * has become the leader, and the client asks it for admission, so a failover takes no handshake and
+ * no timeout. If a node names a leader that the client cannot reach, the client connects through
+ * that node. It keeps trying the direct path, which takes over as soon as it works.
+ */
+final class LeaderConnection {
+  /** Receives the changes of the connection, and the replies and pushes that arrive on it. */
+  interface Listener extends EgressHandler {
+    /** Must queue a Connect message. */
+    void requestAdmission(FrameChannel channel);
+
+    /** A node has admitted the client. It may replace a leader without an earlier disconnection. */
+    void onAdmitted(int nodeId, ConnectResponse response);
+
+    /** A client with a higher epoch has resumed the session. */
+    void onFenced(long latestEpoch);
+
+    void onDisconnected(String reason);
+
+    void onSessionEnded(String reason);
+
+    void onEndpointsChanged(List<String> endpoints);
+  }
+
+  /** While a leader is connected, the other links are served at this interval. */
+  private static final long STANDBY_POLL_NS = TimeUnit.MICROSECONDS.toNanos(500);
+
+  /**
+   * A longer gap between two polls counts as a pause of the client, not as silence of the nodes.
+   */
+  private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** A load balancer is asked for another node after this many leader timeouts without a leader. */
+  private static final int ALIAS_TIMEOUTS = 3;
+
+  /** One poll reads this often if replies keep arriving, so that a late poll delivers them all. */
+  private static final int MAX_READS = 16;
+
+  /** For this long, a rejection is reported in preference to less informative problems. */
+  private static final long REJECTION_TTL_NS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final int MIN_READ_LENGTH = 4 << 10;
+  private static final int MAX_READ_LENGTH = 64 << 10;
+
+  /** The protocol lets a node send this many bytes after a frame's length field. */
+  private static final int MAX_FRAME_LENGTH = 1_052_668;
+
+  private final BufferBudget budget = BufferBudget.unlimited();
+  private final EgressAdapter adapter = new EgressAdapter();
+  private final Frames frames = new Frames();
+  private final ClientConfig config;
+  private final Connector connector;
+  private final IngressPublisher publisher;
+  private final Listener listener;
+  private final NodeLinks links;
+  private final FrameChannel.Scratch scratch;
+  private final int readLength;
+  private final long idleIntervalNs;
+
+  /** One of the links, or null if no leader is connected. */
+  private NodeLink leader;
+
+  private String problem = "no node has answered yet; check that the nodes are running";
+  private boolean isPermanentlyRejected;
+  private boolean isClosed;
+  private long nowNs;
+  private long standbyPolledNs;
+  private long nextOpenNs;
+  private long leaderLostNs;
+  private long rejectedNs;
+  private long connectionCount;
+  private long malformed;
+
+  LeaderConnection(
+      final ClientConfig config,
+      final Connector connector,
+      final IngressPublisher publisher,
+      final Listener listener,
+      final long nowNs) {
+    this.config = config;
+    this.connector = connector;
+    this.publisher = publisher;
+    this.listener = listener;
+    this.nowNs = nowNs;
+    links = new NodeLinks(config);
+    readLength = Math.min(MAX_READ_LENGTH, Math.max(MIN_READ_LENGTH, config.maxInFlightBytes()));
+    scratch = new FrameChannel.Scratch(ByteBuffer.allocateDirect(readLength));
+    idleIntervalNs = Math.max(config.idleKeepAliveIntervalNs(), config.keepAliveIntervalNs());
+    nextOpenNs = nowNs;
+    leaderLostNs = nowNs;
+    standbyPolledNs = nowNs;
+    rejectedNs = nowNs - REJECTION_TTL_NS;
+  }
+
+  boolean isConnected() {
+    return leader != null;
+  }
+
+  boolean isRelayed() {
+    return leader != null && leader.isRelay;
+  }
+
+  List<String> endpoints() {
+    return links.endpoints();
+  }
+
+  long connectionCount() {
+    return connectionCount;
+  }
+
+  /** Returns the number of connections that were closed because of a malformed frame. */
+  long malformed() {
+    return malformed;
+  }
+
+  /** Describes why there is no connection. */
+  String problem() {
+    return problem;
+  }
+
+  /** Returns true if no leader is connected and the last rejection cannot be retried. */
+  boolean isPermanentlyRejected() {
+    return isPermanentlyRejected;
+  }
+
+  /** Returns the connection to the leader. The client must be connected. */
+  FrameChannel channel() {
+    return leader.channel();
+  }
+
+  /** Writes the requests that have been queued for the leader. */
+  void flush() {
+    if (leader != null && !leader.channel().isFlushed() && leader.channel().flush() > 0) {
+      leader.onSent(nowNs);
+    }
+  }
+
+  /**
+   * Runs one duty cycle.
+   *
+   * @param isWaiting true if the client expects a message from the leader.
+   */
+  int doWork(final long timeNs, final boolean isWaiting) {
+    // Part of a pause still counts, so that timeouts expire even if the client is polled rarely.
+    for (int i = 0; timeNs - nowNs > STALL_NS && i < links.size(); i++) {
+      links.get(i).onStall(timeNs - nowNs - STALL_NS);
+    }
+    nowNs = timeNs;
+    int work = leader == null ? 0 : poll(leader, isWaiting, idleIntervalNs);
+    if (leader != null && nowNs - standbyPolledNs < STANDBY_POLL_NS) {
+      return work;
+    }
+    standbyPolledNs = nowNs;
+    for (int i = 0; i < links.size(); i++) {
+      final NodeLink link = links.get(i);
+      if (link != leader && link.isOpen()) {
+        work += poll(link, leader == null || link.awaitsAdmission, Long.MAX_VALUE);
+      }
+    }
+    return isClosed ? work : work + followLeader() + openNext();
+  }
+
+  /** Closes all connections, so that no answer to an earlier Connect can admit the client. */
+  void reset() {
+    leader = null;
+    for (int i = 0; i < links.size(); i++) {
+      links.get(i).close(nowNs);
+    }
+  }
+
+  /** Stops permanently, because the session has ended. */
+  void end(final String reason) {
+    close();
+    problem = reason;
+    isPermanentlyRejected = true;
+  }
+
+  void close() {
+    isClosed = true;
+    reset();
+  }
+
+  private int poll(final NodeLink link, final boolean isWaiting, final long maxSendIntervalNs) {
+    final FrameChannel channel = link.channel();
+    int work = 0;
+    int result;
+    int reads = 0;
+    frames.link = link;
+    do {
+      frames.length = 0;
+      result = channel.receive(frames);
+      work += Math.max(0, result);
+    } while (result > 0
+        && ++reads < MAX_READS
+        && (frames.length > readLength / 2
+            || !channel.input().isEmpty()
+            || channel.stream().hasBufferedInput()));
+    if (link.channel() != channel) {
+      return work;
+    }
+    if (work > 0) {
+      link.onHeard(nowNs);
+    }
+    if (result < 0 || link.hasTimedOut(nowNs) || isStale(link)) {
+      onFailure(link, result);
+      return work + 1;
+    }
+    if (link.pollKeepAlive(isWaiting, maxSendIntervalNs, nowNs)) {
+      publisher.keepAlive(channel);
+      work++;
+    }
+    channel.flush();
+    return work;
+  }
+
+  /**
+   * A handshake that an earlier partition has stalled would keep the client from its only relay.
+   * Later handshakes get their full time, because all clients connect at once after a failover.
+   */
+  private boolean isStale(final NodeLink link) {
+    return leader == null && link.hangs(nowNs) && link.ageNs(nowNs) > nowNs - leaderLostNs;
+  }
+
+  private void onFailure(final NodeLink link, final int result) {
+    final ByteStream stream = link.channel().stream();
+    if (result == FrameChannel.TOO_LONG) {
+      onMalformed(link);
+    } else if (result == FrameChannel.END) {
+      link.isRefused = stream.isRefused();
+      final String reason = "the connection to " + link.endpoint + " failed: " + stream.failure();
+      if (link.isRefused && !isPermanentlyRejected) {
+        noteRejection(reason, areAllRefused());
+      }
+      close(link, reason);
+    } else if (link.isAuthenticated()) {
+      close(
+          link,
+          "the " + (link == leader ? "leader" : "node") + " at " + link.endpoint + " is silent");
+    } else {
+      close(
+          link,
+          "the node at "
+              + link.endpoint
+              + " does not answer; check that it is running, that its name resolves, and that"
+              + " this TCP port is open");
+    }
+  }
+
+  private void onMalformed(final NodeLink link) {
+    malformed++;
+    close(link, "the node at " + link.endpoint + " sent a malformed frame");
+  }
+
+  /**
+   * One node's address may have been reused, or its certificate may have expired, which says
+   * nothing about the cluster.
+   */
+  private boolean areAllRefused() {
+    for (int i = 0; i < links.size(); i++) {
+      if (!links.get(i).isRefused && !links.get(i).isRelay) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Asks a node that leads for admission, or connects to the leader that another node names. */
+  private int followLeader() {
+    int work = 0;
+    for (int i = 0; i < links.size(); i++) {
+      final NodeLink link = links.get(i);
+      if (!link.isAuthenticated() || link == leader || link.awaitsAdmission) {
+        continue;
+      }
+      final NodeLink next =
+          leader == null && !config.readOnly() && link.leaderId != 0 && link.ballot == 0
+              ? links.toLeader(link, nowNs)
+              : null;
+      if (next != null && connector.mayOpen(false)) {
+        return work + open(next);
+      }
+      if (config.readOnly() ? leader == null : link.ballot > (leader == null ? 0 : leader.ballot)) {
+        link.awaitsAdmission = true;
+        listener.requestAdmission(link.channel());
+        link.channel().flush();
+        work++;
+      } else if (isUseless(link)) {
+        link.close(nowNs);
+      }
+    }
+    return work;
+  }
+
+  private boolean isUseless(final NodeLink link) {
+    if (leader != null) {
+      return link.isRelay || !links.isStandby(link);
+    }
+    final long timeoutNs = config.leaderTimeoutNs() * (link.isRelay ? 1 : ALIAS_TIMEOUTS);
+    return (link.isRelay || links.isAlias(link))
+        && Math.min(link.ageNs(nowNs), nowNs - leaderLostNs) > timeoutNs;
+  }
+
+  /** Opens one link at a time, because every handshake is work for a node. */
+  private int openNext() {
+    if (nowNs - nextOpenNs < 0) {
+      return 0;
+    }
+    for (int i = 0; i < links.size(); i++) {
+      if (links.get(i).isHandshaking(nowNs)) {
+        return 0;
+      }
+    }
+    final NodeLink next = links.next(leader == null, nowNs);
+    return next != null && connector.mayOpen(leader != null) ? open(next) : 0;
+  }
+
+  private int open(final NodeLink link) {
+    links.onOpening(link);
+    final FrameChannel channel =
+        new FrameChannel(
+            connector.open(link.endpoint, link.isRelay ? link.nodeId : 0),
+            scratch,
+            MAX_FRAME_LENGTH,
+            budget,
+            budget);
+    link.onOpened(channel, nowNs);
+    // A read-only client prefers the nodes in the configured order, so it is more patient.
+    nextOpenNs = nowNs + (config.readOnly() ? config.leaderTimeoutNs() : config.paceNs() / 4);
+    publisher.authenticate(channel, config.name());
+    channel.flush();
+    return 1;
+  }
+
+  private void close(final NodeLink link, final String reason) {
+    link.close(nowNs);
+    if (link == leader) {
+      loseLeader(reason);
+    } else if (leader == null) {
+      nextOpenNs = nowNs;
+      noteProblem(reason);
+    }
+  }
+
+  private void loseLeader(final String reason) {
+    leader = null;
+    leaderLostNs = nowNs;
+    nextOpenNs = nowNs;
+    problem = reason;
+    listener.onDisconnected(reason);
+  }
+
+  private void noteProblem(final String reason) {
+    if (leader == null && !isPermanentlyRejected && nowNs - rejectedNs >= REJECTION_TTL_NS) {
+      problem = reason;
+    }
+  }
+
+  private void noteRejection(final String reason, final boolean isPermanent) {
+    if (leader == null) {
+      problem = reason;
+      rejectedNs = nowNs;
+      isPermanentlyRejected = isPermanent;
+    }
+  }
+
+  /** Handles the frames of the link that is being polled. */
+  private final class Frames implements FrameChannel.Handler, EgressHandler {
+    private NodeLink link;
+
+    /** The bytes that the current read has delivered. */
+    private int length;
+
+    @Override
+    public boolean onFrame(final DirectBuffer buffer, final int offset, final int frameLength) {
+      length += frameLength;
+      // A listener may throw, and the node has been heard all the same.
+      link.onHeard(nowNs);
+      if (!adapter.onFrame(buffer, offset, frameLength, this)) {
+        onMalformed(link);
+      }
+      return true;
+    }
+
+    @Override
+    public void onCluster(
+        final int nodeId,
+        final int sessionTimeoutMs,
+        final int configuration,
+        final List<NodeAddress> members) {
+      final NodeLink sender = link;
+      sender.onAuthenticated(nodeId, TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs), nowNs);
+      final boolean haveEndpointsChanged = links.onMembers(sender, configuration, members);
+      final NodeLink twin = links.twinOf(sender);
+      if (twin != null && sender.isBetterThan(twin)) {
+        close(twin, "the client is moving to a more direct connection to node " + nodeId);
+      } else if (twin != null) {
+        close(sender, problem);
+      }
+      if (haveEndpointsChanged) {
+        listener.onEndpointsChanged(links.endpoints());
+      }
+    }
+
+    @Override
+    public void onLeader(final int leaderId, final long ballot) {
+      if (config.readOnly()) {
+        return;
+      }
+      link.leaderId = leaderId;
+      link.ballot = ballot;
+      link.awaitsAdmission = false;
+      final String reason =
+          "the node at "
+              + link.endpoint
+              + (leaderId == 0 ? " knows no leader" : " names node " + leaderId + " as the leader");
+      if (link == leader) {
+        loseLeader(reason);
+      } else {
+        noteProblem(reason);
+      }
+    }
+
+    @Override
+    public void onConnected(final ConnectResponse response) {
+      link.onAdmitted();
+      link.ballot = response.ballot();
+      if (leader != null && leader != link && (config.readOnly() || link.ballot < leader.ballot)) {
+        link.close(nowNs);
+        return;
+      }
+      leader = link;
+      connectionCount++;
+      isPermanentlyRejected = false;
+      // Standby connections wait, so that they do not delay the first connections of other clients.
+      nextOpenNs = nowNs + config.paceNs();
+      listener.onAdmitted(link.nodeId, response);
+    }
+
+    @Override
+    public void onRejected(final RejectCode code, final long latestEpoch, final String text) {
+      final String reason = "the node at " + link.endpoint + " rejected the client: " + text;
+      close(link, reason);
+      if (code == RejectCode.FENCED) {
+        listener.onFenced(latestEpoch);
+      } else if (code == RejectCode.SESSION_ENDED || code == RejectCode.TOO_LONG) {
+        // A command that is too long would be resent for ever, and later ones would wait for it.
+        listener.onSessionEnded(text);
+      } else if (!isClosed) {
+        noteRejection(reason, code == RejectCode.NOT_AUTHENTICATED);
+      }
+    }
+
+    @Override
+    public void onAlive(final long pushedThrough) {
+      if (link == leader) {
+        listener.onAlive(pushedThrough);
+      }
+    }
+
+    @Override
+    public void onReply(
+        final ReplyKind kind,
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int replyLength) {
+      if (link == leader) {
+        listener.onReply(kind, number, instance, buffer, offset, replyLength);
+      }
+    }
+
+    @Override
+    public void onPush(
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int pushLength) {
+      if (link == leader) {
+        listener.onPush(number, instance, buffer, offset, pushLength);
+      }
+    }
+  }
+}

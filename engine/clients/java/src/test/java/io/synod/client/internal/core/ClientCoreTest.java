@@ -1,0 +1,429 @@
+package io.synod.client.internal.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.ReadConsistency;
+import io.synod.client.ConnectionListener;
+import io.synod.client.SessionEndedException;
+import io.synod.net.protocol.BufferBudget;
+import io.synod.net.protocol.FrameChannel;
+import io.synod.net.protocol.MemoryStream;
+import io.synod.codec.client.ClusterEncoder;
+import io.synod.codec.client.ConnectDecoder;
+import io.synod.codec.client.ConnectedEncoder;
+import io.synod.codec.client.KeepAliveAckEncoder;
+import io.synod.codec.client.KeepAliveDecoder;
+import io.synod.codec.client.LeaderEncoder;
+import io.synod.codec.client.MessageHeaderDecoder;
+import io.synod.codec.client.MessageHeaderEncoder;
+import io.synod.codec.client.RejectCode;
+import io.synod.codec.client.RejectedEncoder;
+import io.synod.codec.client.RepliesEncoder;
+import io.synod.codec.client.ReplyEncoder;
+import io.synod.codec.client.ReplyKind;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Plays the nodes for one client, on a clock that the test advances. */
+class ClientCoreTest {
+  private static final long MS = 1_000_000;
+  private static final String MEMBERS = "1=a:1/server,2=b:1/server,3=c:1/witness";
+
+  /** The latest connection to each endpoint. A forwarded one is named like {@code a:1>2}. */
+  private final Map<String, Node> nodes = new LinkedHashMap<>();
+
+  private final List<Long> replied = new ArrayList<>();
+  private SessionToken token;
+  private ClientCore core;
+  private long nowNs;
+
+  @Test
+  void shouldTryEachNodeInTurnAndReportWhyItFailed() {
+    start("a:1", "b:1");
+    assertEquals(Set.of("a:1"), nodes.keySet());
+    nodes.get("a:1").stream.close();
+    run(1);
+    assertEquals(Set.of("a:1", "b:1"), nodes.keySet());
+    assertEquals("the connection to a:1 failed: closed", core.connectionProblem());
+    assertFalse(core.isPermanentlyRejected());
+  }
+
+  @Test
+  void shouldAcceptTheLongestFrameOfTheProtocolButNoLongerOne() {
+    final Node node = start("a:1").lead(1);
+    for (final int length : new int[] {1_052_668, 1_052_669}) {
+      assertTrue(core.isConnected());
+      final ByteBuffer frame = ByteBuffer.allocate(4 + length).order(ByteOrder.LITTLE_ENDIAN);
+      node.stream.write(
+          frame.putInt(length).putShort(6, (short) 999).putShort(8, (short) 7002).clear());
+      run(10);
+    }
+    assertEquals(1, core.droppedMessages());
+  }
+
+  @Test
+  void shouldGiveUpOnlyAfterEverySeedHasRefused() {
+    start("a:1", "b:1").stream.other().refuse("an expired certificate");
+    run(1);
+    assertFalse(core.isPermanentlyRejected());
+
+    run(100);
+    nodes.get("b:1").stream.other().refuse("an expired certificate");
+    run(1);
+    assertTrue(core.isPermanentlyRejected());
+  }
+
+  @Test
+  void shouldGiveUpOnARefusalOnlyIfNoNodeHasEverAcceptedIt() {
+    start("a:1").stream.other().refuse("another cluster");
+    run(1);
+    assertTrue(core.isPermanentlyRejected());
+
+    run(100);
+    nodes.get("a:1").lead(1);
+    run(1000);
+    nodes.get("a:1").stream.other().refuse("another cluster");
+    run(1);
+    assertFalse(core.isConnected() || core.isPermanentlyRejected());
+  }
+
+  @Test
+  void shouldNotGiveUpIfOnlyAFollowerRejectsIt() {
+    start("a:1").lead(1);
+    run(500);
+    final Node follower = nodes.get("b:1");
+    follower.reject(RejectCode.NOT_AUTHENTICATED, 0);
+    run(1);
+    assertTrue(follower.stream.other().isClosed());
+    assertTrue(core.isConnected());
+    assertFalse(core.isPermanentlyRejected());
+  }
+
+  @Test
+  void shouldFailOverOnAStandbyConnectionWithoutATimeout() {
+    start("a:1").lead(1);
+    run(500);
+    assertEquals(Set.of("a:1", "b:1"), nodes.keySet());
+    final Node standby = nodes.get("b:1").accept(2).name(1, 0);
+    core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    run(1);
+
+    standby.name(2, 20).admit(20);
+    assertEquals(List.of("Authenticate", "Connect", "Commands"), standby.received);
+    assertEquals(1, core.resentCommands());
+
+    // The claim of the deposed leader is not followed.
+    nodes.get("a:1").name(1, 10).admit(10);
+    assertEquals(2, core.connectionCount());
+  }
+
+  @Test
+  void shouldDeliverRepliesOnlyInTheOrderOfTheCommands() {
+    final Node leader = start("a:1").lead(1);
+    final long first = core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    final long second = core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    run(1);
+
+    leader.reply(second).reply(first).reply(second);
+    assertEquals(List.of(first, second), replied);
+  }
+
+  @Test
+  void shouldUseARelayIfTheHandshakeWithTheLeaderHangs() {
+    start("b:1").accept(2).name(1, 0);
+    nodes.get("a:1").stream.other().isConnecting = false;
+    run(1500);
+    assertTrue(nodes.containsKey("b:1>1"), nodes.keySet()::toString);
+  }
+
+  @Test
+  void shouldRepeatAHungHandshakeAfterItHasLostTheLeader() {
+    final Node leader = start("a:1").lead(1);
+    run(500);
+    final Node standby = nodes.get("b:1");
+    standby.stream.other().isConnecting = false;
+    run(2000);
+    assertSame(standby, nodes.get("b:1"));
+    leader.isSilent = true;
+    run(2000);
+    assertNotSame(standby, nodes.get("b:1"));
+  }
+
+  @Test
+  void shouldEndTheSessionIfALaterLeaderLacksAnAnsweredCommand() {
+    final Node leader = start("a:1").lead(1);
+    core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    run(1);
+    leader.reply(1).name(1, 10).admit(10);
+    assertTrue(core.isConnected());
+    assertThrows(SessionEndedException.class, () -> leader.name(1, 11).admit(11));
+  }
+
+  @Test
+  void shouldOpenANewConnectionIfTheLeaderIsSilent() {
+    final Node leader = start("a:1").lead(1);
+    leader.isSilent = true;
+    run(900);
+    assertTrue(core.isConnected());
+    core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    run(390);
+    assertTrue(core.isConnected());
+    run(20);
+    assertFalse(core.isConnected());
+    run(100);
+    assertNotSame(leader, nodes.get("a:1"));
+  }
+
+  @Test
+  void shouldSendFewKeepAlivesWhileIdleAndStillNoticeSilence() {
+    final Node leader = start("a:1").lead(1);
+    run(5500);
+    assertEquals(5, Collections.frequency(leader.received, "KeepAlive"));
+    leader.isSilent = true;
+    run(1400);
+    assertFalse(core.isConnected());
+  }
+
+  @Test
+  void shouldNoticeSilenceAlthoughItCancelsEachQueryEarly() {
+    start("a:1").lead(1).isSilent = true;
+    for (int i = 0; i < 40 && core.isConnected(); i++) {
+      final long number =
+          core.offerQuery(new UnsafeBuffer(new byte[1]), 0, 1, ReadConsistency.STALE);
+      run(50);
+      core.cancelQuery(number);
+      run(1);
+    }
+    assertFalse(core.isConnected());
+  }
+
+  @Test
+  void shouldNotAddToTheLoadOfASlowHandshake() {
+    start("a:1", "b:1").stream.other().isConnecting = false;
+    run(1900);
+    assertEquals(Set.of("a:1"), nodes.keySet());
+    run(200);
+    assertEquals(Set.of("a:1", "b:1"), nodes.keySet());
+  }
+
+  @Test
+  void shouldReachTheLeaderThroughALoadBalancerAndLeaveItWhenItCan() {
+    start("balancer:1").accept(1).name(2, 0);
+    run(450);
+    nodes.get("balancer:1>2").lead(2);
+    assertTrue(core.isRelayed());
+
+    run(1000);
+    nodes.get("b:1").lead(2);
+    assertTrue(core.isConnected() && !core.isRelayed());
+    assertTrue(nodes.get("balancer:1>2").stream.other().isClosed());
+  }
+
+  @Test
+  void shouldAskALoadBalancerForAnotherNodeIfItsNodeKnowsNoLeader() {
+    final Node first = start("balancer:1").accept(1).name(0, 0);
+    run(2000);
+    assertNotSame(first, nodes.get("balancer:1"));
+  }
+
+  @Test
+  void shouldRaiseItsEpochOnlyBeforeItsFirstAdmission() {
+    token = new SessionToken(1, 2, 3, 5, 0);
+    final Node first = start("a:1").accept(1).name(1, 10);
+    first.fence(first.epoch + 7);
+    run(250);
+    final Node second = nodes.get("a:1").lead(1);
+    assertTrue(second.epoch > first.epoch + 7);
+    assertThrows(SessionEndedException.class, () -> second.fence(second.epoch + 1));
+  }
+
+  @Test
+  void shouldOrderEpochsByGenerationAndThenByClock() {
+    final SessionToken first = new SessionToken(1, 2, 3, 5, 0);
+    assertTrue(first.next().epoch(1) > first.epoch(1L << 51));
+    assertTrue(first.epoch(2) > first.epoch(1));
+    assertTrue(new SessionToken(1, 2, 3, 5, Integer.MAX_VALUE).epoch(1L << 51) > 0);
+  }
+
+  @Test
+  void shouldAdoptOnlyNewerMembersAndKeepTheSeedsAsAFallback() {
+    final Node leader = start("a:1", "b:1").lead(1);
+    leader.announce(1, 3, "1=a:1/server,4=d:1/server");
+    leader.announce(1, 2, MEMBERS);
+    assertEquals(List.of("a:1", "d:1"), core.endpoints());
+
+    leader.stream.close();
+    run(500);
+    assertEquals(Set.of("a:1", "b:1", "d:1"), nodes.keySet());
+  }
+
+  private Node start(final String... endpoints) {
+    final ClientConfig config =
+        new ClientConfig(
+            1,
+            List.of(endpoints),
+            64,
+            16,
+            1024,
+            100 * MS,
+            1000 * MS,
+            400 * MS,
+            "",
+            token,
+            0,
+            false,
+            true);
+    final Connector connector =
+        (endpoint, nodeId) -> {
+          final Node node = new Node();
+          nodes.put(endpoint + (nodeId == 0 ? "" : ">" + nodeId), node);
+          return node.stream.other();
+        };
+    final ClientListeners listeners =
+        new ClientListeners(
+            (sequence, b, c, d, e) -> replied.add(sequence),
+            (a, b, c, d, e) -> {},
+            null,
+            ConnectionListener.NONE);
+    core = new ClientCore(config, listeners, connector, () -> nowNs, () -> nowNs, new Random(1));
+    run(1);
+    return nodes.get(endpoints[0]);
+  }
+
+  private void run(final int ms) {
+    for (int i = 0; i < ms; i++) {
+      nowNs += MS;
+      core.poll();
+      core.poll();
+      nodes.values().forEach(node -> node.channel.receive(node));
+    }
+  }
+
+  /** The node's end of one connection. It answers keep-alives, and nothing else unless told to. */
+  private final class Node implements FrameChannel.Handler {
+    private static final List<String> NAMES =
+        List.of("Authenticate", "Connect", "Commands", "Queries", "KeepAlive", "Disconnect");
+
+    private final MemoryStream stream = new MemoryStream();
+    private final BufferBudget budget = new BufferBudget(Long.MAX_VALUE, null);
+    private final FrameChannel channel =
+        new FrameChannel(
+            stream, new FrameChannel.Scratch(ByteBuffer.allocate(1024)), 1024, budget, budget);
+    private final UnsafeBuffer message = new UnsafeBuffer(new byte[1024]);
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final List<String> received = new ArrayList<>();
+    private boolean isSilent;
+    private long epoch;
+
+    Node() {
+      stream.other().isConnecting = true;
+    }
+
+    Node lead(final int id) {
+      return accept(id).name(id, 10).admit(10);
+    }
+
+    Node accept(final int id) {
+      stream.other().isConnecting = false;
+      return announce(id, 1, MEMBERS);
+    }
+
+    Node announce(final int id, final int configuration, final String members) {
+      return send(
+          new ClusterEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .sessionTimeoutMs(10_000)
+              .configuration(configuration)
+              .nodeId(id)
+              .members(members)
+              .limit());
+    }
+
+    Node name(final int leaderId, final long ballot) {
+      return send(
+          new LeaderEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .ballot(ballot)
+              .leaderId(leaderId)
+              .limit());
+    }
+
+    Node admit(final long ballot) {
+      message.setMemory(0, message.capacity(), (byte) 0);
+      return send(
+          new ConnectedEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .sessionId(5)
+              .ballot(ballot)
+              .maxCommandLength(64)
+              .window(16)
+              .limit());
+    }
+
+    Node reply(final long sequence) {
+      final int offset =
+          new RepliesEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .instance(1)
+              .replyCount(1)
+              .kind(ReplyKind.COMMAND)
+              .limit();
+      return send(
+          new ReplyEncoder().wrap(message, offset).sequence(sequence).payloadLength(0).limit());
+    }
+
+    void fence(final long latestEpoch) {
+      reject(RejectCode.FENCED, latestEpoch);
+    }
+
+    void reject(final RejectCode code, final long latestEpoch) {
+      send(
+          new RejectedEncoder()
+              .wrapAndApplyHeader(message, 0, header)
+              .latestEpoch(latestEpoch)
+              .reason(code)
+              .text("")
+              .limit());
+    }
+
+    @Override
+    public boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
+      final MessageHeaderDecoder type = new MessageHeaderDecoder().wrap(buffer, offset);
+      received.add(NAMES.get(type.templateId() - 1));
+      if (type.templateId() == ConnectDecoder.TEMPLATE_ID) {
+        epoch = new ConnectDecoder().wrapAndApplyHeader(buffer, offset, type).epoch();
+      } else if (type.templateId() == KeepAliveDecoder.TEMPLATE_ID && !isSilent) {
+        channel.send(
+            message,
+            new KeepAliveAckEncoder()
+                .wrapAndApplyHeader(message, 0, header)
+                .pushedThrough(0)
+                .limit());
+        channel.flush();
+      }
+      return true;
+    }
+
+    private Node send(final int length) {
+      channel.send(message, length);
+      channel.flush();
+      run(1);
+      return this;
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.synod.net.protocol;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/**
+ * The first 16 bytes in each direction of a TCP connection to a node. The caller sends a hello, and
+ * the node answers with a welcome. Both are sent in the clear, before TLS, and their layout is the
+ * same in every version of the protocol.
+ *
+ * @param code names a {@link Service} in a hello, and a {@link Status} in a welcome.
+ * @param nodeId in a hello, the node that is wanted or {@link #ANY_NODE}. In a welcome, the node
+ *     that answers, or 0 if it has not joined its cluster yet.
+ * @param clusterId the sender's cluster, or {@link #ANY_CLUSTER} if the sender does not know it.
+ */
+public record Greeting(int version, int code, int nodeId, long clusterId) {
+  public static final int LENGTH = 16;
+  public static final int VERSION = 1;
+  public static final int ANY_NODE = 0;
+  public static final long ANY_CLUSTER = -1;
+
+  /** The letters SYND. */
+  private static final int MAGIC = 0x444E5953;
+
+  /** A node's answer to a hello. The code is the ordinal plus 1. */
+  public enum Status {
+    CLEAR,
+    TLS,
+    WRONG_VERSION,
+    OTHER_CLUSTER,
+    BUSY,
+    STARTING,
+    /** The node cannot forward the connection to the node that is wanted. */
+    UNREACHABLE,
+    NOT_OFFERED
+  }
+
+  public static Greeting hello(final Service service, final int nodeId, final long clusterId) {
+    return new Greeting(VERSION, service.ordinal() + 1, nodeId, clusterId);
+  }
+
+  public static Greeting welcome(final Status status, final int nodeId, final long clusterId) {
+    return new Greeting(VERSION, status.ordinal() + 1, nodeId, clusterId);
+  }
+
+  /** Returns true if the bytes before the position of a buffer cannot begin a greeting. */
+  public static boolean isForeign(final ByteBuffer received) {
+    for (int i = 0; i < Math.min(Integer.BYTES, received.position()); i++) {
+      if (received.get(i) != (byte) (MAGIC >>> (Byte.SIZE * i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Decodes the first {@link #LENGTH} bytes of a buffer that is not {@link #isForeign}. */
+  public static Greeting decode(final ByteBuffer received) {
+    final ByteBuffer bytes = received.duplicate().clear().order(ByteOrder.LITTLE_ENDIAN);
+    return new Greeting(
+        bytes.get(4) & 0xFF, bytes.get(5) & 0xFF, bytes.getShort(6) & 0xFFFF, bytes.getLong(8));
+  }
+
+  public ByteBuffer encode() {
+    return ByteBuffer.allocate(LENGTH)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putInt(MAGIC)
+        .put((byte) version)
+        .put((byte) code)
+        .putShort((short) nodeId)
+        .putLong(clusterId)
+        .flip();
+  }
+
+  /** Returns the service of a hello, or null if this version does not know it. */
+  public Service service() {
+    return decoded(Service.values());
+  }
+
+  /** Returns the status of a welcome, or null if this version does not know it. */
+  public Status status() {
+    return decoded(Status.values());
+  }
+
+  /** Returns true if both greetings name a cluster, and not the same. */
+  public boolean isOfOtherCluster(final long ownId) {
+    return clusterId != ownId && clusterId != ANY_CLUSTER && ownId != ANY_CLUSTER;
+  }
+
+  private <T> T decoded(final T[] values) {
+    return code >= 1 && code <= values.length ? values[code - 1] : null;
+  }
+}

@@ -1,0 +1,265 @@
+package io.synod.net.socket;
+
+import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_TASK;
+import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_UNWRAP;
+import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_WRAP;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
+import java.util.concurrent.TimeUnit;
+import javax.crypto.BadPaddingException;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
+
+/** TLS 1.3 on a non-blocking channel. Every call does a bounded amount of work. */
+final class TlsChannel {
+  private static final int HEADER_LENGTH = 5;
+  private static final int MAX_VALID_LENGTH = HEADER_LENGTH + (1 << 14) + 256;
+
+  /** The type and the version with which every encrypted record begins. */
+  private static final int ENCRYPTED_PREFIX = 0x170303;
+
+  private static final int MAX_RECORDS_PER_READ = 64;
+
+  /**
+   * A record without data, such as a key update, costs far more than it costs to send. After a
+   * burst, a peer may send one in each interval.
+   */
+  private static final long CONTROL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final int CONTROL_BURST = 16;
+
+  /**
+   * A node expects one key update in a record, with a little padding. The JDK parses all that a
+   * record holds before {@link KeyUpdateLimit} can stop it, so a peer must not repeat a long one.
+   */
+  private static final int MAX_CONTROL_LENGTH = 512;
+
+  /** A longer record without data may hold many key updates, so it ends the connection. */
+  private static final int MAX_TOLERATED_CONTROL_LENGTH = 64;
+
+  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
+  private final ByteChannel channel;
+  private final SSLEngine engine;
+
+  // Each of these three buffers is null while it would be empty.
+  private ByteBuffer undecrypted;
+  private ByteBuffer unread;
+  private ByteBuffer unsent;
+
+  private boolean isAbused;
+  private long controlDueNs = System.nanoTime();
+
+  TlsChannel(final ByteChannel channel, final SSLEngine engine) throws SSLException {
+    this.channel = channel;
+    this.engine = engine;
+    engine.beginHandshake();
+  }
+
+  SSLEngine engine() {
+    return engine;
+  }
+
+  /** Returns true if the verified peer has sent a record that can only be meant to stall a node. */
+  boolean isAbused() {
+    return isAbused;
+  }
+
+  /** Advances the handshake, and returns true if it is complete. */
+  boolean handshake() throws IOException {
+    final RecordBuffers buffers = RecordBuffers.ofThread();
+    respond(buffers);
+    if (engine.getHandshakeStatus() == NEED_UNWRAP) {
+      final ByteBuffer in = receive(buffers, RecordBuffers.MAX_RECORD_LENGTH);
+      for (int i = 0;
+          i < MAX_RECORDS_PER_READ && hasRecord(in) && engine.getHandshakeStatus() == NEED_UNWRAP;
+          i++) {
+        unwrap(in, buffers.decrypted.clear());
+        respond(buffers);
+      }
+      undecrypted = buffers.keep(in);
+    }
+    if (engine.isInboundDone()) {
+      throw new EOFException();
+    }
+    return flush() && engine.getHandshakeStatus() != NEED_UNWRAP;
+  }
+
+  int read(final ByteBuffer target) throws IOException {
+    final RecordBuffers buffers = RecordBuffers.ofThread();
+    final int start = target.position();
+    if (unread != null) {
+      transfer(unread, target);
+      unread = buffers.releaseIfEmpty(unread);
+    } else if (target.hasRemaining()) {
+      final ByteBuffer in = receive(buffers, target.remaining());
+      for (int i = 0; i < MAX_RECORDS_PER_READ && target.hasRemaining() && hasRecord(in); i++) {
+        if (!decrypt(buffers, in, target)) {
+          break;
+        }
+      }
+      undecrypted = buffers.keep(in);
+    }
+    return target.position() - start;
+  }
+
+  int write(final ByteBuffer source) throws IOException {
+    if (!flush()) {
+      return 0;
+    }
+    final RecordBuffers buffers = RecordBuffers.ofThread();
+    final ByteBuffer out = buffers.encrypted.clear();
+    final int start = source.position();
+    for (int i = 0; i < 2 && source.hasRemaining(); i++) {
+      if (engine.wrap(source, out).getStatus() == SSLEngineResult.Status.CLOSED) {
+        throw new EOFException();
+      }
+    }
+    send(buffers, out);
+    return source.position() - start;
+  }
+
+  boolean flush() throws IOException {
+    if (unsent != null) {
+      channel.write(unsent);
+      unsent = RecordBuffers.ofThread().releaseIfEmpty(unsent);
+    }
+    return unsent == null;
+  }
+
+  boolean hasBufferedInput() {
+    return unread != null
+        || engine.isInboundDone()
+        || (undecrypted != null && hasRecord(undecrypted));
+  }
+
+  boolean hasBufferedOutput() {
+    return unsent != null;
+  }
+
+  /** Sends the alert that explains a failure, or else close_notify, if the socket takes it now. */
+  void sendAlert() {
+    try {
+      engine.closeOutbound();
+      respond(RecordBuffers.ofThread());
+    } catch (final IOException ignored) {
+      // The peer sees the end of the connection instead.
+    }
+  }
+
+  /** Decrypts one record, and returns true if it held data. */
+  private boolean decrypt(final RecordBuffers buffers, final ByteBuffer in, final ByteBuffer target)
+      throws IOException {
+    final int length = recordLength(in);
+    final boolean fits = length <= target.remaining();
+    if (length > MAX_VALID_LENGTH
+        || length == HEADER_LENGTH
+        || in.getInt(in.position()) >>> Byte.SIZE != ENCRYPTED_PREFIX) {
+      throw new SSLException("a record has an invalid header");
+    }
+    final boolean mustHoldData = length > MAX_CONTROL_LENGTH && !engine.getUseClientMode();
+    final int produced;
+    try {
+      produced = unwrap(in, fits ? target : buffers.decrypted.clear());
+    } catch (final SSLException e) {
+      // Anybody on the path can cause a wrong tag, so that is not held against the peer.
+      isAbused = mustHoldData && !(e.getCause() instanceof BadPaddingException);
+      throw e;
+    }
+    if (produced == 0) {
+      isAbused = mustHoldData;
+      limitControlRecords(length > MAX_TOLERATED_CONTROL_LENGTH && !engine.getUseClientMode());
+      respond(buffers);
+      return false;
+    }
+    if (!fits) {
+      transfer(buffers.decrypted.flip(), target);
+      unread = buffers.keep(buffers.decrypted);
+    }
+    return true;
+  }
+
+  private int unwrap(final ByteBuffer in, final ByteBuffer target) throws SSLException {
+    final SSLEngineResult result = KeyUpdateLimit.unwrap(engine, in, target);
+    if (result.bytesConsumed() == 0 && result.getHandshakeStatus() != NEED_WRAP) {
+      throw new SSLException("cannot read a record: " + result.getStatus());
+    }
+    return result.bytesProduced();
+  }
+
+  private void limitControlRecords(final boolean isTooLong) throws SSLException {
+    final long nowNs = System.nanoTime();
+    controlDueNs = (controlDueNs - nowNs < 0 ? nowNs : controlDueNs) + CONTROL_INTERVAL_NS;
+    if (isTooLong || controlDueNs - nowNs > CONTROL_BURST * CONTROL_INTERVAL_NS) {
+      throw new SSLException("the peer sends too many key updates or empty records");
+    }
+  }
+
+  /** Runs the engine's tasks and sends its own messages. They queue behind unsent records. */
+  private void respond(final RecordBuffers buffers) throws IOException {
+    SSLEngineResult.HandshakeStatus status = engine.getHandshakeStatus();
+    if (status != NEED_TASK && status != NEED_WRAP) {
+      return;
+    }
+    final ByteBuffer out = buffers.encrypted.clear();
+    if (unsent != null) {
+      out.put(unsent);
+      unsent = buffers.releaseIfEmpty(unsent);
+    }
+    try {
+      for (; status == NEED_TASK || status == NEED_WRAP; status = engine.getHandshakeStatus()) {
+        if (status == NEED_TASK) {
+          engine.getDelegatedTask().run();
+        } else if (engine.wrap(NOTHING, out).bytesProduced() == 0
+            && engine.getHandshakeStatus() == NEED_WRAP) {
+          throw new SSLException("the peer does not read the answers to its messages");
+        }
+      }
+    } finally {
+      send(buffers, out);
+    }
+  }
+
+  private void send(final RecordBuffers buffers, final ByteBuffer out) throws IOException {
+    if (out.flip().hasRemaining()) {
+      channel.write(out);
+      unsent = buffers.keep(out);
+    }
+  }
+
+  /** Returns the kept bytes. If they hold no whole record, it adds those that have arrived. */
+  private ByteBuffer receive(final RecordBuffers buffers, final int wanted) throws IOException {
+    final ByteBuffer in = buffers.received.clear();
+    final boolean hasRecord = undecrypted != null && hasRecord(undecrypted);
+    if (undecrypted != null) {
+      in.put(undecrypted);
+      undecrypted = buffers.releaseIfEmpty(undecrypted);
+    }
+    final int limit = Math.min(in.capacity(), Math.max(wanted, RecordBuffers.MAX_RECORD_LENGTH));
+    if (engine.isInboundDone() || (!hasRecord && channel.read(in.limit(limit)) < 0)) {
+      throw new EOFException();
+    }
+    return in.flip();
+  }
+
+  /** A record that is too long counts as whole, so that the engine rejects it. */
+  private static boolean hasRecord(final ByteBuffer in) {
+    return in.remaining() >= HEADER_LENGTH
+        && (recordLength(in) <= in.remaining()
+            || recordLength(in) > RecordBuffers.MAX_RECORD_LENGTH);
+  }
+
+  private static int recordLength(final ByteBuffer in) {
+    return HEADER_LENGTH + (in.getShort(in.position() + 3) & 0xFFFF);
+  }
+
+  private static void transfer(final ByteBuffer from, final ByteBuffer to) {
+    final int length = Math.min(from.remaining(), to.remaining());
+    to.put(from.array(), from.arrayOffset() + from.position(), length);
+    from.position(from.position() + length);
+  }
+}

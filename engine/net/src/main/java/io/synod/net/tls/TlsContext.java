@@ -1,0 +1,265 @@
+package io.synod.net.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.TrustManager;
+
+/**
+ * One party's certificate, key and trusted authorities, for mutual TLS 1.3. It is thread-safe.
+ *
+ * <p>The files are read again when an engine is created, at most once a second, so a renewal needs
+ * no restart. Files that are not valid never replace those in use, because a renewal may have
+ * written only one of them yet. An expired certificate is loaded with a {@link #warning}: it is for
+ * the peers to refuse it.
+ */
+public final class TlsContext {
+  /** The name of the certificate in a party's directory. Kubernetes uses the same three names. */
+  public static final String CERTIFICATE_FILE = "tls.crt";
+
+  public static final String KEY_FILE = "tls.key";
+  public static final String AUTHORITIES_FILE = "ca.crt";
+
+  private static final long RELOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final char[] NO_PASSWORD = {};
+
+  /** A warning begins when this fraction of a validity period is left. */
+  private static final int WARNING_DIVISOR = 10;
+
+  /** The JDK issues no tickets that last over a week, and so verifies every peer afresh. */
+  private static final int NO_RESUMPTION_SECONDS = (int) TimeUnit.DAYS.toSeconds(8);
+
+  private final Path certificateFile;
+  private final Path keyFile;
+  private final Path authoritiesFile;
+  private final Revocations revocations = new Revocations();
+  private volatile Loaded loaded;
+  private volatile long loadedAtNs = System.nanoTime();
+  private volatile String reloadProblem = "";
+
+  private record Loaded(
+      Identity own,
+      List<X509Certificate> chain,
+      List<X509Certificate> authorities,
+      Instant expiry,
+      Instant authorityExpiry,
+      PeerVerifier verifier,
+      SSLContext context) {}
+
+  /**
+   * Reads the PEM files. Peers must belong to the cluster that the certificate names.
+   *
+   * @param certificate the party's certificate, followed by those of intermediate authorities.
+   * @throws IllegalArgumentException if a file is not valid; the message names it.
+   */
+  public TlsContext(final Path certificate, final Path key, final Path authorities) {
+    certificateFile = certificate;
+    keyFile = key;
+    authoritiesFile = authorities;
+    loaded = load(Pem.certificates(certificate), Pem.certificates(authorities));
+  }
+
+  /** Reads a directory that {@code synod init} or {@code synod cert issue} has written. */
+  public static TlsContext of(final Path directory) {
+    return new TlsContext(
+        directory.resolve(CERTIFICATE_FILE),
+        directory.resolve(KEY_FILE),
+        directory.resolve(AUTHORITIES_FILE));
+  }
+
+  /**
+   * Returns the verified peer of an engine that has completed its handshake.
+   *
+   * @throws IllegalStateException if the handshake is not complete.
+   */
+  public static Identity peer(final SSLEngine engine) {
+    try {
+      return Identity.of((X509Certificate) engine.getSession().getPeerCertificates()[0]);
+    } catch (final SSLPeerUnverifiedException e) {
+      throw new IllegalStateException("the peer has not been verified", e);
+    }
+  }
+
+  /** Returns this party. A reload changes only the serial number. */
+  public Identity own() {
+    return loaded.own;
+  }
+
+  public Revocations revocations() {
+    return revocations;
+  }
+
+  /** Returns an engine that connects to a member of this cluster. */
+  public SSLEngine newClientEngine() {
+    final SSLEngine engine = newEngine();
+    engine.setUseClientMode(true);
+    return engine;
+  }
+
+  /** Returns an engine that accepts any party of this cluster. The caller checks the role. */
+  public SSLEngine newServerEngine() {
+    final SSLEngine engine = newEngine();
+    engine.setUseClientMode(false);
+    engine.setNeedClientAuth(true);
+    return engine;
+  }
+
+  private SSLEngine newEngine() {
+    final SSLEngine engine = sslContext().createSSLEngine();
+    engine.setEnabledProtocols(new String[] {"TLSv1.3"});
+    // The JDK prefers AES-256, which is slower and no stronger than the key exchange.
+    engine.setEnabledCipherSuites(
+        new String[] {
+          "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"
+        });
+    return engine;
+  }
+
+  /** Returns the JDK's context for the current files. It does not follow later reloads. */
+  public SSLContext sslContext() {
+    if (System.nanoTime() - loadedAtNs >= RELOAD_INTERVAL_NS) {
+      reload();
+    }
+    return loaded.context;
+  }
+
+  /** Reads the files again, and returns true if new connections now use other certificates. */
+  public synchronized boolean reload() {
+    loadedAtNs = System.nanoTime();
+    try {
+      final List<X509Certificate> chain = Pem.certificates(certificateFile);
+      final List<X509Certificate> authorities = Pem.certificates(authoritiesFile);
+      final boolean isChanged =
+          !chain.equals(loaded.chain) || !authorities.equals(loaded.authorities);
+      if (isChanged) {
+        final Loaded next = load(chain, authorities);
+        if (!next.own.uri().equals(own().uri())) {
+          throw new IllegalArgumentException(
+              certificateFile + " now names " + next.own.uri() + ", which needs a restart");
+        }
+        loaded = next;
+      } else {
+        // A key that a restart would refuse is reported now.
+        Pem.checkPrivateKey(keyFile);
+      }
+      reloadProblem = "";
+      return isChanged;
+    } catch (final IllegalArgumentException e) {
+      reloadProblem = "keeps its former TLS files, because " + e.getMessage();
+      return false;
+    }
+  }
+
+  /** Returns when this party's certificate, or one of its intermediate authorities, expires. */
+  public Instant expiry() {
+    return loaded.expiry;
+  }
+
+  /** Returns when the first of the trusted authorities expires. */
+  public Instant authorityExpiry() {
+    return loaded.authorityExpiry;
+  }
+
+  /** Returns why peers that trust the same authorities refuse this party, or an empty string. */
+  public String refusal() {
+    final Loaded current = loaded;
+    final X509Certificate[] chain = current.chain.toArray(X509Certificate[]::new);
+    try {
+      current.verifier.verify(chain, false);
+      if (current.own.role() == Identity.Role.MEMBER) {
+        current.verifier.verify(chain, true);
+      }
+      return "";
+    } catch (final CertificateException e) {
+      return certificateFile + " is refused by peers, because " + e.getMessage();
+    }
+  }
+
+  /**
+   * Explains a node's alert about a certificate that has no {@link #refusal}. The JDK does not let
+   * a server choose its alert: it sends certificate_unknown for every certificate that it rejects.
+   * The other alerts mean that none was sent, because the node has asked for other authorities.
+   */
+  public static String explainAlert(final String alert) {
+    return alert.contains("certificate_unknown")
+        ? "it is revoked, so get a new one with synod cert renew; if synod cert list disagrees, check the node's clock and log"
+        : "the node does not trust its authority; give both sides the same " + AUTHORITIES_FILE;
+  }
+
+  /** Returns the most urgent thing that an operator should know, or an empty string. */
+  public String warning(final Instant now) {
+    final Loaded current = loaded;
+    return List.of(
+            refusal(),
+            reloadProblem,
+            expiryWarning(current.chain, now, "the certificate in " + certificateFile),
+            expiryWarning(current.authorities, now, "an authority in " + authoritiesFile))
+        .stream()
+        .filter(text -> !text.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  private static String expiryWarning(
+      final List<X509Certificate> certificates, final Instant now, final String subject) {
+    final X509Certificate first = firstToExpire(certificates);
+    final Instant until = first.getNotAfter().toInstant();
+    final Duration validity = Duration.between(first.getNotBefore().toInstant(), until);
+    return now.isBefore(until.minus(validity.dividedBy(WARNING_DIVISOR)))
+        ? ""
+        : subject + (now.isAfter(until) ? " expired at " : " expires at ") + until + ": renew it";
+  }
+
+  private static X509Certificate firstToExpire(final List<X509Certificate> certificates) {
+    return certificates.stream()
+        .min(Comparator.comparing(X509Certificate::getNotAfter))
+        .orElseThrow();
+  }
+
+  private Loaded load(final List<X509Certificate> chain, final List<X509Certificate> authorities) {
+    final Identity own;
+    try {
+      own = Identity.of(chain.get(0));
+    } catch (final IllegalArgumentException e) {
+      throw new IllegalArgumentException(certificateFile + ": " + e.getMessage(), e);
+    }
+    try {
+      // A JKS store takes the key at once, whereas PKCS #12 first derives a key from the password.
+      final KeyStore store = KeyStore.getInstance("JKS");
+      store.load(null, null);
+      store.setKeyEntry(
+          "own",
+          Pem.privateKey(keyFile, chain.get(0).getPublicKey()),
+          NO_PASSWORD,
+          chain.toArray(X509Certificate[]::new));
+      final KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+      keys.init(store, NO_PASSWORD);
+      final PeerVerifier verifier = new PeerVerifier(own.clusterId(), authorities, revocations);
+      final SSLContext context = SSLContext.getInstance("TLSv1.3");
+      context.init(keys.getKeyManagers(), new TrustManager[] {verifier}, null);
+      context.getServerSessionContext().setSessionTimeout(NO_RESUMPTION_SECONDS);
+      return new Loaded(
+          own,
+          chain,
+          authorities,
+          firstToExpire(chain).getNotAfter().toInstant(),
+          firstToExpire(authorities).getNotAfter().toInstant(),
+          verifier,
+          context);
+    } catch (final GeneralSecurityException | IOException e) {
+      throw new IllegalArgumentException(certificateFile + " cannot be used for TLS: " + e, e);
+    }
+  }
+}

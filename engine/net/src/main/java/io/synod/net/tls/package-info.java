@@ -1,0 +1,2 @@
+/** Certificates, the identities that they state, and mutual TLS. */
+package io.synod.net.tls;

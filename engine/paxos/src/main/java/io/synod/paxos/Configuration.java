@@ -1,0 +1,268 @@
+package io.synod.paxos;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The members of the cluster, the quorum sizes and the agreed settings.
+ *
+ * <p>The first configuration comes from the settings of the bootstrap. Each later one is a value in
+ * the log, called a change, and governs the instances after its own. A change is the last value
+ * that its predecessor chooses, so the quorums of two configurations need not intersect (Lamport,
+ * Malkhi and Zhou, "Stoppable Paxos").
+ *
+ * @param number counts the configurations, from 1.
+ * @param instance the instance in which this configuration is chosen; 0 for the first.
+ * @param members the nodes, with unique ids and slots. A member's position in this list is its
+ *     index.
+ * @param removed the members of the previous configuration that this one has removed. They keep
+ *     their slots, and serve the log until this configuration has chosen a value.
+ * @param retired the hash codes of the lower-case addresses that former members had and no member
+ *     has, the newest last. A member's certificate names its address, and outlasts its membership.
+ * @param quorums the quorum sizes, which count only the acceptors.
+ * @param terms the settings on which all members must agree.
+ * @param highestId the highest id that any member has ever had.
+ * @param requestId identifies the request that caused the change; 0 for none. In the first
+ *     configuration of a restored cluster, it identifies the backup.
+ */
+public record Configuration(
+    int number,
+    long instance,
+    List<Member> members,
+    List<Member> removed,
+    List<Integer> retired,
+    Quorums quorums,
+    ClusterTerms terms,
+    int highestId,
+    long requestId) {
+  /** The maximum number of members in a cluster, including those that were just removed. */
+  public static final int MAX_MEMBERS = 32;
+
+  /** The number of retired addresses that a configuration remembers. */
+  public static final int MAX_RETIRED = 128;
+
+  /**
+   * Validates the configuration and copies the lists.
+   *
+   * @throws IllegalArgumentException if an id or a slot is duplicated, there are too many members,
+   *     there is no proposer, or the quorums are defined for a different number of acceptors.
+   */
+  public Configuration {
+    members = List.copyOf(members);
+    removed = List.copyOf(removed);
+    retired =
+        List.copyOf(retired.subList(Math.max(0, retired.size() - MAX_RETIRED), retired.size()));
+    if (number < 1 || number > Ballot.MAX_CONFIGURATION) {
+      throw new IllegalArgumentException(
+          "the configuration number must be at least 1 and at most "
+              + Ballot.MAX_CONFIGURATION
+              + ": number="
+              + number);
+    }
+    if (instance < 0 || highestId > Member.MAX_ID) {
+      throw new IllegalArgumentException(
+          "out of range: instance=" + instance + " highestId=" + highestId);
+    }
+    checkSize(members);
+    checkUnique(Stream.concat(members.stream(), removed.stream()).toList(), highestId);
+    checkRoles(members, quorums);
+  }
+
+  /** Creates a configuration with the default terms, whose slots are the members' indexes. */
+  public Configuration(final int number, final List<Member> members, final Quorums quorums) {
+    this(
+        number,
+        0,
+        inSlots(members),
+        List.of(),
+        List.of(),
+        quorums,
+        ClusterTerms.DEFAULT,
+        members.stream().mapToInt(Member::id).max().orElse(0),
+        0);
+  }
+
+  /** Returns configuration number 1 for a cluster of servers with majority quorums. */
+  public static Configuration servers(final int... ids) {
+    final List<Member> members = Arrays.stream(ids).mapToObj(Member::server).toList();
+    return new Configuration(1, members, Quorums.majority(ids.length));
+  }
+
+  /** Returns this configuration with other terms. Use {@link #next} to change a running cluster. */
+  public Configuration withTerms(final ClusterTerms value) {
+    return new Configuration(
+        number, instance, members, removed, retired, quorums, value, highestId, requestId);
+  }
+
+  /** Returns this first configuration for a cluster that starts from the identified backup. */
+  public Configuration restoredFrom(final long backupId) {
+    return new Configuration(
+        number, instance, members, removed, retired, quorums, terms, highestId, backupId);
+  }
+
+  /**
+   * Returns the successor of this configuration.
+   *
+   * @param at the instance in which it will be proposed.
+   * @param nextMembers the members in any order. A new one needs an id above {@link #highestId} and
+   *     a slot that no member of this configuration has.
+   * @throws IllegalArgumentException if the result is invalid, an id is reused, the application
+   *     version decreases, or a member changes its slot or gains or loses the learner role.
+   */
+  public Configuration next(
+      final long at,
+      final List<Member> nextMembers,
+      final Quorums nextQuorums,
+      final ClusterTerms nextTerms,
+      final long nextRequestId) {
+    nextMembers.forEach(this::checkSuccessor);
+    if (nextTerms.applicationVersion() < terms.applicationVersion()) {
+      throw new IllegalArgumentException(
+          "application version "
+              + terms.applicationVersion()
+              + " is active, and an activation cannot be undone: version="
+              + nextTerms.applicationVersion());
+    }
+    final List<Member> sorted =
+        nextMembers.stream().sorted(Comparator.comparingInt(Member::id)).toList();
+    return new Configuration(
+        number + 1,
+        at,
+        sorted,
+        members.stream().filter(member -> indexOf(sorted, member.id()) < 0).toList(),
+        Stream.concat(retired.stream(), hashes(members))
+            .distinct()
+            .filter(hash -> hashes(sorted).noneMatch(hash::equals))
+            .toList(),
+        nextQuorums,
+        nextTerms,
+        sorted.stream().mapToInt(Member::id).reduce(highestId, Math::max),
+        nextRequestId);
+  }
+
+  /** Returns the nodes that exchange messages: the members, followed by the removed members. */
+  public List<Member> peers() {
+    final List<Member> peers = new ArrayList<>(members);
+    peers.addAll(removed);
+    return List.copyOf(peers);
+  }
+
+  /**
+   * Returns true if this or an earlier configuration has removed a node. A node that is added later
+   * has a higher id, so it is not mistaken for a removed one.
+   */
+  public boolean hasRemoved(final int id) {
+    return id <= highestId && indexOf(id) < 0;
+  }
+
+  /** Returns true if a former member had an address, and no member has it now. */
+  public boolean hasRetired(final String address) {
+    return retired.contains(hash(address));
+  }
+
+  /** Returns the index of a node in {@link #members()}, or -1 if the node is not a member. */
+  public int indexOf(final int id) {
+    return indexOf(members, id);
+  }
+
+  /**
+   * Returns the member with the given id.
+   *
+   * @throws IllegalArgumentException if the node is not a member.
+   */
+  public Member member(final int id) {
+    final int index = indexOf(id);
+    if (index < 0) {
+      throw new IllegalArgumentException("node " + id + " is not a member of the cluster");
+    }
+    return members.get(index);
+  }
+
+  /** Returns the index of a node in a list, or -1 if it is not in the list. */
+  public static int indexOf(final List<Member> nodes, final int id) {
+    for (int i = 0; i < nodes.size(); i++) {
+      if (nodes.get(i).id() == id) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private static Stream<Integer> hashes(final List<Member> members) {
+    return members.stream().map(member -> hash(member.address()));
+  }
+
+  private static int hash(final String address) {
+    return address.toLowerCase(Locale.ROOT).hashCode();
+  }
+
+  private void checkSuccessor(final Member next) {
+    if (hasRemoved(next.id())) {
+      throw new IllegalArgumentException(
+          "a new member needs an id above "
+              + highestId
+              + ", because ids are never reused: id="
+              + next.id());
+    }
+    if (indexOf(next.id()) >= 0) {
+      final Member now = member(next.id());
+      if (now.slot() != next.slot() || now.isLearner() != next.isLearner()) {
+        throw new IllegalArgumentException(
+            "node "
+                + next.id()
+                + " cannot change its slot, or gain or lose its state machine: add a new node instead");
+      }
+    }
+  }
+
+  private static List<Member> inSlots(final List<Member> members) {
+    checkSize(members);
+    return IntStream.range(0, members.size()).mapToObj(i -> members.get(i).withSlot(i)).toList();
+  }
+
+  private static void checkSize(final List<Member> members) {
+    if (members.isEmpty() || members.size() > MAX_MEMBERS) {
+      throw new IllegalArgumentException(
+          "a cluster must have from 1 to " + MAX_MEMBERS + " members: members=" + members.size());
+    }
+  }
+
+  private static void checkUnique(final List<Member> nodes, final int highestId) {
+    final Set<Integer> ids = new HashSet<>();
+    final Set<Integer> slots = new HashSet<>();
+    for (final Member node : nodes) {
+      if (!ids.add(node.id())) {
+        throw new IllegalArgumentException("two members have the same id: id=" + node.id());
+      }
+      if (!slots.add(node.slot())) {
+        throw new IllegalArgumentException("two members have the same slot: slot=" + node.slot());
+      }
+      if (node.id() > highestId) {
+        throw new IllegalArgumentException(
+            "an id is above the highest id: id=" + node.id() + " highestId=" + highestId);
+      }
+    }
+  }
+
+  private static void checkRoles(final List<Member> members, final Quorums quorums) {
+    if (members.stream().noneMatch(Member::isProposer)) {
+      throw new IllegalArgumentException(
+          "the cluster needs at least one member with the proposer role");
+    }
+    final long acceptors = members.stream().filter(Member::isAcceptor).count();
+    if (acceptors != quorums.acceptors()) {
+      throw new IllegalArgumentException(
+          "the quorums are defined for "
+              + quorums.acceptors()
+              + " acceptors, but the members include "
+              + acceptors);
+    }
+  }
+}

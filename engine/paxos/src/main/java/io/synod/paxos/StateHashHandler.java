@@ -1,0 +1,16 @@
+package io.synod.paxos;
+
+/**
+ * Receives the messages that {@link StateHashSender} sends. The caller has validated their fields.
+ */
+@FunctionalInterface
+public interface StateHashHandler {
+  /** Ignores state hashes. */
+  StateHashHandler NONE = (from, instance, hash, hashVersion) -> {};
+
+  /** Handles {@link StateHashSender#stateHash}. The instance and the version are at least 1. */
+  void onStateHash(int from, long instance, long hash, int hashVersion);
+
+  /** Handles {@link StateHashSender#stateHashRequest}. The instance is at least 1. */
+  default void onStateHashRequest(final int from, final long instance) {}
+}

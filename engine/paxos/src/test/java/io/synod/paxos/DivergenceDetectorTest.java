@@ -1,0 +1,604 @@
+package io.synod.paxos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Tests detectors that exchange state hashes. A diverged node must detect its own divergence. */
+class DivergenceDetectorTest {
+  private static final long RIGHT = 0xA;
+  private static final long WRONG = 0xB;
+  private static final long INTERVAL = 10;
+  private static final long RARELY = 1_000_000;
+  private static final long RESEND_NS = 100;
+  private static final long GRACE_NS = 1_000;
+
+  private final Map<Integer, DivergenceDetector> nodes = new HashMap<>();
+  private final Map<Integer, String> diverged = new HashMap<>();
+  private final Map<Integer, String> right = new HashMap<>();
+  private final Set<Integer> deaf = new HashSet<>();
+  private final List<String> sent = new ArrayList<>();
+  private final Map<Integer, String> undecided = new TreeMap<>();
+  private final Map<Integer, Integer> versions = new TreeMap<>();
+  private Configuration applied;
+  private boolean isRefused;
+  private int requests;
+  private long chosen;
+  private long nowNs = 1;
+
+  @Test
+  void shouldBeDueAtTheSameInstancesWhereverANodeBegins() {
+    start(Configuration.servers(1, 2));
+    final DivergenceDetector divergence = nodes.get(1);
+    assertFalse(divergence.isDue(9));
+    assertTrue(divergence.isDue(10));
+    assertFalse(divergence.isDue(11));
+    // A snapshot has skipped instance 20.
+    assertFalse(divergence.isDue(25));
+    assertTrue(divergence.isDue(30));
+    final DivergenceDetector off = divergence(Configuration.servers(1), 1, 0);
+    assertFalse(off.isDue(INTERVAL));
+  }
+
+  @Test
+  void shouldAgreeWhenAllStatesAreEqual() {
+    start(Configuration.servers(1, 2, 3));
+    record(10, RIGHT, RIGHT, RIGHT);
+    work();
+    record(20, WRONG, WRONG, WRONG);
+    work();
+    assertEquals(Set.of(), diverged.keySet());
+    assertEquals(Set.of(), right.keySet());
+    nodes.values().forEach(node -> assertEquals(20, node.agreedThrough()));
+    assertEquals(2, nodes.get(1).comparisons());
+  }
+
+  @Test
+  void shouldStopOnlyTheDivergedNode() {
+    for (int odd = 1; odd <= 3; odd++) {
+      start(Configuration.servers(1, 2, 3));
+      record(10, of(odd, 1), of(odd, 2), of(odd, 3));
+      work();
+      assertEquals(Set.of(odd), diverged.keySet());
+      assertTrue(diverged.get(odd).contains("instance=10"), diverged.get(odd));
+      assertTrue(diverged.get(odd).contains("this node " + odd + "=000000000000000b"));
+      assertEquals(2, right.size());
+      assertEquals(0, nodes.get(odd).agreedThrough());
+    }
+  }
+
+  @Test
+  void shouldStopBothWhenThereAreTwoThatDiffer() {
+    start(Configuration.servers(1, 2));
+    record(10, RIGHT, WRONG);
+    work();
+    assertEquals(Set.of(1, 2), diverged.keySet());
+    assertTrue(diverged.get(1).contains("no majority"), diverged.get(1));
+  }
+
+  @Test
+  void shouldNotStopInTheCycleInWhichItSendsItsHash() {
+    start(Configuration.servers(1, 2));
+    final DivergenceDetector divergence = nodes.get(1);
+    divergence.record(10, RIGHT, applied);
+    divergence.onStateHash(2, 10, WRONG, 1);
+    divergence.doWork(nowNs);
+    assertEquals(List.of("1>2"), sent.subList(sent.size() - 1, sent.size()));
+    assertEquals(Set.of(), diverged.keySet());
+    divergence.doWork(nowNs);
+    assertEquals(Set.of(1), diverged.keySet());
+  }
+
+  @Test
+  void shouldWaitForATieBreakerUntilTheGracePeriodEnds() {
+    start(Configuration.servers(1, 2, 3));
+    deaf.add(3);
+    nodes.get(1).record(10, RIGHT, applied);
+    nodes.get(2).record(10, WRONG, applied);
+    work();
+    assertEquals(Set.of(), diverged.keySet());
+    nodes.get(3).record(10, RIGHT, applied);
+    work();
+    assertEquals(Set.of(2), diverged.keySet());
+
+    start(Configuration.servers(1, 2, 3));
+    nodes.get(1).record(10, RIGHT, applied);
+    nodes.get(2).record(10, WRONG, applied);
+    work();
+    nowNs += GRACE_NS;
+    work();
+    assertEquals(Set.of(1, 2), diverged.keySet());
+  }
+
+  @Test
+  void shouldCountThoseThatApplyTheLogAndNotThoseThatOnlyVote() {
+    final Configuration configuration =
+        new Configuration(
+            1,
+            List.of(
+                Member.server(1),
+                Member.server(2),
+                new Member(3, EnumSet.of(Role.ACCEPTOR)),
+                new Member(4, EnumSet.of(Role.LEARNER))),
+            Quorums.majority(3));
+    start(configuration);
+    nodes.get(1).record(10, RIGHT, applied);
+    nodes.get(2).record(10, RIGHT, applied);
+    nodes.get(4).record(10, WRONG, applied);
+    work();
+    assertEquals(Set.of(4), diverged.keySet());
+    assertTrue(sent.stream().noneMatch(each -> each.endsWith(">3")), sent::toString);
+  }
+
+  @Test
+  void shouldContinueWithTheServersHoweverManyObserversDiffer() {
+    final List<Member> members = new ArrayList<>();
+    for (int id = 1; id <= 7; id++) {
+      members.add(id <= 3 ? Member.server(id) : new Member(id, EnumSet.of(Role.LEARNER)));
+    }
+    start(new Configuration(1, members, Quorums.majority(3)));
+    record(10, RIGHT, RIGHT, RIGHT, WRONG, WRONG, WRONG, WRONG);
+    work();
+    assertEquals(Set.of(4, 5, 6, 7), diverged.keySet());
+    assertEquals(Set.of(1, 2, 3), right.keySet());
+  }
+
+  @Test
+  void shouldAskAnObserverWhenTheServersAreAtOdds() {
+    start(
+        new Configuration(
+            1,
+            List.of(Member.server(1), Member.server(2), new Member(3, EnumSet.of(Role.LEARNER))),
+            Quorums.majority(2)));
+    record(10, RIGHT, WRONG, RIGHT);
+    work();
+    assertEquals(Set.of(2), diverged.keySet());
+    assertEquals(Set.of(1, 3), right.keySet());
+  }
+
+  @Test
+  void shouldDetectItsDivergenceIfItReportsLate() {
+    start(Configuration.servers(1, 2, 3));
+    deaf.add(3);
+    record(10, RIGHT, RIGHT);
+    record(20, RIGHT, RIGHT);
+    work();
+    deaf.clear();
+    nodes.get(3).record(10, WRONG, applied);
+    work();
+    assertEquals(Set.of(3), diverged.keySet());
+    assertTrue(diverged.get(3).contains("instance=10"), diverged.get(3));
+  }
+
+  @Test
+  void shouldResendAHashThatWasRefusedOrLost() {
+    start(Configuration.servers(1, 2, 3));
+    isRefused = true;
+    record(10, RIGHT, RIGHT, WRONG);
+    work();
+    assertEquals(Set.of(), diverged.keySet());
+    isRefused = false;
+    deaf.add(3);
+    work();
+    deaf.clear();
+    nowNs += RESEND_NS;
+    work();
+    assertEquals(Set.of(3), diverged.keySet());
+  }
+
+  @Test
+  void shouldDecideAsSoonAsMoreThanHalfAgreeAndNotBefore() {
+    start(Configuration.servers(1, 2, 3, 4, 5));
+    record(10, RIGHT, RIGHT, WRONG);
+    work();
+    assertEquals(Map.of(), diverged);
+    assertEquals(Map.of(), right);
+    nodes.get(4).record(10, RIGHT, applied);
+    work();
+    assertEquals(Set.of(3), diverged.keySet());
+    assertEquals(Set.of(1, 2, 4), right.keySet());
+  }
+
+  @Test
+  void shouldStopThoseThatWereFirstWhenTheOthersOutnumberThem() {
+    start(Configuration.servers(1, 2, 3, 4, 5));
+    record(10, WRONG, WRONG, RIGHT);
+    work();
+    nodes.get(4).record(10, RIGHT, applied);
+    nodes.get(5).record(10, RIGHT, applied);
+    work();
+    assertEquals(Set.of(1, 2), diverged.keySet());
+  }
+
+  @Test
+  void shouldNotTakeAnOldStateForADifferentOne() {
+    start(Configuration.servers(1, 2, 3));
+    final DivergenceDetector divergence = nodes.get(1);
+    divergence.record(90, RIGHT, applied);
+    divergence.onStateHash(2, 10, WRONG, 1);
+    divergence.doWork(nowNs);
+    assertEquals(Map.of(), right);
+    divergence.onStateHash(2, 90, RIGHT, 1);
+    divergence.onStateHash(3, 10, WRONG, 1);
+    divergence.onStateHash(3, 90, WRONG, 1);
+    divergence.doWork(nowNs);
+    assertEquals(Set.of(1), right.keySet());
+    assertTrue(right.get(1).contains("instance=90"), right.get(1));
+  }
+
+  @Test
+  void shouldSendBoundedMessagesIfStatesDiffer() {
+    start(Configuration.servers(1, 2, 3));
+    record(10, RIGHT, RIGHT, WRONG);
+    work();
+    final int count = sent.size();
+    assertTrue(count <= 12, sent::toString);
+    work();
+    assertEquals(count, sent.size());
+  }
+
+  @Test
+  void shouldIgnoreHashesOfOtherInstancesOrNonMembers() {
+    start(Configuration.servers(1, 2, 3));
+    nodes.get(1).onStateHash(1, 10, WRONG, 1);
+    nodes.get(1).record(10, RIGHT, applied);
+    nodes.get(1).onStateHash(2, 11, WRONG, 1);
+    nodes.get(1).onStateHash(9, 10, WRONG, 1);
+    nodes.get(1).onStateHash(2, 10, RIGHT, 1);
+    nodes.get(1).onStateHash(3, 10, RIGHT, 1);
+    work();
+    assertEquals(10, nodes.get(1).agreedThrough());
+    assertEquals(Map.of(), right);
+  }
+
+  @Test
+  void shouldBeDueOnlyOncePerInstance() {
+    start(Configuration.servers(1, 2));
+    final DivergenceDetector detector = nodes.get(1);
+    for (long instance = INTERVAL; instance <= 3 * INTERVAL; instance += INTERVAL) {
+      assertTrue(detector.isDue(instance));
+      assertFalse(detector.isDue(instance));
+    }
+  }
+
+  @Test
+  void shouldResendALostHashIfItIsPolledMoreOftenThanTheResendInterval() {
+    start(Configuration.servers(1, 2));
+    deaf.add(2);
+    record(10, RIGHT, RIGHT);
+    work();
+    assertEquals(0, nodes.get(2).agreedThrough());
+    deaf.clear();
+    while (nowNs < 2 * RESEND_NS) {
+      work();
+    }
+    assertEquals(10, nodes.get(2).agreedThrough());
+  }
+
+  @Test
+  void shouldCompareALateHashWithTheOldestOfEightRounds() {
+    start(Configuration.servers(1, 2));
+    final DivergenceDetector detector = nodes.get(1);
+    for (long instance = INTERVAL; instance <= 8 * INTERVAL; instance += INTERVAL) {
+      detector.record(instance, RIGHT, applied);
+    }
+    detector.onStateHash(2, INTERVAL, RIGHT, 1);
+    work();
+    assertEquals(INTERVAL, detector.agreedThrough());
+  }
+
+  @Test
+  void shouldMeasureTheGracePeriodFromTheFirstDifference() {
+    start(Configuration.servers(1, 2, 3));
+    nowNs = 10 * GRACE_NS;
+    record(10, RIGHT, WRONG);
+    work();
+    nowNs += GRACE_NS / 2;
+    work();
+    assertEquals(Map.of(), diverged);
+    nowNs += GRACE_NS / 2;
+    work();
+    assertEquals(Set.of(1, 2), diverged.keySet());
+  }
+
+  @Test
+  void shouldCompareOnlyHashesOfOneVersion() {
+    versions.put(3, 2);
+    start(Configuration.servers(1, 2, 3));
+    record(10, RIGHT, RIGHT, WRONG);
+    outwait();
+    assertEquals(10, nodes.get(1).agreedThrough());
+    assertEquals(0, nodes.get(3).agreedThrough());
+    assertEquals(List.of(Map.of(), Map.of(), Map.of()), List.of(diverged, right, undecided));
+
+    // Node 3 cannot break the tie, even though its hash happens to equal that of node 2.
+    record(20, RIGHT, WRONG, WRONG);
+    outwait();
+    assertEquals(Map.of(), diverged);
+    assertEquals(Set.of(1, 2), undecided.keySet());
+    assertTrue(undecided.get(1).contains("(version 2, not compared)"), undecided::toString);
+  }
+
+  @Test
+  void shouldStopADivergedNodeIfItsVersionHasAMajority() {
+    versions.put(4, 2);
+    versions.put(5, 2);
+    versions.put(3, 2);
+    versions.put(2, 2);
+    start(Configuration.servers(1, 2, 3, 4, 5));
+    record(10, WRONG, RIGHT, RIGHT, RIGHT, WRONG);
+    outwait();
+    assertEquals(Set.of(5), diverged.keySet());
+  }
+
+  /** Nodes 4 and 5 have joined since, and replay the instance. They have no vote on it. */
+  @Test
+  void shouldJudgeARoundByTheConfigurationOfItsInstance() {
+    final Configuration first = Configuration.servers(1, 2, 3);
+    start(successor(first, 1, 2, 3, 4, 5));
+    applied = first;
+    record(10, RIGHT, RIGHT, WRONG, WRONG, WRONG);
+    outwait();
+    assertEquals(Set.of(3, 4, 5), diverged.keySet());
+    assertEquals(Set.of(1, 2), right.keySet());
+  }
+
+  /** Nodes 2 and 3 are gone, so nobody can tell whether node 1 or the new node is right. */
+  @Test
+  void shouldLeaveATieInAnOldConfigurationToALaterRound() {
+    final Configuration first = Configuration.servers(1, 2, 3);
+    final Configuration second = successor(first, 1, 4);
+    start(second);
+    nodes.get(1).record(10, RIGHT, first);
+    nodes.get(4).record(10, WRONG, first);
+    outwait();
+    assertEquals(Map.of(), diverged);
+    assertEquals(Set.of(4), undecided.keySet());
+
+    nodes.get(1).record(20, RIGHT, second);
+    nodes.get(4).record(20, WRONG, second);
+    outwait();
+    assertEquals(Set.of(1, 4), diverged.keySet());
+  }
+
+  @Test
+  void shouldSendTheNewestHashToANewMember() {
+    final Configuration first = Configuration.servers(1, 2);
+    start(first);
+    record(10, RIGHT, RIGHT);
+    work();
+    sent.clear();
+    nodes.get(1).reconfigure(successor(first, 1, 3));
+    work();
+    assertEquals(List.of("1>3"), sent);
+  }
+
+  @Test
+  void shouldCompareOnceAfterTheStartOfAnIdleCluster() {
+    startAt(3, 1, 2, 3);
+    run(20, 0, 0);
+    nodes.values().forEach(node -> assertEquals(3, node.agreedThrough()));
+    nodes.values().forEach(node -> assertEquals(1, node.comparisons()));
+
+    requests = 0;
+    run(20, 1, 0);
+    assertEquals(0, requests);
+  }
+
+  @Test
+  void shouldStopANodeThatRestartsWithAnotherStateAtAnyLoad() {
+    for (final int load : new int[] {0, 1, 7}) {
+      startAt(3, 1, 2, 3);
+      run(3, load, 0);
+      nodes.put(2, divergence(applied, 2, RARELY));
+      run(2, load, 2);
+      assertEquals(Set.of(2), diverged.keySet(), "load=" + load);
+    }
+  }
+
+  @Test
+  void shouldCompareAgainAfterASnapshot() {
+    startAt(3, 1, 2, 3);
+    run(3, 0, 0);
+    chosen += 5;
+    for (long instance = 4; instance <= chosen; instance++) {
+      nodes.get(1).isDue(instance);
+      nodes.get(2).isDue(instance);
+    }
+    run(2, 0, 3);
+    assertEquals(Set.of(3), diverged.keySet());
+  }
+
+  @Test
+  void shouldNotStopACorrectNodeBecauseTheTieBreakerMissedARequest() {
+    startAt(3, 1, 2, 3);
+    final DivergenceDetector third = nodes.remove(3);
+    deaf.add(3);
+    run(20, 0, 2);
+    assertEquals(Map.of(), diverged);
+    assertEquals(Set.of(1, 2), undecided.keySet());
+
+    nodes.put(3, third);
+    deaf.clear();
+    run(20, 1, 2);
+    assertEquals(Set.of(2), diverged.keySet());
+  }
+
+  @Test
+  void shouldBackOffIfNoPeerAnswers() {
+    startAt(3, 1, 2);
+    nodes.put(2, divergence(applied, 2, 0));
+    run(100, 1, 0);
+    assertEquals(7, nodes.get(1).comparisons());
+    assertEquals(0, nodes.get(2).comparisons());
+  }
+
+  @Test
+  void shouldNotHashWithoutAPeer() {
+    startAt(3, 1);
+    run(5, 0, 0);
+    assertEquals(0, nodes.get(1).comparisons());
+  }
+
+  @Test
+  void shouldLimitTheHashesThatAPeerCanRequest() {
+    startAt(3, 1, 2);
+    final DivergenceDetector detector = nodes.get(1);
+    for (long instance = 1; instance <= 10 * RESEND_NS; instance++) {
+      detector.requestComparison(0, nowNs++);
+      detector.onStateHashRequest(2, instance);
+      hashIfDue(1, instance, 0);
+    }
+    assertEquals(10, detector.comparisons());
+  }
+
+  @Test
+  void shouldCompareAfterAReportAndARequestForADistantInstance() {
+    startAt(3, 1, 2, 3);
+    for (int i = 0; i < 100; i++) {
+      nodes.get(3).onStateHash(1, (1L << 30) * RARELY + i * RARELY, RIGHT, 1);
+    }
+    nodes.values().forEach(node -> node.onStateHashRequest(1, 1L << 50));
+    run(2, 0, 3);
+    assertEquals(Set.of(3), diverged.keySet());
+  }
+
+  private void startAt(final long instance, final int... ids) {
+    start(Configuration.servers(ids), RARELY);
+    chosen = instance;
+  }
+
+  /** Runs for some resend intervals, and chooses {@code load} instances in each nanosecond. */
+  private void run(final int periods, final int load, final int odd) {
+    for (long i = 0; i < periods * RESEND_NS; i++) {
+      nowNs++;
+      for (int j = 0; j < load; j++) {
+        chosen++;
+        nodes.keySet().forEach(id -> hashIfDue(id, chosen, odd));
+      }
+      for (final int id : nodes.keySet()) {
+        hashIfDue(id, chosen, odd);
+        nodes.get(id).requestComparison(chosen, nowNs);
+        nodes.get(id).doWork(nowNs);
+      }
+    }
+  }
+
+  private void hashIfDue(final int id, final long instance, final int odd) {
+    if (nodes.get(id).isDue(instance)) {
+      nodes.get(id).record(instance, of(odd, id), applied);
+    }
+  }
+
+  private static Configuration successor(final Configuration first, final int... ids) {
+    final List<Member> members =
+        Arrays.stream(ids).mapToObj(id -> Member.server(id).withSlot(id - 1)).toList();
+    return first.next(15, members, Quorums.majority(ids.length), first.terms(), 0);
+  }
+
+  private void outwait() {
+    work();
+    nowNs += GRACE_NS;
+    work();
+  }
+
+  private static long of(final int odd, final int id) {
+    return odd == id ? WRONG : RIGHT;
+  }
+
+  private void start(final Configuration configuration) {
+    start(configuration, INTERVAL);
+  }
+
+  private void start(final Configuration configuration, final long interval) {
+    nodes.clear();
+    diverged.clear();
+    right.clear();
+    deaf.clear();
+    sent.clear();
+    for (final Member member : configuration.members()) {
+      if (member.isLearner()) {
+        nodes.put(member.id(), divergence(configuration, member.id(), interval));
+      }
+    }
+  }
+
+  private DivergenceDetector divergence(
+      final Configuration configuration, final int id, final long interval) {
+    applied = configuration;
+    return new DivergenceDetector(
+        configuration,
+        id,
+        versions.getOrDefault(id, 1),
+        interval,
+        RESEND_NS,
+        GRACE_NS,
+        new StateHashSender() {
+          @Override
+          public boolean stateHash(
+              final int to, final long instance, final long hash, final int version) {
+            return send(id, to, instance, hash);
+          }
+
+          @Override
+          public boolean stateHashRequest(final int to, final long instance) {
+            requests++;
+            if (!deaf.contains(to)) {
+              nodes.get(to).onStateHashRequest(id, instance);
+            }
+            return true;
+          }
+        },
+        new DivergenceDetector.Listener() {
+          @Override
+          public void onPeersDiverged(final long instance, final String description) {
+            right.put(id, description);
+          }
+
+          @Override
+          public void onDiverged(final long instance, final String description) {
+            diverged.put(id, description);
+          }
+
+          @Override
+          public void onUndecided(final long instance, final String description) {
+            undecided.put(id, description);
+          }
+        });
+  }
+
+  private boolean send(final int from, final int to, final long instance, final long hash) {
+    if (isRefused) {
+      return false;
+    }
+    sent.add(from + ">" + to);
+    if (!deaf.contains(to) && nodes.containsKey(to)) {
+      nodes.get(to).onStateHash(from, instance, hash, versions.getOrDefault(from, 1));
+    }
+    return true;
+  }
+
+  private void record(final long instance, final long... hashes) {
+    for (int i = 0; i < hashes.length; i++) {
+      nodes.get(i + 1).record(instance, hashes[i], applied);
+    }
+  }
+
+  private void work() {
+    for (int i = 0; i < 3; i++) {
+      nowNs++;
+      nodes.values().forEach(node -> node.doWork(nowNs));
+    }
+  }
+}

@@ -1,2 +1,0 @@
-/** The HTTP admin API and its authentication. */
-package io.synod.server.internal.admin;

@@ -1,2 +1,0 @@
-/** Seals the datagrams between members with AES-GCM, and holds their keys. */
-package io.synod.server.internal.cipher;

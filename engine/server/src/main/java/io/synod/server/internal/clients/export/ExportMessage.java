@@ -1,0 +1,30 @@
+package io.synod.server.internal.clients.export;
+
+import io.synod.server.internal.peers.control.ControlMessage.Description;
+import org.agrona.DirectBuffer;
+
+/**
+ * The messages of the log service, which {@code export.xml} describes. A buffer in a message is a
+ * view, and is valid only until its connection receives the next message.
+ */
+public sealed interface ExportMessage {
+  record ExportRefusal(String reason) implements ExportMessage {}
+
+  record ExportStatus(
+      boolean isLeader,
+      long compactedThrough,
+      long appliedThrough,
+      long chosenThrough,
+      Description description)
+      implements ExportMessage {}
+
+  record ArchiveReport(long archivedThrough, long gaps) implements ExportMessage {}
+
+  record ReadValues(long after) implements ExportMessage {}
+
+  record ValueRun(long after, DirectBuffer values) implements ExportMessage {}
+
+  record ReadSnapshot(long minInstance) implements ExportMessage {}
+
+  record FilePart(long fileLength, DirectBuffer bytes) implements ExportMessage {}
+}

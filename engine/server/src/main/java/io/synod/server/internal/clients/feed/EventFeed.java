@@ -1,0 +1,299 @@
+package io.synod.server.internal.clients.feed;
+
+import io.synod.client.internal.feed.EventOrder;
+import io.synod.client.internal.feed.EventRequests;
+import io.synod.client.internal.feed.FeedAccess;
+import io.synod.client.internal.feed.FeedNodes;
+import io.synod.net.protocol.Service;
+import io.synod.codec.frame.EventMessage;
+import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
+import io.synod.server.internal.clients.feed.EventQueue.OutOfSpaceException;
+import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.SideFunction;
+import io.synod.server.internal.node.runtime.ThreadWorker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * A node's side of the event feed. A dedicated thread appends each published event exactly once to
+ * the node's {@link EventQueue}, from which the {@link FeedServer} serves subscribers. If this node
+ * has missed events, for example because it installed a snapshot, the thread first fetches them
+ * from the other nodes.
+ */
+public final class EventFeed implements AutoCloseable {
+  /** The name of the feed's directory within the data directory. */
+  public static final String DIRECTORY = "feed";
+
+  private static final int READ_LIMIT = 256;
+
+  /**
+   * Bounds a fetch from another node. The buffer fills meanwhile, so a node that is down must not
+   * make this one drop events.
+   */
+  private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The interval at which a full disk is checked for free space. */
+  private static final long SPACE_CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final int SPINS = 10;
+  private static final int YIELDS = 10;
+  private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
+  private static final long MAX_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+  private final ErrorLog log;
+  private final EventMessage message = new EventMessage();
+  private final EventBuffer buffer;
+  private final Listener listener;
+  private final FeedAdmission admission;
+  private final FeedNodes sources;
+  private final EventRequests requests;
+  private final SideFunction storage;
+  private final ThreadWorker worker = new ThreadWorker("synod-feed");
+  private final ControlledMessageHandler handler = this::onMessage;
+  private EventQueue queue;
+  private volatile EventOrder order;
+  private volatile FeedServer server;
+  private volatile FeedMembers members;
+  private volatile boolean isRunning = true;
+  private volatile String problem = "";
+  private boolean isWaitingForSpace;
+  private long outOfSpaceNs;
+
+  /**
+   * Opens the queue and starts the feed's thread, or does so later if that is not possible now.
+   *
+   * @param log receives warnings and errors.
+   */
+  public EventFeed(
+      final FeedSettings settings,
+      final Listener listener,
+      final FeedAdmission admission,
+      final ErrorLog log) {
+    this(settings, listener, admission, FreeSpaceProbe.SYSTEM, log);
+  }
+
+  EventFeed(
+      final FeedSettings settings,
+      final Listener listener,
+      final FeedAdmission admission,
+      final FreeSpaceProbe freeSpace,
+      final ErrorLog log) {
+    this.log = log;
+    this.listener = listener;
+    this.admission = admission;
+    sources =
+        new FeedNodes(
+            List.of(),
+            new FeedAccess((node, id) -> listener.connect(node, Service.FEED), "", true));
+    requests = new EventRequests(sources);
+    buffer = new EventBuffer(this::lacks);
+    members = settings.members();
+    storage = new SideFunction("its event feed", () -> open(settings, freeSpace), log::onWarning);
+  }
+
+  /** Until this succeeds, the buffer keeps the first events, and later ones must be fetched. */
+  private void open(final FeedSettings settings, final FreeSpaceProbe freeSpace) {
+    try {
+      queue = new EventQueue(settings, freeSpace, log::onWarning);
+    } catch (final RuntimeException e) {
+      buffer.longestWait(0);
+      throw new IllegalStateException(
+          e.getMessage() + "; repair or delete " + settings.directory(), e);
+    }
+    final EventOrder opened =
+        new EventOrder(
+            queue.isInDoubt() ? 0 : queue.next(), requests, TIMEOUT_NS, new EventWriter());
+    try {
+      server =
+          new FeedServer(
+              listener, admission, settings.connectionLimit(), queue, opened, () -> members, log);
+    } catch (final IOException e) {
+      queue.close();
+      throw new IllegalStateException(e.getMessage() + "; raise the limit on open files", e);
+    }
+    order = opened;
+    server.open();
+    worker.start(this::run);
+  }
+
+  /**
+   * Records that the node's log may have lost the commands that produced its stored events. The
+   * next start keeps only the events that the initial state covers, and stores later ones anew.
+   *
+   * @param dataDirectory the data directory of a node that is not running.
+   * @throws IOException if the directory cannot be changed.
+   */
+  public static void doubt(final Path dataDirectory) throws IOException {
+    EventQueue.doubt(dataDirectory.resolve(DIRECTORY));
+  }
+
+  /** Returns the sink for published events. Only the node's thread may use it. */
+  public EventSink events() {
+    return buffer;
+  }
+
+  /**
+   * Reports the number of the last published event, which may have jumped because a snapshot was
+   * loaded. Only the node's thread may call this method.
+   */
+  public void onPublished(final long through) {
+    buffer.onPublished(through);
+  }
+
+  /** Follows a later configuration. Any thread may call this method. */
+  public void reconfigure(final FeedMembers latest) {
+    members = latest;
+  }
+
+  /**
+   * Returns the reason why events are not being stored or sent, or an empty string if they are. Any
+   * thread may call this method.
+   */
+  public String problem() {
+    return order == null ? storage.problem() : problem;
+  }
+
+  /** Registers the metrics of this component. */
+  public void registerMetrics(final Metrics metrics) {
+    metrics.register(
+        Metric.FEED_STORED_SEQUENCE, () -> order == null ? 0 : Math.max(0, order.next() - 1));
+    metrics.register(Metric.FEED_BUFFER_OVERFLOWS, buffer::skipped);
+    metrics.register(Metric.FEED_CONNECTIONS, () -> server == null ? 0 : server.connections());
+  }
+
+  /** Stores the events that are still buffered, and then stops the feed's thread. */
+  @Override
+  public void close() {
+    storage.close();
+    isRunning = false;
+    if (order != null) {
+      worker.join();
+    }
+    CloseHelper.closeAll(server, requests, queue);
+  }
+
+  /** A feed that has failed or has no disk space cannot take the place of another, either. */
+  private boolean lacks(final long through) {
+    return order == null || !problem.isEmpty() || (through > 0 && through >= order.next());
+  }
+
+  private void run() {
+    final IdleStrategy idle = new BackoffIdleStrategy(SPINS, YIELDS, MIN_PARK_NS, MAX_PARK_NS);
+    try {
+      while (isRunning) {
+        idle.idle(doWork());
+      }
+      while (buffer.read(handler, READ_LIMIT) > 0) {
+        // Drain the buffer. A restart does not publish the events before the last snapshot again.
+      }
+    } catch (final RuntimeException | Error e) {
+      problem =
+          "the event feed stores no more events until the node is restarted: " + e.getMessage();
+      log.onError(problem, e);
+    }
+    buffer.longestWait(0);
+  }
+
+  private int doWork() {
+    final long nowNs = System.nanoTime();
+    final boolean isPaused = isWaitingForSpace && nowNs - outOfSpaceNs < SPACE_CHECK_INTERVAL_NS;
+    final int work = isPaused ? 0 : storeEvents(nowNs);
+    if (work > 0) {
+      server.onStored();
+    }
+    return work;
+  }
+
+  private int storeEvents(final long nowNs) {
+    int work = buffer.read(handler, READ_LIMIT);
+    if (order.next() > 0) {
+      final FeedMembers latest = members;
+      sources.update(latest.configuration(), latest.sources());
+      try {
+        work += order.doWork(nowNs) == null ? 0 : 1;
+      } catch (final OutOfSpaceException e) {
+        onOutOfSpace(e);
+      }
+      final long maxWaitNs =
+          sources.size() == 0 ? EventBuffer.LONG_WAIT_NS : EventBuffer.SHORT_WAIT_NS;
+      buffer.longestWait(order.isMissing() || isWaitingForSpace ? 0 : maxWaitNs);
+    }
+    return work;
+  }
+
+  private Action onMessage(
+      final int type, final MutableDirectBuffer source, final int index, final int length) {
+    if (queue.isInDoubt()) {
+      begin(type, source, index, length);
+    }
+    if (type == EventBuffer.MARK) {
+      return order.reach(source.getLong(index)) ? Action.CONTINUE : Action.ABORT;
+    }
+    try {
+      return order.take(source, index, length) ? Action.CONTINUE : Action.ABORT;
+    } catch (final OutOfSpaceException e) {
+      onOutOfSpace(e);
+      return Action.ABORT;
+    }
+  }
+
+  private void onOutOfSpace(final OutOfSpaceException e) {
+    outOfSpaceNs = System.nanoTime();
+    if (!isWaitingForSpace) {
+      isWaitingForSpace = true;
+      problem = "the event feed is paused: " + e.getMessage();
+      log.onWarning(problem);
+    }
+  }
+
+  /**
+   * Opens a queue that is in doubt. The first message shows which events the initial state covers.
+   * The state machine publishes all later ones again.
+   */
+  private void begin(
+      final int type, final MutableDirectBuffer source, final int index, final int length) {
+    final long first;
+    if (type == EventBuffer.MARK) {
+      first = source.getLong(index) + 1;
+    } else {
+      message.wrap(source, index, length);
+      first = message.number();
+    }
+    queue.open(first);
+    order.begin(queue.next());
+  }
+
+  private final class EventWriter implements EventOrder.EventConsumer {
+    @Override
+    public void onEvent(final EventMessage event) {
+      queue.freeSpaceFor(event);
+      if (isWaitingForSpace) {
+        isWaitingForSpace = false;
+        problem = "";
+      }
+      queue.append(event);
+    }
+
+    @Override
+    public void onLost(final long from, final long through) {
+      log.onWarning(
+          "the event feed lacks the events "
+              + from
+              + " to "
+              + through
+              + ", and so does every node that answers");
+    }
+  }
+}

@@ -1,0 +1,477 @@
+package io.synod.server.internal.clients.feed;
+
+import io.synod.codec.frame.EventMessage;
+import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.Fallocate;
+import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
+import io.synod.server.internal.storage.datadir.Host;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
+import net.openhft.chronicle.core.io.Closeable;
+import net.openhft.chronicle.queue.ExcerptAppender;
+import net.openhft.chronicle.queue.ExcerptTailer;
+import net.openhft.chronicle.queue.impl.TableStore;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import net.openhft.chronicle.queue.impl.single.TableStoreWriteLock;
+import net.openhft.chronicle.queue.impl.table.Metadata;
+import net.openhft.chronicle.queue.impl.table.SingleTableBuilder;
+import net.openhft.chronicle.threads.BusyTimedPauser;
+import net.openhft.chronicle.wire.DocumentContext;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Stores a node's events in a Chronicle Queue, which other processes can tail with Chronicle's own
+ * API. The queue rolls to a new file when the current one is full, at each start, and at a gap in
+ * the event numbers, so the numbers within a file are consecutive. The oldest files are deleted
+ * when the files together reach the limit. One thread appends, and any thread may read.
+ */
+final class EventQueue implements AutoCloseable {
+  /** Thrown if the disk has too little free space for another file. */
+  static final class OutOfSpaceException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    private OutOfSpaceException(final String message) {
+      super(message);
+    }
+  }
+
+  /** The number of full files that fit the limit. */
+  private static final int FILES = 8;
+
+  /** Covers the queue's small files, and the header and index that an event may add to a file. */
+  private static final int OVERHEAD_BYTES = 256 << 10;
+
+  private static final String BOOT = "boot";
+  private static final String SALT = "salt";
+  private static final int TIMEOUT_MS = 300;
+
+  // The longest event must be shorter than a quarter of Chronicle's block.
+  private static final int MIN_BLOCK_LENGTH = 8 << 20;
+
+  private final FeedSettings settings;
+  private final FreeSpaceProbe freeSpace;
+  private final Consumer<String> warnings;
+  private final long fileLength;
+  private final long salt;
+  private final EventDocument document;
+  private final ConcurrentSkipListMap<Long, Integer> cycles = new ConcurrentSkipListMap<>();
+  private SingleChronicleQueue queue;
+  private ExcerptAppender appender;
+  private long next = 1;
+  private volatile int cycle;
+  private long tail;
+
+  /** The disk space of all files but the current one. */
+  private long earlierBytes;
+
+  /**
+   * Recovers the queue after a shutdown or a crash, and opens it unless it {@linkplain #isInDoubt
+   * is in doubt}.
+   *
+   * @throws IllegalStateException if the queue cannot be read or opened.
+   */
+  EventQueue(
+      final FeedSettings settings,
+      final FreeSpaceProbe freeSpace,
+      final Consumer<String> warnings) {
+    this.warnings = warnings;
+    this.settings = settings;
+    this.freeSpace = freeSpace;
+    fileLength = settings.maxBytes() / FILES;
+    // Treat the current file as full, so that each start begins a new one.
+    tail = fileLength;
+    // Recovery reads files that name the queue's types before any queue has been built.
+    SingleChronicleQueueBuilder.addAliases();
+    final boolean hostDied;
+    try {
+      Directories.createForOwner(settings.directory());
+      salt = readOrCreateSalt(settings.directory().resolve(SALT));
+      document = newDocument();
+      hostDied = recover();
+    } catch (final IOException e) {
+      throw unreadable(e);
+    }
+    if (!hostDied || cycles.isEmpty()) {
+      open(next);
+    }
+  }
+
+  /**
+   * Returns true if the queue may hold events whose commands the log has lost. After a host crash,
+   * either of the two may be incomplete. The caller must then call {@link #open} once it knows
+   * which events the initial state covers.
+   */
+  boolean isInDoubt() {
+    return queue == null;
+  }
+
+  /**
+   * Opens the queue.
+   *
+   * @param end the number of the next event that the state machine will publish. Stored events from
+   *     this number on are truncated.
+   * @throws IllegalStateException if the queue cannot be opened.
+   */
+  void open(final long end) {
+    try {
+      if (end < next) {
+        endBefore(end);
+      }
+      Files.writeString(settings.directory().resolve(BOOT), Host.systemBootId());
+      buildOrDiscard();
+    } catch (final IOException e) {
+      throw unreadable(e);
+    }
+  }
+
+  /**
+   * Chronicle's own headers have no checksum, and it fails in many ways if one is corrupt. That
+   * must not keep the node from starting, because other nodes have the same events. The files are
+   * discarded only if the queue opens without them, which rules out a fault of the environment.
+   */
+  private void buildOrDiscard() throws IOException {
+    final Throwable failure = tryBuild();
+    if (failure == null) {
+      return;
+    }
+    final List<Path> files =
+        cycles.values().stream().map(each -> EventFile.path(settings.directory(), each)).toList();
+    for (final Path file : files) {
+      Files.move(file, aside(file), StandardCopyOption.REPLACE_EXISTING);
+    }
+    Files.deleteIfExists(settings.directory().resolve(SingleChronicleQueue.QUEUE_METADATA_FILE));
+    if (tryBuild() != null) {
+      for (final Path file : files) {
+        Files.move(aside(file), file);
+      }
+      throw new IOException(failure);
+    }
+    cycles.clear();
+    for (final Path file : files) {
+      Files.delete(aside(file));
+    }
+    warnings.accept(
+        "discarded the events in "
+            + settings.directory()
+            + " because a file is corrupt: "
+            + failure);
+  }
+
+  private static Path aside(final Path file) {
+    return file.resolveSibling(file.getFileName() + ".aside");
+  }
+
+  /** Returns the failure, or null. Chronicle throws checked exceptions that it does not declare. */
+  private Throwable tryBuild() {
+    try {
+      build();
+      return null;
+    } catch (final Exception | AssertionError e) {
+      close();
+      queue = null;
+      return e;
+    }
+  }
+
+  private void build() {
+    queue =
+        SingleChronicleQueueBuilder.binary(settings.directory())
+            .rollCycle(EventFile.CYCLE)
+            .timeProvider(() -> (long) cycle * EventFile.CYCLE.lengthInMillis())
+            .blockSize(Math.max(fileLength, MIN_BLOCK_LENGTH))
+            .timeoutMS(TIMEOUT_MS)
+            .build();
+    appender = queue.createAppender();
+    // The thread that creates the appender is not the one that appends.
+    appender.singleThreadedCheckDisabled(true);
+  }
+
+  /** Makes the next start treat a queue as {@linkplain #isInDoubt in doubt}. It must be closed. */
+  static void doubt(final Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(BOOT));
+  }
+
+  private EventDocument newDocument() {
+    return new EventDocument(settings.clusterId(), salt);
+  }
+
+  /** Returns the number of the next event to append, which is 1 for a new queue. */
+  long next() {
+    return next;
+  }
+
+  /**
+   * Rolls to a new file if an event needs one, and deletes the oldest files if the event would
+   * exceed the limit. Call this method before {@link #append}.
+   *
+   * @param event the next event to append. Its number must exceed all earlier ones.
+   * @throws OutOfSpaceException if the disk has no space for a file. The call may be retried.
+   */
+  void freeSpaceFor(final EventMessage event) {
+    if (tail + event.length() >= fileLength || event.number() != next) {
+      freeSpace();
+      cycle = Math.max(cycle + 1, currentCycle());
+      tail = 0;
+      next = event.number();
+    }
+    final long available = settings.maxBytes() - OVERHEAD_BYTES - tail - event.length();
+    while (earlierBytes > available && cycles.size() > 1) {
+      deleteOldest();
+    }
+  }
+
+  /** Appends an event in direct memory, after {@link #freeSpaceFor} has accepted it. */
+  void append(final EventMessage event) {
+    final boolean begins = tail == 0;
+    try (DocumentContext context = appender.writingDocument()) {
+      document.write(context.wire(), event);
+      tail = context.wire().bytes().writePosition();
+    }
+    if (begins) {
+      cycles.put(event.number(), cycle);
+    }
+    next = event.number() + 1;
+  }
+
+  /** Reads stored events, on one thread at a time. Reading on from the last event needs no seek. */
+  final class Cursor implements AutoCloseable {
+    private final EventDocument reader = newDocument();
+    private ExcerptTailer tailer;
+    private long first;
+    private long end;
+    private boolean isPositioned;
+
+    /**
+     * Reads the frames of consecutive events.
+     *
+     * @param from the number of the first event. If it is not stored, the next stored one is used.
+     * @param limit no event with this number or a higher one is read.
+     * @param enough no further event is read after this many bytes.
+     * @return the total length of the frames in bytes, or 0 if there are none.
+     * @throws IllegalStateException if a file cannot be read.
+     */
+    int read(final long from, final long limit, final MutableDirectBuffer to, final int enough) {
+      try {
+        if (tailer == null) {
+          tailer = queue.createTailer();
+          tailer.singleThreadedCheckDisabled(true);
+        }
+        final int length = isPositioned && from == end ? readOn(limit, to, enough) : 0;
+        if (length > 0 && first == from) {
+          return length;
+        }
+        isPositioned = false;
+        return moveTo(tailer, from) ? readOn(limit, to, enough) : 0;
+      } catch (final Exception | AssertionError e) {
+        close();
+        throw unreadable(e);
+      }
+    }
+
+    /** Returns the number of the first event of the last read. */
+    long first() {
+      return first;
+    }
+
+    /** Returns the number after the last event of the last read. */
+    long end() {
+      return end;
+    }
+
+    /** Releases the mapped file. A later read maps it again. */
+    @Override
+    public void close() {
+      Closeable.closeQuietly(tailer);
+      tailer = null;
+      isPositioned = false;
+    }
+
+    private int readOn(final long limit, final MutableDirectBuffer to, final int enough) {
+      int length = 0;
+      do {
+        try (DocumentContext context = tailer.readingDocument()) {
+          final int event = context.isPresent() ? reader.read(context.wire(), to, length) : 0;
+          isPositioned =
+              event > 0 && reader.number() < limit && (length == 0 || reader.number() == end);
+          if (isPositioned) {
+            first = length == 0 ? reader.number() : first;
+            end = reader.number() + 1;
+            length += event;
+          }
+        }
+      } while (isPositioned && length < enough && end < limit);
+      return length;
+    }
+  }
+
+  @Override
+  public void close() {
+    Closeable.closeQuietly(appender, queue);
+    // By default, Chronicle unmaps and closes files later, on a thread of its own.
+    BackgroundResourceReleaser.releasePendingResources();
+  }
+
+  private boolean moveTo(final ExcerptTailer tailer, final long from) {
+    final Map.Entry<Long, Integer> file = cycles.floorEntry(from);
+    if (file != null && moveTo(tailer, file.getValue(), from - file.getKey())) {
+      return true;
+    }
+    final Map.Entry<Long, Integer> later = cycles.higherEntry(from);
+    return later != null && moveTo(tailer, later.getValue(), 0);
+  }
+
+  private static boolean moveTo(final ExcerptTailer tailer, final int cycle, final long index) {
+    return tailer.moveToIndex(EventFile.CYCLE.toIndex(cycle, index));
+  }
+
+  /**
+   * Recovers the files. Returns true if the host may have rebooted since the queue was last open.
+   */
+  private boolean recover() throws IOException {
+    final Path directory = settings.directory();
+    final Path boot = directory.resolve(BOOT);
+    final boolean hostDied =
+        !Files.exists(boot)
+            || Host.mayHaveRebooted(
+                Files.readString(boot, StandardCharsets.ISO_8859_1), Host.systemBootId());
+    final Path metadata = directory.resolve(SingleChronicleQueue.QUEUE_METADATA_FILE);
+    if (hostDied) {
+      // No process has this file open, and if it is corrupt, Chronicle would block for a long time.
+      Files.deleteIfExists(metadata);
+    } else if (Files.exists(metadata)) {
+      unlock(metadata);
+    }
+    final List<Path> files;
+    try (Stream<Path> all = Files.list(directory)) {
+      files =
+          all.filter(file -> file.toString().endsWith(SingleChronicleQueue.SUFFIX))
+              .sorted(Comparator.reverseOrder())
+              .toList();
+    }
+    for (final Path path : files) {
+      final EventFile file =
+          EventFile.read(
+              path, hostDied || cycles.isEmpty() ? EventFile.ALL : EventFile.FIRST, document);
+      cycle = Math.max(cycle, file.cycle());
+      if (file.first() == 0) {
+        Files.delete(path);
+        continue;
+      }
+      next = Math.max(next, file.next());
+      cycles.put(file.first(), file.cycle());
+    }
+    return hostDied;
+  }
+
+  /** If the salt is lost, older events are dropped like corrupt ones. */
+  private static long readOrCreateSalt(final Path file) throws IOException {
+    if (!Files.exists(file) || Files.size(file) != Long.BYTES) {
+      final byte[] fresh = new byte[Long.BYTES];
+      new SecureRandom().nextBytes(fresh);
+      Files.write(file, fresh);
+      Disk.SYSTEM.sync(file);
+      Disk.SYSTEM.sync(file.toAbsolutePath().getParent());
+    }
+    return ByteBuffer.wrap(Files.readAllBytes(file)).getLong();
+  }
+
+  private void endBefore(final long end) throws IOException {
+    while (!cycles.isEmpty() && cycles.lastKey() >= end) {
+      Files.delete(EventFile.path(settings.directory(), cycles.pollLastEntry().getValue()));
+    }
+    next = end;
+    if (!cycles.isEmpty()) {
+      final Path last = EventFile.path(settings.directory(), cycles.lastEntry().getValue());
+      next = EventFile.read(last, end, document).next();
+    }
+  }
+
+  private IllegalStateException unreadable(final Throwable e) {
+    return new IllegalStateException(
+        "the events in " + settings.directory() + " cannot be read: " + e, e);
+  }
+
+  /**
+   * Releases the write lock of a dead process. No other process appends, so that is safe. Chronicle
+   * would detect the stale lock itself, unless this process has the same pid, as in a container.
+   */
+  private static void unlock(final Path metadata) {
+    try (TableStore<?> table =
+        SingleTableBuilder.binary(metadata, Metadata.NoMeta.INSTANCE).readOnly(false).build()) {
+      new TableStoreWriteLock(table, BusyTimedPauser::new, 0L).forceUnlock();
+    }
+  }
+
+  private void freeSpace() {
+    earlierBytes = cycles.values().stream().mapToLong(this::diskBytes).sum();
+    while (!hasCapacity() && cycles.size() > 1) {
+      deleteOldest();
+    }
+    if (!hasCapacity()) {
+      throw new OutOfSpaceException(
+          "not enough free disk space for more events; free some, or lower feed.max.bytes:"
+              + " directory="
+              + settings.directory()
+              + " needed="
+              + (fileLength + settings.reserveBytes())
+              + " (feed.max.bytes / "
+              + FILES
+              + " plus disk.reserve.bytes)");
+    }
+  }
+
+  private boolean hasCapacity() {
+    try {
+      return freeSpace.freeBytes(settings.directory()) >= fileLength + settings.reserveBytes();
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Returns the disk space of a file. Chronicle's files are sparse, so their length says nothing.
+   * If the file system does not report holes, the file counts as full.
+   */
+  private long diskBytes(final int fileCycle) {
+    final Path file = EventFile.path(settings.directory(), fileCycle);
+    try {
+      if (Files.notExists(file)) {
+        return 0;
+      }
+      final long end = Fallocate.endOfData(file);
+      return end < Files.size(file) ? end : fileLength;
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void deleteOldest() {
+    final Map.Entry<Long, Integer> oldest = cycles.pollFirstEntry();
+    earlierBytes -= diskBytes(oldest.getValue());
+    try {
+      Files.deleteIfExists(EventFile.path(settings.directory(), oldest.getValue()));
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    queue.refreshDirectoryListing();
+  }
+
+  private static int currentCycle() {
+    return (int) (System.currentTimeMillis() / EventFile.CYCLE.lengthInMillis());
+  }
+}

@@ -1,0 +1,105 @@
+package io.synod.server.internal.clients.feed;
+
+import io.synod.api.Authoriser;
+import io.synod.net.protocol.ClientName;
+import io.synod.net.tls.Identity;
+import io.synod.server.internal.node.runtime.ErrorLog;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Decides who may read the feed. The application's authoriser is called on the node's thread, as
+ * for sessions, so it need not be thread-safe.
+ */
+public final class FeedAdmission {
+  private static final int MAX_WAITING = 1024;
+
+  private final Authoriser authoriser;
+  private final Predicate<Identity> isAccepted;
+  private final ErrorLog log;
+  private final Queue<Runnable> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
+
+  /** Spares the node's thread the queue's lock. */
+  private volatile boolean hasWaiting;
+
+  /**
+   * Creates the gate.
+   *
+   * @param authoriser null if every client may read.
+   * @param isAccepted false for a revoked certificate or a removed member. Any thread may call it.
+   */
+  public FeedAdmission(
+      final Authoriser authoriser, final Predicate<Identity> isAccepted, final ErrorLog log) {
+    this.authoriser = authoriser;
+    this.isAccepted = isAccepted;
+    this.log = log;
+  }
+
+  /** Makes at most one decision. Only the node's thread may call this. */
+  public void doWork() {
+    if (hasWaiting) {
+      hasWaiting = false;
+      final Runnable decision = waiting.poll();
+      if (decision != null) {
+        hasWaiting = true;
+        decision.run();
+      }
+    }
+  }
+
+  /** Returns why a certificate is no longer good, or null if it is or if there is none. */
+  public String refusal(final Identity peer) {
+    if (peer == null || isAccepted.test(peer)) {
+      return null;
+    }
+    return peer
+        + (peer.role() == Identity.Role.MEMBER
+            ? " is not in this node's configuration, or its certificate is revoked"
+            : " has a revoked certificate");
+  }
+
+  /**
+   * Begins a decision. Without TLS, nobody can prove what it is, so its claims are believed.
+   *
+   * @param peer null without TLS.
+   * @return a future with the reason for a refusal, if any. It is null if too many decisions wait.
+   */
+  CompletableFuture<Optional<String>> decide(
+      final Identity peer, final boolean claimsMembership, final String statedName) {
+    final Optional<String> refusal = checkIdentity(peer, statedName);
+    final boolean isMember = peer == null ? claimsMembership : peer.role() == Identity.Role.MEMBER;
+    if (refusal.isPresent() || isMember || authoriser == null) {
+      return CompletableFuture.completedFuture(refusal);
+    }
+    final String principal = peer == null ? statedName : peer.principal();
+    final CompletableFuture<Optional<String>> verdict = new CompletableFuture<>();
+    final boolean isQueued = waiting.offer(() -> verdict.complete(authorise(principal)));
+    hasWaiting = true;
+    return isQueued ? verdict : null;
+  }
+
+  private Optional<String> checkIdentity(final Identity peer, final String statedName) {
+    if (peer != null && peer.role() == Identity.Role.ARCHIVER) {
+      return Optional.of("the certificate of " + peer + " does not read the feed; use a client's");
+    }
+    final String refusal = refusal(peer);
+    final String certified = peer == null ? null : peer.principal();
+    return Optional.ofNullable(
+        refusal != null ? refusal : ClientName.refusal(statedName, certified));
+  }
+
+  private Optional<String> authorise(final String principal) {
+    try {
+      return Optional.ofNullable(
+          authoriser.rejectionReason(
+              Authoriser.Operation.FEED, principal, new UnsafeBuffer(new byte[0]), 0, 0));
+    } catch (final RuntimeException e) {
+      log.onWarning("rejected a subscriber, because the authoriser threw " + e);
+      return Optional.of("the node's authoriser failed; see the node's log");
+    }
+  }
+}

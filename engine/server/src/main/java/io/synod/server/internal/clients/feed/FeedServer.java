@@ -1,0 +1,398 @@
+package io.synod.server.internal.clients.feed;
+
+import io.synod.client.internal.feed.EventOrder;
+import io.synod.client.internal.feed.FeedNodes;
+import io.synod.net.socket.SocketStream;
+import io.synod.net.protocol.ClientName;
+import io.synod.net.protocol.FrameChannel;
+import io.synod.net.protocol.Service;
+import io.synod.codec.feed.RefusalCode;
+import io.synod.codec.feed.RequestDecoder;
+import io.synod.codec.frame.FeedFrame;
+import io.synod.server.internal.clients.feed.Subscriber.State;
+import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.clients.listener.SelectorLoop;
+import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.FairShare;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+
+/**
+ * Sends stored and live events to subscribers, on a thread of its own, so that no subscriber delays
+ * the node or the storing of events. Each cycle serves all subscribers that are up to date, and
+ * reads one page of older events for one of the others.
+ */
+final class FeedServer extends SelectorLoop {
+  private static final long HEARTBEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SILENCE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+  private static final int MAX_REASON_LENGTH = 256;
+
+  private final Listener listener;
+  private final FeedAdmission admission;
+  private final EventOrder order;
+  private final Supplier<FeedMembers> members;
+  private final ErrorLog log;
+  private final int limit;
+  private final EventPage live;
+  private final EventPage history;
+  private final Queue<SocketStream> arrivals = new ConcurrentLinkedQueue<>();
+  private final FairShare<Subscriber> shares = new FairShare<>();
+  private final List<Subscriber> subscribers = new ArrayList<>();
+  private final Consumer<SelectionKey> onReady = this::onReady;
+  private final FrameChannel.Handler onFrame = this::onFrame;
+  private final FrameChannel.Scratch scratch =
+      new FrameChannel.Scratch(ByteBuffer.allocate(FeedFrame.MAX_REQUEST_LENGTH));
+  private final FeedFrame frame = new FeedFrame();
+
+  /** The subscriber whose frames are being delivered. */
+  private Subscriber sender;
+
+  /** The first subscriber in the list that may have the next page of history. */
+  private int turn;
+
+  private boolean hasBacklog;
+  private long servedEnd;
+  private volatile int count;
+
+  /** True if the thread that stores events must wake this one. */
+  private volatile boolean isWaiting;
+
+  FeedServer(
+      final Listener listener,
+      final FeedAdmission admission,
+      final int limit,
+      final EventQueue queue,
+      final EventOrder order,
+      final Supplier<FeedMembers> members,
+      final ErrorLog log)
+      throws IOException {
+    super("synod-feed-server", log);
+    this.listener = listener;
+    this.admission = admission;
+    this.limit = limit;
+    this.order = order;
+    this.members = members;
+    this.log = log;
+    live = new EventPage(queue);
+    history = new EventPage(queue);
+  }
+
+  /** Starts the thread, and takes connections from the listener. */
+  void open() {
+    start();
+    listener.serve(
+        Service.FEED,
+        stream -> {
+          arrivals.add(stream);
+          selector.wakeup();
+        });
+  }
+
+  /** Announces that events have been stored. Any thread may call this. */
+  void onStored() {
+    if (isWaiting) {
+      isWaiting = false;
+      selector.wakeup();
+    }
+  }
+
+  int connections() {
+    return count;
+  }
+
+  @Override
+  protected void doWork() throws IOException {
+    isWaiting = !subscribers.isEmpty();
+    if (hasBacklog || servedEnd != order.next()) {
+      isWaiting = false;
+      selector.selectNow(onReady);
+    } else {
+      selector.select(onReady, TICK_MS);
+    }
+    for (int i = 0; i < limit && !arrivals.isEmpty(); i++) {
+      final Subscriber arrival = new Subscriber(arrivals.remove(), scratch);
+      subscribers.add(arrival);
+      charge(arrival);
+      receive(arrival);
+    }
+    subscribers.removeIf(subscriber -> subscriber.state == State.CLOSED);
+    count = subscribers.size();
+    serveAll(System.nanoTime());
+  }
+
+  @Override
+  protected void onTick(final long nowNs) {
+    for (int i = 0; i < subscribers.size(); i++) {
+      final Subscriber subscriber = subscribers.get(i);
+      final String refusal =
+          subscriber.isAdmitted ? admission.refusal(subscriber.stream.peer()) : null;
+      if (refusal != null) {
+        refuse(subscriber, RefusalCode.DENIED, refusal);
+      } else if (nowNs - subscriber.heardNs >= SILENCE_TIMEOUT_NS) {
+        close(subscriber);
+      } else if (subscriber.state == State.DECIDING && subscriber.verdict == null) {
+        decide(subscriber);
+      } else if (subscriber.state != State.CLOSED) {
+        watch(subscriber);
+      }
+    }
+    live.releaseIfUnused(servedEnd);
+    history.releaseIfUnused(servedEnd);
+  }
+
+  @Override
+  protected void onClose() {
+    listener.serve(Service.FEED, null);
+    arrivals.forEach(SocketStream::close);
+    subscribers.forEach(this::close);
+    live.close();
+    history.close();
+  }
+
+  private void onReady(final SelectionKey key) {
+    final Subscriber subscriber = (Subscriber) key.attachment();
+    if (subscriber.state != State.CLOSED) {
+      subscriber.isBlocked &= (key.readyOps() & SelectionKey.OP_WRITE) == 0;
+      receive(subscriber);
+    }
+  }
+
+  private void receive(final Subscriber subscriber) {
+    sender = subscriber;
+    if (subscriber.channel.receive(onFrame) == FrameChannel.TOO_LONG) {
+      refuse(subscriber, RefusalCode.MALFORMED, "a frame is too long");
+    }
+    watch(subscriber);
+  }
+
+  private boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
+    // Nothing extends the time for the admission.
+    sender.heardNs = sender.isAdmitted ? System.nanoTime() : sender.heardNs;
+    if (!frame.wrap(buffer, offset, length)) {
+      refuse(sender, RefusalCode.MALFORMED, "a frame is malformed");
+    } else if (frame.templateId() == RequestDecoder.TEMPLATE_ID) {
+      onRequest(sender);
+    }
+    return true;
+  }
+
+  private void onRequest(final Subscriber subscriber) {
+    final RequestDecoder request = frame.asRequest();
+    if (subscriber.state != State.IDLE
+        || !subscriber.isBetweenFrames()
+        || request.from() < 0
+        || request.nameLength() > ClientName.MAX_LENGTH) {
+      refuse(subscriber, RefusalCode.MALFORMED, "a request is out of turn or out of range");
+      return;
+    }
+    subscriber.next = request.from();
+    subscriber.follows = request.flags().follow();
+    if (subscriber.isAdmitted) {
+      begin(subscriber);
+    } else {
+      subscriber.state = State.DECIDING;
+      subscriber.claimsMembership = request.flags().member();
+      subscriber.statedName = new String(frame.data(), StandardCharsets.US_ASCII);
+      decide(subscriber);
+    }
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // Waking the selector cannot fail.
+  private void decide(final Subscriber subscriber) {
+    subscriber.verdict =
+        admission.decide(
+            subscriber.stream.peer(), subscriber.claimsMembership, subscriber.statedName);
+    // If too many decisions wait, the next tick asks again.
+    if (subscriber.verdict != null) {
+      subscriber.verdict.thenRun(selector::wakeup);
+    }
+  }
+
+  private void onVerdict(final Subscriber subscriber) {
+    final Optional<String> refusal = subscriber.verdict.join();
+    subscriber.verdict = null;
+    if (refusal.isPresent()) {
+      refuse(subscriber, RefusalCode.DENIED, refusal.get());
+    } else {
+      subscriber.isAdmitted = true;
+      begin(subscriber);
+    }
+  }
+
+  private void begin(final Subscriber subscriber) {
+    final long end = order.next();
+    if (end == 0) {
+      refuse(subscriber, RefusalCode.UNAVAILABLE, "the node has not opened its events yet");
+    } else if (subscriber.state != State.CLOSED) {
+      subscriber.state = subscriber.follows ? State.FOLLOWING : State.PAGING;
+      subscriber.next = subscriber.next == 0 ? end : subscriber.next;
+      subscriber.pageEnd = subscriber.next < end ? 0 : subscriber.next;
+      subscriber.sentNs = System.nanoTime() - HEARTBEAT_INTERVAL_NS;
+    }
+  }
+
+  /**
+   * If there are too many connections, the party with the most loses one. Without TLS that is a
+   * host, which could state any number of names.
+   */
+  private void charge(final Subscriber subscriber) {
+    final SocketStream stream = subscriber.stream;
+    final Object party =
+        stream.peer() != null
+            ? stream.peer().uri()
+            : FairShare.partyOf(stream.channel().socket().getInetAddress());
+    shares.put(subscriber, party, 1);
+    if (shares.total() > limit) {
+      refuse(
+          shares.loser(subscriber),
+          RefusalCode.UNAVAILABLE,
+          "this principal has the most of the feed's "
+              + limit
+              + " connections; raise feed.connection.limit");
+    }
+  }
+
+  private void serveAll(final long nowNs) {
+    servedEnd = order.next();
+    hasBacklog = false;
+    boolean mayReadHistory = true;
+    final int start = turn;
+    for (int i = 0; i < subscribers.size(); i++) {
+      final int index = (start + i) % subscribers.size();
+      final Subscriber subscriber = subscribers.get(index);
+      final boolean wasBlocked = subscriber.isBlocked;
+      if (subscriber.stream.hasBufferedInput()) {
+        receive(subscriber);
+        hasBacklog = true;
+      }
+      if (subscriber.verdict != null
+          && subscriber.verdict.isDone()
+          && subscriber.state != State.CLOSED) {
+        onVerdict(subscriber);
+      }
+      if (subscriber.state != State.CLOSED
+          && !subscriber.isBlocked
+          && subscriber.flush()
+          && serve(subscriber, mayReadHistory, nowNs)) {
+        mayReadHistory = false;
+        turn = index + 1;
+      }
+      if (subscriber.isBlocked != wasBlocked || subscriber.stream.failure() != null) {
+        watch(subscriber);
+      }
+    }
+  }
+
+  /** Returns true if it has read a page of history. */
+  private boolean serve(
+      final Subscriber subscriber, final boolean mayReadHistory, final long nowNs) {
+    final boolean isReading =
+        subscriber.state == State.PAGING || subscriber.state == State.FOLLOWING;
+    if (!isReading || !announceMembers(subscriber)) {
+      return false;
+    }
+    final long next = subscriber.next;
+    if (next >= limitOf(subscriber)) {
+      sendPosition(subscriber, nowNs);
+      return false;
+    }
+    final boolean isLive = live.covers(next) || (subscriber.follows && next >= live.end());
+    final EventPage page = isLive ? live : history;
+    final boolean readsHistory = !isLive && !page.covers(next);
+    if (!readsHistory || mayReadHistory) {
+      send(subscriber, page);
+      subscriber.sentNs = nowNs;
+    }
+    hasBacklog |= !subscriber.isBlocked && (!subscriber.follows || subscriber.next < servedEnd);
+    return readsHistory && mayReadHistory;
+  }
+
+  private long limitOf(final Subscriber subscriber) {
+    return subscriber.follows || subscriber.pageEnd == 0 ? servedEnd : subscriber.pageEnd;
+  }
+
+  private void send(final Subscriber subscriber, final EventPage page) {
+    try {
+      if (!page.covers(subscriber.next)) {
+        page.load(subscriber.next, servedEnd);
+      }
+    } catch (final IllegalStateException e) {
+      refuse(subscriber, RefusalCode.UNAVAILABLE, "the node cannot read its events; see its log");
+      log.onWarning(e.getMessage());
+      return;
+    }
+    subscriber.pageEnd = subscriber.pageEnd == 0 ? page.end() : subscriber.pageEnd;
+    if (!subscriber.sendEvents(page, Math.max(page.first(), limitOf(subscriber)))) {
+      close(subscriber);
+    }
+  }
+
+  private boolean announceMembers(final Subscriber subscriber) {
+    final FeedMembers latest = members.get();
+    if (subscriber.configuration == latest.configuration() || !subscriber.isBetweenFrames()) {
+      return true;
+    }
+    subscriber.configuration = latest.configuration();
+    return subscriber.send(
+        FeedFrame.members(latest.configuration(), FeedNodes.format(latest.members())));
+  }
+
+  /** A node that lacks events itself names the first one that it has after them. */
+  private void sendPosition(final Subscriber subscriber, final long nowNs) {
+    if (subscriber.state == State.PAGING) {
+      final long ahead = order.ahead();
+      final boolean lacksNext = ahead != EventOrder.NONE && subscriber.next >= order.next();
+      subscriber.state = State.IDLE;
+      subscriber.sendPosition(lacksNext ? Math.max(subscriber.next, ahead) : subscriber.next);
+    } else if (nowNs - subscriber.sentNs >= HEARTBEAT_INTERVAL_NS) {
+      subscriber.sentNs = nowNs;
+      subscriber.sendPosition(subscriber.next);
+    }
+  }
+
+  private void watch(final Subscriber subscriber) {
+    if (subscriber.stream.failure() != null) {
+      close(subscriber);
+    } else {
+      subscriber.stream.watch(
+          selector,
+          SelectionKey.OP_READ | (subscriber.isBlocked ? SelectionKey.OP_WRITE : 0),
+          subscriber);
+    }
+  }
+
+  private void refuse(final Subscriber subscriber, final RefusalCode code, final String reason) {
+    if (subscriber.state != State.CLOSED) {
+      final String text =
+          reason
+              .substring(0, Math.min(reason.length(), MAX_REASON_LENGTH))
+              .replaceAll("\\p{Cntrl}", "?");
+      log.onWarning(
+          "refused a subscriber of the event feed at "
+              + subscriber.stream.remoteHost()
+              + ": "
+              + text);
+      if (subscriber.isBetweenFrames()) {
+        subscriber.send(FeedFrame.refusal(code, text));
+      }
+      close(subscriber);
+    }
+  }
+
+  private void close(final Subscriber subscriber) {
+    subscriber.state = State.CLOSED;
+    shares.remove(subscriber);
+    subscriber.channel.close();
+  }
+}

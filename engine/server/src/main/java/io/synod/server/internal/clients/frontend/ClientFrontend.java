@@ -1,0 +1,278 @@
+package io.synod.server.internal.clients.frontend;
+
+import io.synod.net.protocol.ByteStream;
+import io.synod.codec.client.Durability;
+import io.synod.codec.client.RejectCode;
+import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.Configuration;
+import io.synod.server.internal.observe.latency.CommitTracer;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.CommandProposer;
+import io.synod.server.internal.replica.rsm.PushSink;
+import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.ReplySink;
+import io.synod.server.internal.replica.rsm.SessionExpiry;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.concurrent.CachedNanoClock;
+import org.agrona.concurrent.EpochNanoClock;
+
+/**
+ * Serves a node's clients: authenticates and admits them, passes on their commands and queries, and
+ * sends the replies. Single-threaded and deterministic.
+ *
+ * <p>A duty cycle calls {@link #tick}, then {@link #poll}, and finally {@link #doWork}.
+ */
+public final class ClientFrontend implements AutoCloseable {
+  private static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** Each write is a system call, and a message to all clients must not delay the heartbeats. */
+  private static final int MAX_WRITES_PER_CYCLE = 32;
+
+  private final CachedNanoClock clock = new CachedNanoClock();
+  private final FrontendCounts counts = new FrontendCounts();
+  private final FrontendSettings settings;
+  private final ClientTransport transport;
+  private final Consumer<String> warnings;
+  private final ConnectionTable connections;
+  private final ControlPublisher control;
+  private final ConnectionLimiter limiter;
+  private final ReplyBatcher batcher;
+  private final PushPublisher pushes;
+  private CommandApplier applier;
+  private SessionAdmission admission;
+  private SessionExpiry expiry;
+  private IngressAdapter ingress;
+  private long ballot;
+  private boolean hasLeader;
+  private boolean isRemoved;
+  private long lastSweepNs;
+
+  /** Creates a frontend without clients. {@link #start} must be called before it is used. */
+  public ClientFrontend(
+      final FrontendSettings settings,
+      final ClientTransport transport,
+      final CommitTracer tracer,
+      final Consumer<String> warnings) {
+    this.settings = settings;
+    this.transport = transport;
+    this.warnings = warnings;
+    connections = new ConnectionTable(settings, clock);
+    control = new ControlPublisher(settings, connections, counts);
+    limiter = new ConnectionLimiter(settings, connections, control, counts, warnings);
+    batcher = new ReplyBatcher(settings, connections, limiter, clock, tracer, counts);
+    pushes = new PushPublisher(settings, connections, batcher, clock, counts);
+  }
+
+  /**
+   * Connects the frontend to the replicated state machine.
+   *
+   * @param applier an applier that sends its output to {@link #replies} and {@link #pushes}.
+   * @param queries a query applier that sends its output to {@link #answers}.
+   * @param clusterClock the source of cluster time.
+   */
+  public void start(
+      final CommandApplier applier,
+      final CommandProposer proposer,
+      final QueryApplier queries,
+      final EpochNanoClock clusterClock) {
+    this.applier = applier;
+    admission = new SessionAdmission(settings, connections, control, batcher, applier, proposer);
+    applier.sessionListener(admission);
+    pushes.start(applier.sessions());
+    final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
+    expiry = new SessionExpiry(applier, proposer, clusterClock, admission::lastHeardNs, timeoutNs);
+    ingress =
+        new IngressAdapter(
+            settings,
+            connections,
+            limiter,
+            admission,
+            control,
+            proposer,
+            queries,
+            clock,
+            counts,
+            warnings);
+  }
+
+  /** Returns the sink for the replies to commands. */
+  public ReplySink replies() {
+    return batcher;
+  }
+
+  /** Returns the sink for the messages that the state machine pushes to clients. */
+  public PushSink pushes() {
+    return pushes;
+  }
+
+  /** Returns the sink for the answers to queries. */
+  public QueryApplier.Sink answers() {
+    return batcher;
+  }
+
+  public FrontendCounts counts() {
+    return counts;
+  }
+
+  /** Returns the number of clients whose commands this node accepts. */
+  public int admittedCount() {
+    return connections.admittedCount();
+  }
+
+  /** Returns true if a client may send a request at any moment, or this node leads. */
+  public boolean isServing() {
+    return connections.connectedCount() > 0 || ballot != 0;
+  }
+
+  /**
+   * Takes over a stream whose handshake is complete, and closes it in the end.
+   *
+   * @param name the name in the client's certificate, or null if it has none.
+   * @param host the client's address, for warnings.
+   */
+  public ClientConnection accept(final ByteStream stream, final String name, final String host) {
+    final ClientConnection connection = connections.add(stream, name, host);
+    limiter.enforceLimits(connection);
+    connections.onReadable(connection);
+    return connection;
+  }
+
+  /** Has a connection read once. The transport must repeat this for as long as input remains. */
+  public void onReadable(final ClientConnection connection) {
+    connections.onReadable(connection);
+  }
+
+  /** Has a connection read ahead of the others. The transport may do this for only a few. */
+  public void onBusy(final ClientConnection connection) {
+    if (connection.isFlooding) {
+      connections.onReadable(connection);
+    } else if (!connection.isReadable && connection.isLive()) {
+      connection.isReadable = true;
+      connections.readable.addFirst(connection);
+    }
+  }
+
+  /** Ends a connection whose certificate is not acceptable, and tells the client why. */
+  public void deny(final ClientConnection connection, final String reason) {
+    control.deny(connection, reason);
+  }
+
+  /**
+   * Starts a duty cycle.
+   *
+   * @param nowNs the monotonic time in nanoseconds.
+   * @param leaderId the leader that clients are told, or negative if none is known.
+   */
+  public void tick(final long nowNs, final int leaderId) {
+    clock.update(nowNs);
+    hasLeader = leaderId >= 0;
+    announce(leaderId);
+  }
+
+  /** Reads a bounded amount of input, and returns the work count. */
+  public int poll() {
+    transport.poll(this, clock.nanoTime());
+    if (connections.readable.isEmpty()) {
+      return 0;
+    }
+    final int work = ingress.poll();
+    batcher.send();
+    return work;
+  }
+
+  /** Follows the latest configuration, and tells the clients its members. */
+  public void reconfigure(final Configuration latest) {
+    if (control.onConfiguration(latest)) {
+      isRemoved = latest.hasRemoved(settings.nodeId());
+    }
+  }
+
+  /** Sets whether this node has joined and is still catching up. It then admits no reader. */
+  public void isCatchingUp(final boolean value) {
+    admission.isCatchingUp(value);
+  }
+
+  /** Writes pending messages and checks timeouts. Returns the work count. */
+  public int doWork() {
+    batcher.send();
+    int work = 0;
+    for (int i = Math.min(MAX_WRITES_PER_CYCLE, connections.scheduled.size()); i > 0; i--) {
+      final ClientConnection connection = connections.scheduled.remove();
+      work += connection.state == ClientConnection.State.CLOSED ? 0 : serve(connection);
+      connection.isScheduled = false;
+      if (connection.hasWork()) {
+        connections.schedule(connection);
+      }
+    }
+    final long nowNs = clock.nanoTime();
+    if (nowNs - lastSweepNs >= SWEEP_INTERVAL_NS) {
+      // The time for which this node was paused does not count against its clients.
+      final long stallNs = Math.max(0, nowNs - lastSweepNs - 2 * SWEEP_INTERVAL_NS);
+      lastSweepNs = nowNs;
+      expiry.onStall(nowNs, stallNs);
+      limiter.sweep(nowNs, stallNs, hasLeader);
+      work += expiry.doWork(nowNs);
+    }
+    return work;
+  }
+
+  /**
+   * Adopts the terms of the effective configuration. A change ends the leadership, so clients with
+   * a session are admitted again and learn the new terms.
+   */
+  public void onTerms(final ClusterTerms terms) {
+    control.onTerms(terms.maxCommandLength(), Durability.valueOf(terms.durability().name()));
+    ingress.maxCommandLength(terms.maxCommandLength());
+  }
+
+  /** Starts to admit clients with sessions. */
+  public void onLeading(final long leaderBallot) {
+    ballot = leaderBallot;
+    expiry.onLeading(clock.nanoTime());
+    admission.onLeading();
+    announce(settings.nodeId());
+  }
+
+  /** Stops accepting commands, and tells the clients that have a session. */
+  public void onFollowing() {
+    batcher.send();
+    ballot = 0;
+    expiry.onFollowing();
+    admission.onFollowing();
+    announce(-1);
+  }
+
+  /** Closes all connections. Sessions are replicated state and stay open. */
+  @Override
+  public void close() {
+    while (!connections.all().isEmpty()) {
+      connections.close(connections.all().get(0));
+    }
+  }
+
+  /** This node names itself only while it admits clients. */
+  private void announce(final int leaderId) {
+    final boolean isOther = leaderId >= 0 && leaderId != settings.nodeId();
+    control.onLeader(ballot != 0 ? settings.nodeId() : isOther ? leaderId : 0, ballot);
+  }
+
+  /** Does a connection's pending work, in the order in which the client must see the messages. */
+  private int serve(final ClientConnection connection) {
+    if (isRemoved && connection.isAuthenticated()) {
+      // The node's state will never be current again. The client learns the members first.
+      control.reject(connection, RejectCode.UNAVAILABLE, "it has been removed from the cluster");
+    }
+    int work =
+        connection.state == ClientConnection.State.PROPOSING ? admission.propose(connection) : 0;
+    if (!connection.replies.isBlocked()) {
+      work += batcher.resend(connection, applier);
+      control.sendDue(connection);
+    }
+    work += connection.replies.flush(clock.nanoTime());
+    if (connection.replies.hasEnded()) {
+      connections.close(connection);
+    }
+    return work;
+  }
+}

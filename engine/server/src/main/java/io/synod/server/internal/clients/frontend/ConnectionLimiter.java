@@ -1,0 +1,174 @@
+package io.synod.server.internal.clients.frontend;
+
+import io.synod.net.protocol.ByteQueue;
+import io.synod.codec.client.RejectCode;
+import io.synod.server.internal.clients.frontend.ClientConnection.State;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Enforces the limits on the number of connections, and closes the silent and the slow ones. */
+final class ConnectionLimiter {
+  /** A slow client is evicted after this fraction of the timeout, while its session still lives. */
+  private static final int EVICTION_TIMEOUT_DIVISOR = 4;
+
+  /** The time for which a client can read its rejection before the connection is closed. */
+  private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final FrontendSettings settings;
+  private final ConnectionTable connections;
+  private final ControlPublisher control;
+  private final FrontendCounts counts;
+  private final Consumer<String> warnings;
+  private final long sessionTimeoutNs;
+  private final long electionTimeoutNs;
+
+  ConnectionLimiter(
+      final FrontendSettings settings,
+      final ConnectionTable connections,
+      final ControlPublisher control,
+      final FrontendCounts counts,
+      final Consumer<String> warnings) {
+    this.settings = settings;
+    this.connections = connections;
+    this.control = control;
+    this.counts = counts;
+    this.warnings = warnings;
+    sessionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
+    electionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
+  }
+
+  /**
+   * Rejects a connection if its principal has too many. If the node has too many, the connection
+   * with the weakest claim goes, so that a flood cannot lock out other clients.
+   */
+  void enforceLimits(final ClientConnection connection) {
+    if (connections.isOverPrincipalLimit(connection)) {
+      refuse(
+          connection,
+          "this principal has too many connections for session.limit.per.principal="
+              + settings.sessionLimitPerPrincipal());
+    } else if (connections.all().size() > settings.maxConnections()) {
+      ClientConnection weakest = connection;
+      for (int i = 0; i < connections.all().size(); i++) {
+        final ClientConnection other = connections.all().get(i);
+        weakest = isWeaker(other, weakest) ? other : weakest;
+      }
+      refuse(
+          weakest,
+          "the node has too many connections for session.limit=" + settings.sessionLimit());
+    }
+  }
+
+  /** Closes the connection of a slow client. The client may connect again. */
+  void evict(final ClientConnection connection, final String fault) {
+    counts.evicted++;
+    if (Long.bitCount(counts.evicted) == 1 || counts.evicted < 16) {
+      warnings.accept(
+          "evicted a client that "
+              + fault
+              + ": host="
+              + connection.host
+              + " sessionId="
+              + connection.sessionId
+              + " principal="
+              + connection.principal
+              + " evictions="
+              + counts.evicted);
+    }
+    connections.close(connection);
+  }
+
+  /**
+   * Checks the timeouts of all connections.
+   *
+   * @param stallNs the time for which this node was paused since the previous sweep.
+   */
+  void sweep(final long nowNs, final long stallNs, final boolean hasLeader) {
+    for (int i = connections.all().size() - 1; i >= 0; i--) {
+      final ClientConnection connection = connections.all().get(i);
+      connection.lastHeardNs = Math.min(nowNs, connection.lastHeardNs + stallNs);
+      if (!connection.isLive() && nowNs - connection.stateSinceNs > LINGER_NS) {
+        connections.close(connection);
+      } else if (hasTimedOut(connection, nowNs)) {
+        counts.timeouts++;
+        connections.close(connection);
+      } else if (connection.replies.isStuck(nowNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR)) {
+        evict(connection, "does not read its replies");
+      } else if (connection.isAuthenticated()) {
+        checkInput(connection, nowNs);
+        checkLeader(connection, hasLeader, nowNs);
+        connection.replies.trim();
+      }
+    }
+    connections.releaseQuotas();
+  }
+
+  private boolean hasTimedOut(final ClientConnection connection, final long nowNs) {
+    return connection.state == State.UNAUTHENTICATED
+        ? nowNs - connection.stateSinceNs > ConnectionLimits.AUTHENTICATION_TIMEOUT_NS
+        : nowNs - connection.lastHeardNs > sessionTimeoutNs;
+  }
+
+  /**
+   * A client whose keep-alives wait behind other bytes gets an acknowledgement all the same. It may
+   * not hold scarce memory with a frame that it never completes.
+   */
+  private void checkInput(final ClientConnection connection, final long nowNs) {
+    final ByteQueue input = connection.channel.input();
+    final boolean isScarce = !input.budget().isAmpleFor(0);
+    if (input.isEmpty() || connection.channel.isBackPressured()) {
+      connection.lastFrameNs = nowNs;
+    } else if (isScarce
+        && nowNs - connection.lastFrameNs > sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR) {
+      evict(connection, "does not complete its frame");
+      return;
+    }
+    if (!input.isEmpty()) {
+      connection.isKeepAliveAckDue = true;
+      connections.schedule(connection);
+    } else if (isScarce) {
+      input.trim();
+    }
+  }
+
+  /**
+   * An election ends within about one timeout, so after that this node is probably partitioned, and
+   * a read-only client should try another one.
+   */
+  private void checkLeader(
+      final ClientConnection connection, final boolean hasLeader, final long nowNs) {
+    if (hasLeader) {
+      connection.leaderlessSinceNs = nowNs;
+    } else if (connection.state == State.READ_ONLY
+        && connection.needsLeader
+        && nowNs - connection.leaderlessSinceNs >= electionTimeoutNs) {
+      control.reject(connection, RejectCode.UNAVAILABLE, "it knows no leader to confirm reads");
+    }
+  }
+
+  private void refuse(final ClientConnection connection, final String reason) {
+    counts.overLimit++;
+    control.reject(
+        connection,
+        RejectCode.LIMIT,
+        reason
+            + (settings.maxConnections() < ConnectionLimits.maxConnections(settings.sessionLimit())
+                ? "; close some, or raise the node's limit on open files (ulimit -n)"
+                : "; close some, or raise the limit"));
+    connection.channel.flush();
+    connections.close(connection);
+  }
+
+  /** A rejected connection goes first, and then the oldest one of the largest group not in use. */
+  private static boolean isWeaker(final ClientConnection candidate, final ClientConnection other) {
+    if (candidate.isLive() != other.isLive()) {
+      return !candidate.isLive();
+    }
+    if (candidate.isConnected() || candidate.isAdmitting()) {
+      return false;
+    }
+    return candidate.quota.connections == other.quota.connections
+        ? candidate.id > other.id
+        : candidate.quota.connections > other.quota.connections;
+  }
+}

@@ -1,0 +1,340 @@
+package io.synod.server.internal.clients.frontend;
+
+import io.synod.net.protocol.ClientName;
+import io.synod.net.protocol.FrameChannel;
+import io.synod.codec.client.AuthenticateDecoder;
+import io.synod.codec.client.CommandsDecoder;
+import io.synod.codec.client.ConnectDecoder;
+import io.synod.codec.client.DisconnectDecoder;
+import io.synod.codec.client.KeepAliveDecoder;
+import io.synod.codec.client.QueriesDecoder;
+import io.synod.codec.client.QueryConsistency;
+import io.synod.codec.client.RejectCode;
+import io.synod.codec.frame.ClientFrame;
+import io.synod.server.internal.replica.rsm.CommandProposer;
+import io.synod.server.internal.replica.rsm.CommandRun;
+import io.synod.server.internal.replica.rsm.QueryApplier;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Reads the frames of clients, validates them and dispatches them. A malformed frame ends its
+ * connection. The handlers return false if a frame is back-pressured and must be offered again.
+ */
+final class IngressAdapter implements FrameChannel.Handler {
+  /** These limits bound the time for which clients delay heartbeats and other clients. */
+  private static final int MAX_READS_PER_CYCLE = 32;
+
+  private static final int MAX_FRAMES_PER_CYCLE = 1024;
+
+  /** The few connections that are read ahead of the others must leave frames for those. */
+  private static final int MAX_FRAMES_AHEAD = MAX_FRAMES_PER_CYCLE / 8;
+
+  private static final String NEEDS_REQUESTS =
+      " must end with whole requests: an int32 length, the int32 2, the payload, and padding to 8 bytes";
+
+  private final ClientFrame frame = new ClientFrame();
+  private final AuthenticateDecoder authenticate = new AuthenticateDecoder();
+  private final ConnectDecoder connect = new ConnectDecoder();
+  private final CommandsDecoder commands = new CommandsDecoder();
+  private final QueriesDecoder queries = new QueriesDecoder();
+  private final CommandRun run = new CommandRun();
+  private final ConnectionTable connections;
+  private final ConnectionLimiter limiter;
+  private final SessionAdmission admission;
+  private final ControlPublisher control;
+  private final CommandProposer proposer;
+  private final QueryApplier queryApplier;
+  private final NanoClock clock;
+  private final FrontendCounts counts;
+  private final RequestAuthoriser authoriser;
+
+  /** The longest command that this node's buffers hold, and that any client was ever allowed. */
+  private final int commandCapacity;
+
+  private int maxCommandLength;
+
+  /** The connection that is being read. */
+  private ClientConnection connection;
+
+  /** A read handles one Connect, which is expensive and has an answer that no budget limits. */
+  private boolean hasConnected;
+
+  IngressAdapter(
+      final FrontendSettings settings,
+      final ConnectionTable connections,
+      final ConnectionLimiter limiter,
+      final SessionAdmission admission,
+      final ControlPublisher control,
+      final CommandProposer proposer,
+      final QueryApplier queryApplier,
+      final NanoClock clock,
+      final FrontendCounts counts,
+      final Consumer<String> warnings) {
+    this.connections = connections;
+    this.limiter = limiter;
+    this.admission = admission;
+    this.control = control;
+    this.proposer = proposer;
+    this.queryApplier = queryApplier;
+    this.clock = clock;
+    this.counts = counts;
+    authoriser = new RequestAuthoriser(settings.authoriser(), proposer, counts, warnings);
+    commandCapacity = settings.maxCommandLength();
+    maxCommandLength = commandCapacity;
+  }
+
+  /** Sets the agreed limit on commands and queries, in bytes. */
+  void maxCommandLength(final int length) {
+    maxCommandLength = length;
+    authoriser.maxCommandLength(length);
+    queryApplier.maxQueryLength(length);
+  }
+
+  /** Reads the readable connections in turn, and returns the work count. */
+  int poll() {
+    int work = 0;
+    queryApplier.beginSlice();
+    int reads = Math.min(MAX_READS_PER_CYCLE, connections.readable.size());
+    while (reads-- > 0 && work < MAX_FRAMES_PER_CYCLE) {
+      connection = connections.readable.remove();
+      connection.isReadable = false;
+      work += connection.isLive() ? read() : 0;
+    }
+    return work;
+  }
+
+  @Override
+  public boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
+    if (!connection.isLive() || !connection.replies.isCaughtUp()) {
+      return false;
+    }
+    connection.lastFrameNs = clock.nanoTime();
+    if (rejectUnless(
+        frame.wrap(buffer, offset, length),
+        "a frame needs a message header with schemaId 7002, and then blockLength bytes")) {
+      return true;
+    }
+    if (!connection.isAuthenticated()) {
+      return onAuthenticate(buffer, offset);
+    }
+    return switch (frame.templateId()) {
+      case CommandsDecoder.TEMPLATE_ID -> !isThrottled() && onCommands(buffer, offset, length);
+      case QueriesDecoder.TEMPLATE_ID -> !isThrottled() && onQueries(buffer, offset, length);
+      case ConnectDecoder.TEMPLATE_ID ->
+          !hasConnected && !isThrottled() && onConnect(buffer, offset);
+      case KeepAliveDecoder.TEMPLATE_ID -> onKeepAlive();
+      case DisconnectDecoder.TEMPLATE_ID -> onDisconnect();
+      default -> skipUnknownType();
+    };
+  }
+
+  private int read() {
+    final FrameChannel channel = connection.channel;
+    hasConnected = false;
+    final int work = channel.receive(this);
+    connection.isFlooding = work > MAX_FRAMES_AHEAD;
+    if (work == FrameChannel.END) {
+      connections.close(connection);
+    } else if (work == FrameChannel.TOO_LONG) {
+      rejectTooLong();
+    } else if (work > 0 || channel.isBackPressured()) {
+      // The client's keep-alives wait behind a frame that is back-pressured.
+      connection.lastHeardNs = clock.nanoTime();
+      counts.backPressuredPolls += channel.isBackPressured() ? 1 : 0;
+    }
+    if (channel.isBackPressured() || (connection.isLive() && channel.stream().hasBufferedInput())) {
+      connections.onReadable(connection);
+    }
+    return work < 0 ? 1 : work;
+  }
+
+  private boolean isThrottled() {
+    return connection.quota.isThrottled(clock.nanoTime());
+  }
+
+  private boolean onAuthenticate(final DirectBuffer buffer, final int offset) {
+    if (rejectUnless(
+            frame.templateId() == AuthenticateDecoder.TEMPLATE_ID,
+            "only Authenticate may be sent before Cluster has arrived")
+        || rejectUnless(
+            frame.hasBlockAndData(AuthenticateDecoder.BLOCK_LENGTH, ClientName.MAX_LENGTH),
+            "Authenticate.name is incomplete or too long")) {
+      return true;
+    }
+    identify(authenticate.wrapAndApplyHeader(buffer, offset, frame.header()).name());
+    return true;
+  }
+
+  private void identify(final String stated) {
+    final String certified = connection.certifiedName;
+    final String refusal = ClientName.refusal(stated, certified);
+    if (refusal != null) {
+      control.deny(connection, refusal);
+      return;
+    }
+    connections.identify(connection, certified == null ? stated : certified);
+    connection.isClusterDue = true;
+    connections.transition(connection, ClientConnection.State.IDLE);
+    limiter.enforceLimits(connection);
+  }
+
+  private boolean onCommands(final DirectBuffer buffer, final int offset, final int length) {
+    if (rejectUnless(
+            frame.hasBlock(CommandsDecoder.BLOCK_LENGTH), "Commands.blockLength is too small")
+        || rejectUnless(
+            commands.wrapAndApplyHeader(buffer, offset, frame.header()).sequence() > 0,
+            "Commands.sequence must be positive")
+        || rejectUnless(
+            run.wrap(buffer, commands.limit(), offset + length), "Commands" + NEEDS_REQUESTS)) {
+      return true;
+    }
+    if (run.maxLength() > commandCapacity) {
+      return rejectTooLong();
+    }
+    if (!connection.isAdmitted()) {
+      // The client has been told so, and resends the commands after its next admission.
+      return onAccepted(true, run.sequence());
+    }
+    run.identify(
+        connection.sessionId,
+        connection.request.epoch(),
+        commands.sequence(),
+        commands.confirmedThrough(),
+        connection.acceptedThrough);
+    final long first = run.sequence();
+    final long allowance = connection.quota.allowance(clock.nanoTime());
+    // A client resends its in-flight commands even if the limit has been lowered meanwhile.
+    final boolean isAccepted =
+        (run.maxLength() > maxCommandLength || allowance != Quota.UNLIMITED)
+            ? authoriser.offerEach(connection.principal, run, allowance)
+            : authoriser.offerCommands(connection.principal, run);
+    counts.commands += run.sequence() - first;
+    counts.commandBytes += isAccepted ? run.payloadBytes() : 0;
+    return onAccepted(isAccepted, first);
+  }
+
+  private boolean onQueries(final DirectBuffer buffer, final int offset, final int length) {
+    if (rejectUnless(
+            frame.hasBlock(QueriesDecoder.BLOCK_LENGTH), "Queries.blockLength is too small")
+        || rejectUnless(
+            queries.wrapAndApplyHeader(buffer, offset, frame.header()).number() > 0,
+            "Queries.number must be positive")
+        || rejectUnless(
+            queries.kindRaw() >= QueryConsistency.LINEARIZABLE.value()
+                && queries.kindRaw() <= QueryConsistency.STALE.value(),
+            "Queries.kind must be 1, 2 or 3")
+        || rejectUnless(
+            run.wrap(buffer, queries.limit(), offset + length), "Queries" + NEEDS_REQUESTS)) {
+      return true;
+    }
+    if (!connection.isConnected()) {
+      return onAccepted(true, run.sequence());
+    }
+    if (queries.kind() != QueryConsistency.STALE && !connection.needsLeader) {
+      connection.needsLeader = true;
+      connection.leaderlessSinceNs = clock.nanoTime();
+    }
+    run.identify(connection.id, 0, queries.number(), 0, connection.acceptedThrough);
+    final long first = run.sequence();
+    final long allowance = connection.quota.allowance(clock.nanoTime());
+    while (!run.isEmpty() && run.sequence() - first < allowance && offerNextQuery(queries.kind())) {
+      run.advance();
+    }
+    return onAccepted(run.isEmpty(), first);
+  }
+
+  /** Accounts for the requests of the run from {@code first} to its cursor. */
+  private boolean onAccepted(final boolean isComplete, final long first) {
+    connection.quota.onRequests(run.sequence() - first, clock.nanoTime());
+    connection.acceptedThrough = isComplete ? 0 : run.sequence() - 1;
+    return isComplete;
+  }
+
+  private boolean offerNextQuery(final QueryConsistency kind) {
+    if (queryApplier.isSliceOver()
+        || !connection.isConnected()
+        || !connection.replies.isCaughtUp()) {
+      return false;
+    }
+    final String rejection = authoriser.checkQuery(connection.principal, run);
+    if (rejection != null) {
+      queryApplier.reject(connection.id, run.sequence(), rejection);
+      return true;
+    }
+    return queryApplier.offer(
+        connection.id,
+        connection.principal,
+        run.sequence(),
+        kind,
+        run.buffer(),
+        run.commandOffset(),
+        run.length());
+  }
+
+  private boolean onConnect(final DirectBuffer buffer, final int offset) {
+    if (rejectUnless(
+            frame.hasBlock(ConnectDecoder.BLOCK_LENGTH), "Connect.blockLength is too small")
+        || rejectUnless(
+            connect.wrapAndApplyHeader(buffer, offset, frame.header()).epoch() > 0,
+            "Connect.epoch must be positive")
+        || rejectUnless(connect.window() >= 0, "Connect.window must not be negative")) {
+      return true;
+    }
+    hasConnected = true;
+    counts.connectRequests++;
+    connection.quota.onRequests(1, clock.nanoTime());
+    admission.onConnect(
+        connection,
+        new ClientConnection.Request(
+            new ClientConnection.ClientId(connect.clientId(), connect.nonce()),
+            connect.sessionId(),
+            connect.epoch(),
+            connect.window(),
+            connect.acceptsPushes() == 1));
+    return true;
+  }
+
+  private boolean onKeepAlive() {
+    connection.isKeepAliveAckDue = true;
+    connections.schedule(connection);
+    return true;
+  }
+
+  private boolean onDisconnect() {
+    if (connection.isAdmitted()
+        && !proposer.closeSession(connection.sessionId, connection.request.epoch())) {
+      return false;
+    }
+    connections.close(connection);
+    return true;
+  }
+
+  /** A later version may add messages. */
+  private boolean skipUnknownType() {
+    counts.unknownType++;
+    return true;
+  }
+
+  /** Returns true if the frame is malformed, and its connection has therefore been rejected. */
+  private boolean rejectUnless(final boolean isValid, final String problem) {
+    if (!isValid) {
+      counts.malformed++;
+      control.reject(
+          connection,
+          RejectCode.MALFORMED,
+          problem + "; see the specification of the client protocol");
+    }
+    return !isValid;
+  }
+
+  private boolean rejectTooLong() {
+    counts.malformed++;
+    control.reject(
+        connection,
+        RejectCode.TOO_LONG,
+        "a frame or a command is too long for the node: max.command.length=" + maxCommandLength);
+    return true;
+  }
+}

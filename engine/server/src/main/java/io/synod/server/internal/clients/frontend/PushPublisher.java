@@ -1,0 +1,113 @@
+package io.synod.server.internal.clients.frontend;
+
+import io.synod.codec.client.MessageHeaderEncoder;
+import io.synod.codec.client.PushEncoder;
+import io.synod.server.internal.replica.rsm.ClientSession;
+import io.synod.server.internal.replica.rsm.PushSink;
+import io.synod.server.internal.replica.rsm.SessionTable;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Sends the state machine's pushes to the admitted clients that accept them. A push that a client
+ * cannot receive at once is queued, but may fill only half of the queue. Beyond that it is dropped,
+ * and the client detects the gap in the push numbers.
+ */
+final class PushPublisher implements PushSink {
+  private static final int OVERHEAD =
+      MessageHeaderEncoder.ENCODED_LENGTH
+          + PushEncoder.BLOCK_LENGTH
+          + PushEncoder.payloadHeaderLength();
+
+  private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+  private final PushEncoder push = new PushEncoder();
+
+  private final ConnectionTable connections;
+  private final ReplyBatcher batcher;
+  private final NanoClock clock;
+  private final FrontendCounts counts;
+  private final UnsafeBuffer message;
+
+  private final int maxQueuedBytes;
+  private SessionTable sessions;
+
+  PushPublisher(
+      final FrontendSettings settings,
+      final ConnectionTable connections,
+      final ReplyBatcher batcher,
+      final NanoClock clock,
+      final FrontendCounts counts) {
+    this.connections = connections;
+    this.batcher = batcher;
+    this.clock = clock;
+    this.counts = counts;
+    message = new UnsafeBuffer(new byte[OVERHEAD + settings.maxReplyLength()]);
+
+    maxQueuedBytes = settings.replyBufferLength() / 2;
+  }
+
+  /** Sets the table that numbers the pushes. */
+  void start(final SessionTable sessions) {
+    this.sessions = sessions;
+  }
+
+  @Override
+  public void onPush(
+      final ClientSession session,
+      final long instance,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    final ClientConnection connection = connections.findAdmitted(session.id());
+    if (connection != null && connection.request.acceptsPushes()) {
+      encode(instance, buffer, offset, length);
+      send(connection, session);
+    }
+  }
+
+  @Override
+  public void onPushToAll(
+      final long instance, final DirectBuffer buffer, final int offset, final int length) {
+    final List<ClientConnection> recipients = connections.pushRecipients();
+    if (recipients.isEmpty()) {
+      return;
+    }
+    encode(instance, buffer, offset, length);
+    // The loop runs backwards because an evicted client leaves the list.
+    for (int i = recipients.size() - 1; i >= 0; i--) {
+      final ClientSession session = sessions.find(recipients.get(i).sessionId);
+      if (session != null) {
+        send(recipients.get(i), session);
+      }
+    }
+  }
+
+  private void encode(
+      final long instance, final DirectBuffer buffer, final int offset, final int length) {
+    push.wrapAndApplyHeader(message, 0, header)
+        .instance(instance)
+        .putPayload(buffer, offset, length);
+  }
+
+  private void send(final ClientConnection connection, final ClientSession session) {
+    batcher.sendIfFor(connection);
+    if (!connection.isAdmitted()) {
+      return;
+    }
+    connection.pushedThrough = sessions.pushedThrough(session);
+    push.number(connection.pushedThrough);
+    final int length = MessageHeaderEncoder.ENCODED_LENGTH + push.encodedLength();
+    final ReplyChannel replies = connection.replies;
+    if (replies.resendFrom() != 0
+        || !replies.offer(message, length, maxQueuedBytes, clock.nanoTime())) {
+      counts.pushesDropped++;
+    } else if (replies.isBlocked()) {
+      counts.pushesDelayed++;
+    } else {
+      counts.pushes++;
+    }
+    connections.schedule(connection);
+  }
+}

@@ -1,0 +1,50 @@
+package io.synod.server.internal.clients.listener;
+
+import io.synod.net.tls.Identity;
+import io.synod.net.tls.TlsContext;
+import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.NodeEvent;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+
+/** Reloads a node's TLS files and reports their problems. It runs on the listener's thread. */
+final class CertificateWatch {
+  private static final long RELOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+  private final TlsContext tls;
+  private final ErrorLog log;
+  private Identity own;
+  private long reloadedNs = System.nanoTime() - RELOAD_INTERVAL_NS;
+  private volatile String warning = "";
+
+  CertificateWatch(final TlsContext tls, final ErrorLog log) {
+    this.tls = tls;
+    this.log = log;
+    own = tls.own();
+  }
+
+  /** Any thread may call this. */
+  String warning() {
+    return warning;
+  }
+
+  void onTick(final long nowNs) {
+    if (nowNs - reloadedNs >= RELOAD_INTERVAL_NS) {
+      reloadedNs = nowNs;
+      reload();
+    }
+  }
+
+  private void reload() {
+    tls.reload();
+    if (!own.equals(tls.own())) {
+      own = tls.own();
+      log.onInfo(NodeEvent.Kind.START, "uses a new certificate, which expires at {}", tls.expiry());
+    }
+    final String latest = tls.warning(Instant.now());
+    if (!latest.isEmpty() && !latest.equals(warning)) {
+      log.onWarning(latest);
+    }
+    warning = latest;
+  }
+}

@@ -1,0 +1,233 @@
+package io.synod.server.internal.clients.listener;
+
+import io.synod.net.socket.Dialer;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.protocol.Greeting;
+import io.synod.net.protocol.Greeting.Status;
+import io.synod.server.internal.node.runtime.FairShare;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.CloseHelper;
+
+/**
+ * Copies bytes both ways between a caller and another member, without reading them, so TLS ends at
+ * that member. It stops reading from one side while the other side is not writable.
+ */
+final class Forwarder extends SelectorLoop {
+  private static final int BUFFER_LENGTH = 16 * 1024;
+  private static final int MAX_ARRIVALS = 256;
+  private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+
+  /** One of the two sockets of a pipe. */
+  private static final class Side {
+    private final Pipe pipe;
+    private SocketChannel channel;
+    private SelectionKey key;
+
+    /** The bytes that this socket has not taken yet. It is allocated when that first happens. */
+    private ByteBuffer unsent = ByteBuffer.allocate(0);
+
+    private Side(final Pipe pipe) {
+      this.pipe = pipe;
+    }
+  }
+
+  private static final class Pipe {
+    private final Side caller = new Side(this);
+    private final Side member = new Side(this);
+    private Greeting hello;
+
+    /** Null once the member is connected. */
+    private Dialer dialer;
+
+    private long activeNs = System.nanoTime();
+  }
+
+  volatile Map<Integer, Endpoint> members = Map.of();
+
+  private final Port port;
+  private final Queue<Pipe> arrivals = new ArrayBlockingQueue<>(MAX_ARRIVALS);
+  private final FairShare<Pipe> pipes = new FairShare<>();
+
+  /** No selector announces the end of a look-up, so these pipes are polled. */
+  private final Set<Pipe> resolving = new LinkedHashSet<>();
+
+  private final ByteBuffer scratch = ByteBuffer.allocateDirect(BUFFER_LENGTH);
+  private final Consumer<SelectionKey> onReady = this::onReady;
+  private volatile long count;
+
+  Forwarder(final Port port) throws IOException {
+    super("synod-forwarder", port.log);
+    this.port = port;
+  }
+
+  long count() {
+    return count;
+  }
+
+  /** Takes a connection whose hello has been read, unless it returns false. */
+  boolean offer(final SocketChannel channel, final Greeting hello) {
+    final Pipe pipe = new Pipe();
+    pipe.caller.channel = channel;
+    pipe.hello = hello;
+    final boolean isTaken = arrivals.offer(pipe);
+    selector.wakeup();
+    return isTaken;
+  }
+
+  @Override
+  protected void doWork() throws IOException {
+    selector.select(onReady, resolving.isEmpty() && arrivals.isEmpty() ? TICK_MS : 1);
+    for (int i = 0; i < MAX_ARRIVALS && !arrivals.isEmpty(); i++) {
+      admit(arrivals.remove());
+    }
+    if (!resolving.isEmpty()) {
+      List.copyOf(resolving).forEach(this::connect);
+    }
+    count = pipes.total();
+  }
+
+  @Override
+  protected void onTick(final long nowNs) {
+    final long silenceNs = TimeUnit.MILLISECONDS.toNanos(port.limits.silenceTimeoutMs());
+    for (final Pipe pipe : pipes.items()) {
+      if (pipe.dialer != null && nowNs - pipe.activeNs >= CONNECT_TIMEOUT_NS) {
+        refuse(pipe, Status.UNREACHABLE);
+      } else if (nowNs - pipe.activeNs >= silenceNs) {
+        close(pipe);
+      }
+    }
+  }
+
+  @Override
+  protected void onClose() {
+    arrivals.forEach(this::close);
+    pipes.items().forEach(this::close);
+  }
+
+  private void admit(final Pipe pipe) {
+    final Endpoint member = members.get(pipe.hello.nodeId());
+    if (member == null) {
+      refuse(pipe, Status.UNREACHABLE);
+      return;
+    }
+    pipes.put(pipe, FairShare.partyOf(pipe.caller.channel.socket().getInetAddress()), 1);
+    if (pipes.total() > port.limits.forwarded()) {
+      final Pipe loser = pipes.loser(pipe);
+      port.onRefused(
+          "to forward a connection",
+          loser.caller.channel,
+          "its address has the most of the "
+              + port.limits.forwarded()
+              + " that are possible; let clients reach the leader directly");
+      if (loser == pipe) {
+        refuse(pipe, Status.BUSY);
+        return;
+      }
+      close(loser);
+    }
+    pipe.dialer = new Dialer(member);
+    connect(pipe);
+  }
+
+  private void connect(final Pipe pipe) {
+    try {
+      final boolean isConnected = pipe.dialer.poll();
+      final SocketChannel channel = pipe.dialer.channel();
+      if (channel == null) {
+        resolving.add(pipe);
+        return;
+      }
+      resolving.remove(pipe);
+      pipe.member.key =
+          channel.register(
+              selector, isConnected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, pipe.member);
+      if (isConnected) {
+        pipe.dialer = null;
+        pipe.member.channel = channel;
+        pipe.caller.key = pipe.caller.channel.register(selector, SelectionKey.OP_READ, pipe.caller);
+        // The member must not forward the connection again.
+        final Greeting hello = pipe.hello;
+        channel.write(
+            new Greeting(hello.version(), hello.code(), Greeting.ANY_NODE, hello.clusterId())
+                .encode());
+      }
+    } catch (final IOException e) {
+      refuse(pipe, Status.UNREACHABLE);
+    }
+  }
+
+  private void onReady(final SelectionKey key) {
+    final Side side = (Side) key.attachment();
+    final Pipe pipe = side.pipe;
+    if (!key.isValid()) {
+      return;
+    }
+    if (pipe.dialer != null) {
+      connect(pipe);
+      return;
+    }
+    final Side other = side == pipe.caller ? pipe.member : pipe.caller;
+    try {
+      if (side.unsent.hasRemaining()) {
+        side.channel.write(side.unsent);
+      }
+      if (key.isReadable() && !other.unsent.hasRemaining()) {
+        copy(side, other);
+      }
+      watch(side, other);
+      watch(other, side);
+      pipe.activeNs = System.nanoTime();
+    } catch (final IOException e) {
+      close(pipe);
+    }
+  }
+
+  private void copy(final Side from, final Side to) throws IOException {
+    if (from.channel.read(scratch.clear()) < 0) {
+      throw new EOFException();
+    }
+    to.channel.write(scratch.flip());
+    if (scratch.hasRemaining()) {
+      to.unsent = to.unsent.capacity() == 0 ? ByteBuffer.allocate(BUFFER_LENGTH) : to.unsent;
+      to.unsent.clear().put(scratch).flip();
+    }
+  }
+
+  private static void watch(final Side side, final Side other) {
+    side.key.interestOps(
+        (side.unsent.hasRemaining() ? SelectionKey.OP_WRITE : 0)
+            | (other.unsent.hasRemaining() ? 0 : SelectionKey.OP_READ));
+  }
+
+  private void refuse(final Pipe pipe, final Status status) {
+    try {
+      pipe.caller.channel.write(port.welcome(status));
+    } catch (final IOException ignored) {
+      // The caller has gone.
+    }
+    close(pipe);
+  }
+
+  private void close(final Pipe pipe) {
+    pipes.remove(pipe);
+    resolving.remove(pipe);
+    CloseHelper.quietClose(pipe.caller.channel);
+    if (pipe.dialer != null) {
+      pipe.dialer.abandon();
+    } else if (pipe.member.channel != null) {
+      CloseHelper.quietClose(pipe.member.channel);
+    }
+  }
+}

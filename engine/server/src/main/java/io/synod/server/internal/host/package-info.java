@@ -1,2 +1,0 @@
-/** Runs a replica group in production: its thread, Aeron, files, start and shutdown. */
-package io.synod.server.internal.host;

@@ -1,2 +1,0 @@
-/** Reads and recovers the journal of a stopped node, for the offline commands. */
-package io.synod.server.internal.journal.tools;

@@ -1,0 +1,589 @@
+package io.synod.server.internal.node.host;
+
+import com.sun.management.ThreadMXBean;
+import io.aeron.exceptions.AeronException;
+import io.synod.api.Durability;
+import io.synod.api.StateMachine;
+import io.synod.net.socket.SocketStream;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.protocol.Service;
+import io.synod.net.tls.Identity;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
+import io.synod.server.common.IdleStrategyType;
+import io.synod.server.common.StateDivergedException;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.SafetyStop;
+import io.synod.server.internal.replica.group.DivergenceException;
+import io.synod.server.internal.replica.group.Environment;
+import io.synod.server.internal.replica.group.Interceptor;
+import io.synod.server.internal.replica.group.ReplicaGroup;
+import io.synod.server.internal.replica.group.TransferCoordinator;
+import io.synod.server.internal.clients.listener.TcpClients;
+import io.synod.server.internal.storage.journal.Journal;
+import io.synod.server.internal.storage.journal.JournalSettings;
+import io.synod.server.internal.storage.journal.RecoveryProgress;
+import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.clients.export.ProgressFile;
+import io.synod.server.internal.replica.membership.ConfigurationDiff;
+import io.synod.server.internal.replica.membership.MembershipWatch;
+import io.synod.server.internal.observe.metrics.ApplicationMetrics;
+import io.synod.server.internal.observe.metrics.CountersFile;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.node.runtime.AutoIdleStrategy;
+import io.synod.server.internal.node.runtime.NodeEvent.Kind;
+import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotManager;
+import io.synod.server.internal.node.startup.MemberService;
+import io.synod.server.internal.node.startup.PackageSettings;
+import io.synod.server.internal.peers.transport.AeronRuntime;
+import io.synod.server.internal.peers.transport.MemberAccess;
+import io.synod.server.internal.peers.transport.PeerTransport;
+import io.synod.server.internal.peers.transport.TransportSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import org.agrona.concurrent.SystemNanoClock;
+
+/**
+ * Hosts a {@link ReplicaGroup} on Aeron, files and threads. One thread starts the agent, calls
+ * {@link #doWork} repeatedly and closes it. Other threads may call only the methods that say so.
+ *
+ * <p>An exception in a duty cycle stops the node before it sends another vote.
+ */
+public final class NodeAgent implements Agent {
+  private static final int MIN_CYCLES_AFTER_RESIGNING = 64;
+  private static final long VOTE_AFTER_RESIGNING_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final String COUNTERS_FILE_NAME = "counters.dat";
+
+  private final NodeConfig config;
+  private final StateMachine stateMachine;
+  private final BiFunction<JournalSettings, RecoveryProgress, Journal> journals;
+  private final Listener listener;
+  private final NodeLogger log;
+  private final Runnable warmUp;
+  private final SafetyStop safetyStop;
+  private final NodeLatency latency;
+  private final ApplicationMetrics applicationMetrics;
+  private final boolean isDurable;
+
+  private Journal journal;
+  private CountersFile countersFile;
+  private Metrics metrics;
+  private NodeFeed feed;
+  private AeronRuntime runtime;
+  private PeerTransport peers;
+  private TcpClients tcpClients;
+  private ReplicaGroup group;
+  private StorageCheck storage;
+  private ProgressFile archiveProgress;
+
+  /** Null if the node runs on the caller's thread. */
+  private IdleStrategy ownIdle;
+
+  private Configuration effective;
+  private Configuration latest;
+  private boolean isStarted;
+  private boolean isFailed;
+  private boolean isRemoved;
+  private boolean hasWorked;
+  private long nowNs;
+  private long slowWorkNs;
+  private long longestCycleNs;
+  private long busyNs;
+  private volatile long progressNs;
+  private volatile boolean hasDiverged;
+
+  /**
+   * Creates an agent that opens nothing before {@link #onStart}.
+   *
+   * @param journals opens the journal.
+   * @param listener is closed with the agent.
+   * @param warmUp runs after the data directory has been locked and accepted, so that a start that
+   *     must fail does so at once.
+   */
+  public NodeAgent(
+      final NodeConfig config,
+      final StateMachine stateMachine,
+      final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
+      final Listener listener,
+      final NodeLogger log,
+      final Runnable warmUp) {
+    this.listener = listener;
+    this.warmUp = warmUp;
+    this.config = config;
+    this.journals = journals;
+    this.stateMachine = stateMachine;
+    applicationMetrics = ApplicationMetrics.of(stateMachine);
+    this.log = log;
+    safetyStop = new SafetyStop(config.dataDirectory());
+    latency = new NodeLatency(config, log);
+    isDurable = config.durability() == Durability.DURABLE;
+  }
+
+  @Override
+  public String roleName() {
+    return "synod-" + config.nodeId();
+  }
+
+  /** Opens the files and the streams, and recovers. If that fails, nothing stays open. */
+  @Override
+  public void onStart() {
+    try {
+      final long startNs = System.nanoTime();
+      safetyStop.check();
+      journal = journals.apply(PackageSettings.journal(config), this::onRecovering);
+      safetyStop.reserve();
+      countersFile = openCounters();
+      metrics = new Metrics(countersFile);
+      // These three steps may take a long time. Aeron must be served once it is launched.
+      warmUp.run();
+      feed = new NodeFeed(config, listener, log);
+      final SnapshotDirectory snapshots = openSnapshots();
+      final TransportSettings transport = PackageSettings.transport(config);
+      runtime = AeronRuntime.launch(transport, log);
+      peers = new PeerTransport(runtime, new NodeAccess(), log);
+      tcpClients = new TcpClients(feed.admission()::refusal);
+      group =
+          new ReplicaGroup(
+              PackageSettings.group(
+                  config,
+                  transport.wireConfig(),
+                  NodeListener.clientRoom(config, listener.limits())),
+              stateMachine,
+              environment(snapshots));
+
+      archiveProgress =
+          new ProgressFile(
+              config.dataDirectory(),
+              group.archive(),
+              config.get(NodeSettings.ARCHIVE_MAX_LAG_MS),
+              log);
+      group.start(System.nanoTime());
+      journal.prepareSeal();
+      startStorageCheck();
+      registerMetrics();
+      latency.start(group.replica().status(), journal, group::isSnapshotInProgress);
+      nowNs = System.nanoTime();
+      slowWorkNs = nowNs;
+      progressNs = nowNs;
+      logRecovery(startNs);
+      metrics.publish();
+      listener.serve(Service.SESSION, tcpClients::add);
+      isStarted = true;
+    } catch (final RuntimeException | Error e) {
+      onFailure(e);
+      onClose();
+      throw e;
+    }
+  }
+
+  @Override
+  public int doWork() {
+    if (isFailed) {
+      throw new IllegalStateException("node " + config.nodeId() + " has already failed: close it");
+    }
+    boolean isDone = false;
+    try {
+      final int work = doCycle();
+      isDone = true;
+      return work;
+    } catch (final AeronException e) {
+      throw runtime.explained(e);
+    } catch (final DivergenceException e) {
+      throw stopForDivergence(e);
+    } catch (final RuntimeException | Error e) {
+      onFailure(e);
+      throw e;
+    } finally {
+      isFailed = !isDone;
+    }
+  }
+
+  /**
+   * Transfers leadership before a planned stop, so that clients wait for a redirect instead of an
+   * election. Does nothing on a follower, and takes no longer than an election would.
+   */
+  public void resign() {
+    if (isFailed || !group.replica().status().isLeader()) {
+      return;
+    }
+    final boolean hasClients = group.frontend().admittedCount() > 0;
+    final CompletableFuture<Integer> transfer = group.transferLeadership(TransferCoordinator.ANY);
+    final IdleStrategy idle = config.idleStrategy().create();
+    final long deadlineNs = nowNs + TimeUnit.MILLISECONDS.toNanos(2 * config.electionTimeoutMs());
+    while (!transfer.isDone() && nowNs - deadlineNs < 0) {
+      idle.idle(doWork());
+    }
+    // Keep running to redirect the clients and to vote for the successor. The third node may still
+    // be busy with its promise, and ending a process loads the host and its disk.
+    final long endNs = nowNs + (hasClients ? VOTE_AFTER_RESIGNING_NS : 0);
+    int cycles = 0;
+    while (cycles++ < MIN_CYCLES_AFTER_RESIGNING || nowNs - endNs < 0) {
+      idle.idle(doWork());
+    }
+  }
+
+  @Override
+  public void onClose() {
+    if (ownIdle instanceof AutoIdleStrategy auto) {
+      auto.close();
+    }
+    if (isStarted) {
+      metrics.publish();
+    }
+
+    // Stopping the group's workers can take long, so the streams close first. A worker deletes
+    // segments, so the journal closes afterwards.
+    CloseHelper.closeAll(
+        listener,
+        storage,
+        archiveProgress,
+        latency,
+        feed,
+        group == null ? null : group.frontend(),
+        tcpClients,
+        peers,
+        runtime,
+        group,
+        this::closeJournal,
+        safetyStop,
+        countersFile);
+  }
+
+  /** Returns true if the cluster has removed this node, and the node should now be closed. */
+  boolean hasLeft() {
+    return group.membership().mayEnd();
+  }
+
+  /**
+   * Returns for how long the node's thread has not run its duty cycle. Any thread may call this.
+   */
+  long stalledNs() {
+    return System.nanoTime() - progressNs;
+  }
+
+  /** Whether the node has diverged. Any thread may call this, even while the evidence is saved. */
+  boolean hasDiverged() {
+    return hasDiverged;
+  }
+
+  /** The group, for the methods that any thread may call. Null before {@link #onStart}. */
+  public ReplicaGroup group() {
+    return group;
+  }
+
+  /** The published metrics. Any thread may call this. */
+  public CountersFile counters() {
+    return countersFile;
+  }
+
+  /** The help texts of the state machine's metrics by name. Any thread may call this. */
+  public Map<String, String> applicationMetricHelp() {
+    return applicationMetrics.help();
+  }
+
+  /** The latency tracing. Any thread may call its methods that say so. */
+  NodeLatency latency() {
+    return latency;
+  }
+
+  /** The journal, for the methods that any thread may call. */
+  Journal journal() {
+    return journal;
+  }
+
+  /** The transport, for the methods that any thread may call. */
+  PeerTransport peers() {
+    return peers;
+  }
+
+  ProgressFile archiveProgress() {
+    return archiveProgress;
+  }
+
+  public NodeFeed feed() {
+    return feed;
+  }
+
+  private int doCycle() {
+    final long startNs = System.nanoTime();
+    longestCycleNs = Math.max(longestCycleNs, startNs - nowNs);
+    busyNs += hasWorked ? startNs - nowNs : 0;
+    latency.onCycle(nowNs, startNs);
+    nowNs = startNs;
+    int work = runtime.doWork(startNs, peers.takeUnflushed());
+    if (isIdle()) {
+      return work;
+    }
+    work += group.doWork(startNs);
+    if (peers.takeUnflushed() || work > 0) {
+      runtime.send();
+    }
+    if (startNs - slowWorkNs >= ReplicaGroup.SLOW_WORK_INTERVAL_NS) {
+      slowWorkNs = startNs;
+      doSlowWork();
+    }
+    hasWorked = work > 0;
+    return work;
+  }
+
+  /**
+   * Whether the cycle may skip the group. A shorter cycle notices the next datagram sooner. Timers
+   * and the results of workers then wait for the driver's next full cycle, at most half a
+   * millisecond.
+   */
+  private boolean isIdle() {
+    return !hasWorked && runtime.isQuiet() && !isDurable && !group.frontend().isServing();
+  }
+
+  private void doSlowWork() {
+    checkStall();
+    group.doSlowWork(nowNs);
+    group.health().onStorageFault(storage.fault());
+    // A removal that only a peer has reported may be false, so the next start asks again.
+    if (!isRemoved
+        && group.membership().isReleased()
+        && group.replica().status().configuration().hasRemoved(config.nodeId())) {
+      isRemoved = true;
+      journal.markRemoved();
+    }
+    feed.reconfigure(group.replica().status().confirmedConfiguration());
+    feed.doWork(group.publishedEvents(), group.replica().status().configuration());
+    followConfigurations();
+    latency.doSlowWork(nowNs);
+  }
+
+  /** The effective configuration lists the members, and the latest one the revoked certificates. */
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would allocate.
+  private void followConfigurations() {
+    if (effective != group.replica().status().configuration()
+        || latest != group.membership().view().latest()) {
+      effective = group.replica().status().configuration();
+      latest = group.membership().view().latest();
+      listener.forwardTo(NodeListener.members(config, effective));
+      tcpClients.checkCertificates();
+    }
+  }
+
+  /** A stall as long as the election timeout is the usual cause of an unexpected election. */
+  private void checkStall() {
+    final long stallMs = TimeUnit.NANOSECONDS.toMillis(nowNs - progressNs);
+    progressNs = nowNs;
+    if (stallMs >= config.electionTimeoutMs()) {
+      log.onInfo(
+          Kind.PAUSE,
+          "did not run its duty cycle for {} ms, which exceeds election.timeout.ms",
+          stallMs);
+    }
+  }
+
+  private void startStorageCheck() {
+    final Map<String, LongSupplier> threads = new TreeMap<>(runtime.threadPings());
+    threads.put("allocates journal segments", journal::pingPreallocator);
+    storage =
+        new StorageCheck(
+            config.dataDirectory(),
+            runtime.aeron().context().cncFile().toPath(),
+            Disk.SYSTEM,
+            journal::pendingSyncNs,
+            threads,
+            SystemNanoClock.INSTANCE);
+    storage.start();
+  }
+
+  private void logRecovery(final long startNs) {
+    log.onInfo(
+        Kind.RECOVERY,
+        "started in {} ms: the recovered log is chosen through instance {} and ends"
+            + " at {}; configuration {}: {}",
+        TimeUnit.NANOSECONDS.toMillis(nowNs - startNs),
+        group.replica().status().chosenThrough(),
+        group.replica().status().tail(),
+        group.replica().status().configuration().number(),
+        new ConfigurationDiff(null, group.replica().status().configuration()));
+  }
+
+  /** Serves Aeron while a long journal is read, because Aeron closes an inactive client. */
+  private void onRecovering(final long readBytes, final long totalBytes) {
+    runtime.doWork(System.nanoTime(), false);
+  }
+
+  private void onFailure(final Throwable failure) {
+    safetyStop.onFailure(failure, journal != null && journal.hasFsyncFailed());
+  }
+
+  /**
+   * Persists the stop, because the node's snapshots may hold the wrong state, and saves evidence.
+   */
+  private StateDivergedException stopForDivergence(final DivergenceException cause) {
+    hasDiverged = true;
+    final Path evidence = config.dataDirectory().resolve("evidence-" + cause.instance());
+    // Saving the state can take long, and the process may be killed meanwhile.
+    safetyStop.record(
+        SafetyStop.Reason.DIVERGENCE, cause.getMessage() + "; evidence in " + evidence);
+    String outcome = "evidence in " + evidence;
+    try {
+      Directories.createForOwner(evidence);
+      Files.writeString(evidence.resolve("report.txt"), divergenceReport(cause));
+      group.saveState(new SnapshotDirectory(evidence, config.clusterId(), 1));
+    } catch (final IOException | RuntimeException e) {
+      outcome = "the evidence could not be saved: " + e;
+    }
+    final StateDivergedException failure =
+        new StateDivergedException(cause.getMessage() + "; " + outcome);
+    onFailure(failure);
+    return failure;
+  }
+
+  private String divergenceReport(final DivergenceException cause) {
+    return String.format(
+        Locale.ROOT,
+        """
+        %s
+        node=%d appliedThrough=%d agreedThrough=%d
+        The snapshot beside this file is the node's state when it stopped. To find the correct hash,
+        run `synod journal replay --to %d` on a copy of the data directory.
+        To start the node again, delete the snapshots of instances above agreedThrough from snapshots/,
+        and delete the file safety-stop. The node then fetches the missing state from its peers.
+        """,
+        cause.getMessage(),
+        config.nodeId(),
+        group.replica().status().appliedThrough(),
+        cause.agreedThrough(),
+        cause.instance());
+  }
+
+  /** Closing syncs the journal, which can fail like any other fsync. */
+  private void closeJournal() {
+    try {
+      CloseHelper.close(journal);
+    } catch (final RuntimeException e) {
+      onFailure(e);
+      throw e;
+    }
+  }
+
+  private CountersFile openCounters() {
+    try {
+      return CountersFile.create(config.dataDirectory().resolve(COUNTERS_FILE_NAME));
+    } catch (final UncheckedIOException e) {
+      log.onWarning(
+          e.getMessage()
+              + " ("
+              + e.getCause()
+              + "), so only the admin API has the metrics: repair or delete the file before the next start");
+      return CountersFile.inMemory();
+    }
+  }
+
+  private SnapshotDirectory openSnapshots() {
+    final SnapshotDirectory directory =
+        new SnapshotDirectory(
+            config.dataDirectory().resolve(SnapshotManager.DIRECTORY),
+            config.clusterId(),
+            config.snapshotRetainCount());
+    directory.findNewest(log::onWarning);
+    return directory;
+  }
+
+  private Environment environment(final SnapshotDirectory snapshots) {
+    return new Environment(
+        SystemNanoClock.INSTANCE,
+        config.wallClock(),
+        new Random(journal.incarnation() * 31 + config.nodeId()),
+        peers,
+        tcpClients,
+        journal,
+        snapshots,
+        ThreadWorker::startedForTasks,
+        feed.events(),
+        metrics,
+        latency.tracer(),
+        log,
+        Interceptor.NONE);
+  }
+
+  /**
+   * Returns the idle strategy for the node's own thread. The agent reports its state as a metric.
+   */
+  IdleStrategy startIdling() {
+    ownIdle = config.idleStrategy().create();
+    return config.idleStrategy() == IdleStrategyType.SLEEP
+        ? new SleepWhenQuiet(
+            ownIdle,
+            new SleepingIdleStrategy(SleepWhenQuiet.SLEEP_NS),
+            group::progress,
+            SystemNanoClock.INSTANCE)
+        : ownIdle;
+  }
+
+  private boolean isSpinning() {
+    return ownIdle instanceof AutoIdleStrategy auto
+        ? auto.isSpinning()
+        : ownIdle instanceof BusySpinIdleStrategy;
+  }
+
+  private void registerMetrics() {
+    peers.counts().registerMetrics(metrics);
+    runtime.registerMetrics(metrics);
+    listener.registerMetrics(metrics);
+    feed.registerMetrics(metrics);
+    metrics.register(Metric.IS_SPINNING, () -> isSpinning() ? 1 : 0);
+    metrics.register(Metric.DUTY_CYCLE_MAX_NANOSECONDS, () -> longestCycleNs);
+    metrics.register(Metric.DUTY_CYCLE_BUSY_NANOSECONDS, () -> busyNs);
+    // Only the node's thread publishes the metrics.
+    metrics.register(
+        Metric.DUTY_CYCLE_ALLOCATED_BYTES,
+        ManagementFactory.getPlatformMXBean(ThreadMXBean.class)::getCurrentThreadAllocatedBytes);
+    metrics.register(Metric.JOURNAL_COMPACTED_INSTANCE, journal::truncatedThrough);
+    metrics.register(Metric.JOURNAL_WRITTEN_BYTES, journal::appendedBytes);
+    metrics.register(Metric.JOURNAL_SEGMENTS, journal::segments);
+    metrics.register(Metric.JOURNAL_RECYCLED_SEGMENTS, journal::recycledSegments);
+    metrics.register(Metric.LOG_EVENTS_DROPPED, log::dropped);
+    metrics.register(Metric.DISK_FREE_BYTES, journal::freeBytes);
+    if (config.self().member().isLearner()) {
+      applicationMetrics.registerWith(metrics);
+    }
+  }
+
+  private final class NodeAccess implements MemberAccess {
+    @Override
+    public SocketStream connect(final Endpoint address) {
+      return listener.connect(address, Service.MEMBER);
+    }
+
+    /** The peer carries the address that the settings impose, which hides the recorded one. */
+    @Override
+    public boolean isCertificateOf(final Member peer, final Identity identity) {
+      final MembershipWatch.View view = group == null ? null : group.membership().view();
+      final List<Member> recorded =
+          (view == null ? config.latestConfiguration() : view.latest()).peers();
+      final int index = Configuration.indexOf(recorded, peer.id());
+      return !config.tls().revocations().isRevoked(identity)
+          && MemberService.names(identity, index < 0 ? peer : recorded.get(index), config);
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.synod.server.internal.node.startup;
+
+import io.synod.net.protocol.Endpoint;
+import io.synod.server.internal.node.config.ClusterMember;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.peers.control.ControlMessage.Bootstrap;
+import io.synod.server.internal.peers.control.ControlMessage.Describe;
+import io.synod.server.internal.peers.control.ControlMessage.Ticket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Creates a cluster from members that wait in {@code Standby}. It orders them to bootstrap only if
+ * all of them are without data at the same time. A member that has lost its disk is therefore never
+ * bootstrapped again while another member has its data, even if that one is down, and running this
+ * a second time is harmless.
+ */
+public final class ClusterBootstrap {
+  /** The remedy if a bootstrap has started too few members to form a quorum. */
+  public static final String START_OVER =
+      "If the cluster has never had a quorum, it holds no commands: stop all nodes, empty their data"
+          + " directories, start them and run synod bootstrap again";
+
+  private static final long TIMEOUT_MS = 1_000;
+
+  /** A starting member closes its port briefly. If it stays closed, the process has ended. */
+  private static final long MAX_CLOSED_NS = TimeUnit.SECONDS.toNanos(15);
+
+  private final NodeConfig config;
+  private final long maxClosedNs;
+  private final Map<Endpoint, Long> closedSinceNs = new HashMap<>();
+  private final Discovery discovery;
+  private final List<Endpoint> members;
+  private Set<Endpoint> running = Set.of();
+  private Map<Endpoint, Ticket> previousTickets = Map.of();
+  private Map<Endpoint, Ticket> orderedTickets = Map.of();
+
+  /** Prepares the bootstrap of the cluster that the settings of any of its members describe. */
+  public ClusterBootstrap(final NodeConfig config) {
+    this(config, MAX_CLOSED_NS);
+  }
+
+  ClusterBootstrap(final NodeConfig config, final long maxClosedNs) {
+    this.config = config;
+    this.maxClosedNs = maxClosedNs;
+    discovery = new Discovery(config);
+    members = endpoints(config);
+  }
+
+  private static List<Endpoint> endpoints(final NodeConfig config) {
+    return config.listedMembers().stream().map(ClusterMember::endpoint).toList();
+  }
+
+  /** Returns true if this object has ordered a bootstrap, and false if it has changed nothing. */
+  public boolean hasOrdered() {
+    return !orderedTickets.isEmpty();
+  }
+
+  /** Returns the addresses of the members that did not run as nodes during the last step. */
+  public List<Endpoint> absentMembers() {
+    return members.stream().filter(member -> !running.contains(member)).toList();
+  }
+
+  /**
+   * Asks every member once, and sends the orders that are due.
+   *
+   * @return what the bootstrap waits for, or an empty string if the cluster exists.
+   * @throws IllegalStateException if a member has ended after its order, or has lost its order
+   *     while others have started.
+   */
+  public String step() throws InterruptedException {
+    running = running(config, discovery);
+    if (hasOrdered() ? running.containsAll(members) : !running.isEmpty()) {
+      return "";
+    }
+    final List<String> obstacles = new ArrayList<>();
+    final Map<Endpoint, Ticket> tickets = new HashMap<>();
+    for (int i = 0; i < members.size(); i++) {
+      final Endpoint member = members.get(i);
+      final Long sinceNs = closedSinceNs.remove(member);
+      if (running.contains(member)) {
+        continue;
+      }
+      final Discovery.Answer answer = discovery.call(member, new Bootstrap(""));
+      final String problem = problemOf(answer, config.listedMembers().get(i).member().id());
+      if (problem.isEmpty()) {
+        tickets.put(member, (Ticket) answer.message());
+      } else {
+        obstacles.add(member + ": " + problem);
+      }
+      if (hasOrdered() && problem.contains("Connection refused")) {
+        onClosed(member, sinceNs == null ? System.nanoTime() : sinceNs);
+      }
+    }
+    if (tickets.values().stream().map(Ticket::terms).distinct().count() > 1) {
+      obstacles.add(
+          "the members differ in their application, roles, quorums, durability, leases, maximum"
+              + " lengths, format version or restored state, so give them the same settings, release and source");
+    } else if (tickets.size() == members.size() && tickets.equals(previousTickets)) {
+      // Two equal rounds prove that all members were waiting at the moment between the rounds.
+      orderedTickets = tickets;
+    }
+    previousTickets = tickets;
+    tickets.forEach((member, ticket) -> order(member, ticket, !running.isEmpty()));
+    return obstacles.isEmpty() ? "the members are starting" : String.join("; ", obstacles);
+  }
+
+  private void onClosed(final Endpoint member, final long sinceNs) {
+    closedSinceNs.put(member, sinceNs);
+    if (System.nanoTime() - sinceNs >= maxClosedNs) {
+      throw new IllegalStateException(
+          "the member at "
+              + member
+              + " has ended during the bootstrap: fix the cause in its log and start it. If it then"
+              + " waits without data, run synod members replace. "
+              + START_OVER);
+    }
+  }
+
+  /** Returns the members that run as nodes of the cluster. */
+  public static Set<Endpoint> running(final NodeConfig config, final Discovery discovery)
+      throws InterruptedException {
+    return discovery.ask(Set.copyOf(endpoints(config)), Describe.ANONYMOUS, TIMEOUT_MS).stream()
+        .filter(Discovery.Answer::isRunning)
+        .map(Discovery.Answer::node)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns an empty string if an answer is the ticket of the member that was asked. */
+  private String problemOf(final Discovery.Answer answer, final int nodeId) {
+    if (!(answer.message() instanceof Ticket ticket)) {
+      return answer.message() == null ? answer.problem() : "its answer is not a ticket";
+    }
+    if (!ticket.members().equals(WaitingMember.membersOf(config))) {
+      return "it has other members";
+    }
+    return ticket.nodeId() == nodeId
+        ? ""
+        : "node "
+            + ticket.nodeId()
+            + " has answered instead of node "
+            + nodeId
+            + ", so check node.id, address and DNS";
+  }
+
+  private void order(final Endpoint member, final Ticket ticket, final boolean hasClusterStarted) {
+    if (ticket.equals(orderedTickets.get(member))) {
+      // If the order is lost, the next step repeats it.
+      discovery.call(member, new Bootstrap(ticket.id()));
+    } else if (hasClusterStarted) {
+      throw new IllegalStateException(
+          "the cluster was created, but the member at "
+              + member
+              + " has restarted without data: fix the cause in its log, and run synod members"
+              + " replace. "
+              + START_OVER);
+    }
+  }
+}

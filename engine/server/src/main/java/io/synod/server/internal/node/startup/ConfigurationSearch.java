@@ -1,0 +1,130 @@
+package io.synod.server.internal.node.startup;
+
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.tls.Identity;
+import io.synod.paxos.Member;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.peers.control.ControlMessage.Describe;
+import io.synod.server.internal.peers.control.ControlMessage.Description;
+import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
+import io.synod.server.internal.replica.group.ReplicaGroup;
+import io.synod.server.internal.replica.membership.MembershipWatch;
+import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.node.runtime.ThreadWorker;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Asks other nodes for the membership, as {@link MembershipWatch#nextToAsk} directs. A node without
+ * a leader also asks the seeds in its settings.
+ */
+public final class ConfigurationSearch implements AutoCloseable {
+  private static final long TIMEOUT_MS = 1_000;
+
+  private final NodeConfig config;
+  private final ReplicaGroup group;
+  private final BooleanSupplier hasEnded;
+  private final NodeLogger log;
+  private final ThreadWorker worker;
+
+  /** The ignored nodes that have been reported. */
+  private final Set<Endpoint> strangers = new HashSet<>();
+
+  /** Starts the thread, which runs until the node has ended or this object is closed. */
+  public ConfigurationSearch(
+      final NodeConfig config,
+      final ReplicaGroup group,
+      final BooleanSupplier hasEnded,
+      final NodeLogger log) {
+    this.hasEnded = hasEnded;
+    this.config = config;
+    this.group = group;
+    this.log = log;
+    worker = new ThreadWorker("synod-discovery-" + config.nodeId());
+    worker.start(this::run);
+  }
+
+  @Override
+  public void close() {
+    worker.interrupt();
+    worker.join();
+  }
+
+  private void run() {
+    final Discovery discovery = new Discovery(config);
+    try {
+      while (!hasEnded.getAsBoolean()) {
+        // This must not allocate in a healthy cluster, and Thread.sleep does on newer JVMs.
+        LockSupport.parkNanos(MembershipWatch.ASK_INTERVAL_NS);
+        if (Thread.interrupted()) {
+          return;
+        }
+        final List<Member> members = group.membership().nextToAsk(group.health().contact().down());
+        if (!members.isEmpty()) {
+          search(discovery, members);
+        }
+      }
+    } catch (final InterruptedException e) {
+      // The node is closing.
+    }
+  }
+
+  private void search(final Discovery discovery, final List<Member> members)
+      throws InterruptedException {
+    final MembershipWatch membership = group.membership();
+    final Set<Endpoint> nodes = discovery.addresses(members);
+    if (membership.isLost()) {
+      nodes.addAll(discovery.nodes(null));
+    }
+    final Describe request =
+        new Describe(
+            config.nodeId(),
+            config.ownEndpoint().toString(),
+            membership.view().confirmed().number());
+    for (final Discovery.Answer answer : discovery.ask(nodes, request, TIMEOUT_MS)) {
+      final Description found = answer.description();
+      if (MemberService.isRetired(answer.sender(), membership.view(), config)) {
+        reportRetired(answer);
+      } else if (found != null && Discovery.isOfCluster(found, config)) {
+        strangers.remove(answer.node());
+        membership.onDiscovered(found.latest(), found.isSettled());
+      } else if (answer.message() instanceof Unlisted unlisted
+          && unlisted.fingerprint() == config.fingerprint()) {
+        if (unlisted.isRemoved() && isMember(answer.sender())) {
+          membership.onReleased();
+        }
+      } else if ((answer.isRunning() || answer.isOfOtherCluster(config))
+          && strangers.add(answer.node())) {
+        log.onWarning(
+            "ignores the node at "
+                + answer.node()
+                + ", which has another cluster id, application or bootstrap configuration, or was"
+                + " restored from a different backup; a new or wiped node must be started with"
+                + " synod node --join, and all nodes must be restored from the same backup");
+      }
+    }
+  }
+
+  private void reportRetired(final Discovery.Answer answer) {
+    if (answer.description() != null
+        && answer.description().latest().number() > group.membership().view().latest().number()
+        && strangers.add(answer.node())) {
+      log.onWarning(
+          "ignores the newer configuration of the node at "
+              + answer.node()
+              + ", because a member with that address was removed; if it was added again and this node finds no other member, "
+              + Remedies.replace(config.nodeId()));
+    }
+  }
+
+  /** A removed node is still asked and has a valid certificate, but must not end this node. */
+  private boolean isMember(final Identity sender) {
+    return sender != null
+        && group.membership().view().confirmed().members().stream()
+            .anyMatch(member -> MemberService.names(sender, member, config));
+  }
+}

@@ -1,0 +1,101 @@
+package io.synod.server.internal.node.startup;
+
+import io.synod.net.socket.SocketStream;
+import io.synod.net.tls.Identity;
+import io.synod.paxos.Member;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.peers.control.ControlMessage;
+import io.synod.server.internal.peers.control.ControlMessage.Describe;
+import io.synod.server.internal.peers.control.ControlMessage.Description;
+import io.synod.server.internal.peers.control.ControlMessage.Link;
+import io.synod.server.internal.peers.control.ControlMessage.Refusal;
+import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
+import io.synod.server.internal.peers.control.ControlServer;
+import io.synod.server.internal.replica.membership.MembershipWatch;
+import io.synod.server.internal.peers.transport.PeerTransport;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Answers for a running node. With TLS, a certificate that names no current member gets neither
+ * keys nor the configuration. Its holder learns only whether it has been removed.
+ */
+public final class MemberService implements ControlServer.Handler {
+  private final NodeConfig config;
+  private final MembershipWatch membership;
+  private final PeerTransport peers;
+  private final BooleanSupplier isReady;
+
+  public MemberService(
+      final NodeConfig config,
+      final MembershipWatch membership,
+      final PeerTransport peers,
+      final BooleanSupplier isReady) {
+    this.config = config;
+    this.membership = membership;
+    this.peers = peers;
+    this.isReady = isReady;
+  }
+
+  /**
+   * Returns true if a certificate names a member's recorded address, or the one that overrides it.
+   */
+  public static boolean names(
+      final Identity identity, final Member member, final NodeConfig config) {
+    return identity.role() == Identity.Role.MEMBER
+        && (identity.name().equalsIgnoreCase(member.address())
+            || identity.name().equalsIgnoreCase(config.located(member).address()));
+  }
+
+  /** Returns true if a certificate belongs to a former member. The identity may be null. */
+  public static boolean isRetired(
+      final Identity identity, final MembershipWatch.View view, final NodeConfig config) {
+    return identity != null
+        && identity.role() == Identity.Role.MEMBER
+        && view.hasRetired(identity.name(), member -> names(identity, member, config));
+  }
+
+  @Override
+  public ControlMessage answer(final ControlMessage request, final Identity caller) {
+    if (request instanceof Link link) {
+      return peers.answer(link, caller);
+    }
+    return request instanceof Describe describe
+        ? describe(describe, caller)
+        : new Refusal("it already runs as node " + config.nodeId());
+  }
+
+  @Override
+  public void keep(final int peerId, final SocketStream stream) {
+    peers.keep(peerId, stream);
+  }
+
+  /** Omits a configuration that a peer has only claimed, because a joining node would store it. */
+  private ControlMessage describe(final Describe request, final Identity caller) {
+    final MembershipWatch.View view = membership.view();
+    final boolean isMember = caller == null || caller.role() == Identity.Role.MEMBER;
+    if (isMember && request.callerId() != 0 && !request.address().isEmpty()) {
+      membership.onAsked(
+          Member.server(request.callerId()).withAddress(request.address()), request.number());
+    }
+    if (caller != null && isMember && !view.lists(member -> names(caller, member, config))) {
+      return new Unlisted(config.fingerprint(), view.hasReleased(request.callerId()));
+    }
+    return describe(view);
+  }
+
+  /** Describes the cluster. Any thread may call this. */
+  public Description describe() {
+    return describe(membership.view());
+  }
+
+  private Description describe(final MembershipWatch.View view) {
+    return new Description(
+        config.clusterId(),
+        config.applicationName(),
+        config.configuration(),
+        view.confirmed(),
+        view.isConfirmedSettled(),
+        membership.heard(),
+        isReady.getAsBoolean());
+  }
+}

@@ -1,0 +1,263 @@
+package io.synod.server.internal.node.startup;
+
+import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.VoteStore;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.config.NodeIdentity;
+import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.journal.Journal;
+import io.synod.server.internal.storage.journal.JournalSettings;
+import io.synod.server.internal.node.runtime.HostLimits;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotManager;
+import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.server.internal.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+
+/**
+ * Creates the data directory of one node of a new cluster from a snapshot of another cluster. A
+ * single node must never be restored from a copy, because the copy lacks its later promises and
+ * votes. A whole cluster can be restored safely if it gets a new cluster id and all its nodes start
+ * with the same state. The snapshot's instance and state hash are therefore part of the cluster's
+ * fingerprint, and nodes that were restored differently drop each other's messages.
+ *
+ * <p>The result is the directory of a node that has cast no votes. It starts without {@code
+ * bootstrap}, so a node that the operator forgot to restore cannot start with an empty state.
+ */
+public final class RestoredData {
+  private RestoredData() {}
+
+  /**
+   * Creates the directory atomically. It is assembled under a hidden name until it is approved.
+   *
+   * @param config the node's settings. Its data directory must be absent or empty.
+   * @param snapshot a snapshot of the other cluster.
+   * @param former the first configuration of the other cluster, or null if it is not known.
+   * @param progress receives the total number of bytes read so far. The snapshot is read twice.
+   * @param approval receives the settings with the new cluster's identity, and may block.
+   * @return the metadata of the snapshot that the node starts from, or null without approval.
+   * @throws IllegalArgumentException if a setting is unsuitable. Nothing has been written then.
+   * @throws io.synod.server.internal.storage.snapshot.SnapshotException if the snapshot is corrupt.
+   * @throws UncheckedIOException if the directory cannot be written.
+   */
+  public static SnapshotMetadata create(
+      final NodeConfig config,
+      final Path snapshot,
+      final Configuration former,
+      final LongConsumer progress,
+      final Predicate<NodeConfig> approval) {
+    final SnapshotMetadata origin = SnapshotReader.verify(snapshot, progress);
+
+    check(config, origin.clusterId());
+    final NodeConfig named =
+        config
+            .withDefaultApplicationName(origin.application())
+            .withDefaultApplicationVersion(origin.applicationVersion());
+    checkVersions(named, origin);
+    final Configuration last = origin.change() == null ? former : origin.change();
+    final List<Long> revoked = last == null ? List.of() : last.terms().revoked();
+    return write(restoredFrom(named, origin, revoked), origin, snapshot, progress, approval);
+  }
+
+  /**
+   * Checks the settings as far as that is possible without the snapshot, which may take long to
+   * get.
+   *
+   * @throws IllegalArgumentException if a setting is unsuitable.
+   */
+  public static void check(final NodeConfig config, final long formerClusterId) {
+    final Path directory = config.dataDirectory().toAbsolutePath();
+    if (!isEmpty(directory)) {
+      throw new IllegalArgumentException(
+          "data.dir="
+              + directory
+              + " is not empty, and a restore deletes nothing: stop its node and move the contents elsewhere, or set another data.dir");
+    }
+    if (config.isJoining() || !config.hasIdentity()) {
+      throw new IllegalArgumentException(
+          "a new cluster needs the settings cluster.id, node.id and members, and no join: set them, for example cluster.id="
+              + (formerClusterId + 1));
+    }
+    if (config.clusterId() == formerClusterId) {
+      throw new IllegalArgumentException(
+          "cluster.id="
+              + formerClusterId
+              + " is the id of the cluster that is restored, whose nodes and clients would mistake the new cluster for their own: set another id for all nodes and clients, such as cluster.id="
+              + (formerClusterId + 1));
+    }
+    // Certificates are checked against each other and not against cluster.id, so they stay valid.
+    final String address = config.ownEndpoint().toString();
+    if (config.tls() != null && !config.tls().own().name().equalsIgnoreCase(address)) {
+      throw new IllegalArgumentException(
+          "tls.certificate.file is the certificate of "
+              + config.tls().own()
+              + ", but this node's address is "
+              + address
+              + ": run synod cert issue member "
+              + address);
+    }
+  }
+
+  private static SnapshotMetadata write(
+      final NodeConfig config,
+      final SnapshotMetadata origin,
+      final Path snapshot,
+      final LongConsumer progress,
+      final Predicate<NodeConfig> approval) {
+    final long[] copied = {snapshot.toFile().length()};
+    final Path directory = config.dataDirectory().toAbsolutePath();
+    final Path part = Directories.staging(directory);
+    final Path existing = HostLimits.nearestExisting(directory);
+    try {
+      CloseHelper.close(() -> Directories.delete(part));
+      createJournal(PackageSettings.journal(config, part, true, true));
+      final SnapshotMetadata head =
+          origin.inNewCluster(config.clusterId(), config.applicationName());
+      try (SnapshotReader reader = SnapshotReader.open(snapshot, origin.clusterId())) {
+        new SnapshotDirectory(
+                part.resolve(SnapshotManager.DIRECTORY),
+                config.clusterId(),
+                config.snapshotRetainCount())
+            .save(
+                head,
+                output ->
+                    reader.copyTo(
+                        (buffer, offset, length) -> {
+                          output.write(buffer, offset, length);
+                          copied[0] += length;
+                          progress.accept(copied[0]);
+                        }),
+                output -> {
+                  reader.beginSessions();
+                  reader.copyTo(output);
+                });
+      }
+      if (!approval.test(config)) {
+        return null;
+      }
+      handOver(part, existing);
+      Directories.publish(part, directory, Journal.MANIFEST_FILE_NAME);
+      return head;
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      CloseHelper.close(() -> Directories.delete(part));
+    }
+  }
+
+  /** The new cluster accepts the certificates of the former one, so it inherits the revocations. */
+  private static NodeConfig restoredFrom(
+      final NodeConfig config, final SnapshotMetadata backup, final List<Long> revoked) {
+    final ByteBuffer fields =
+        ByteBuffer.allocate(4 * Long.BYTES)
+            .putLong(backup.clusterId())
+            .putLong(backup.instance())
+            .putLong(backup.clusterTimeNs())
+            .putLong(backup.stateHash());
+    // The version bits of a UUID keep the id from being 0, which means that there is no backup.
+    final long backupId = UUID.nameUUIDFromBytes(fields.array()).getMostSignificantBits();
+    final ClusterTerms terms = config.configuration().terms().withRevoked(revoked);
+    final Configuration first = config.configuration().withTerms(terms).restoredFrom(backupId);
+    return config.withIdentity(
+        new NodeIdentity(config.clusterId(), first.member(config.nodeId()), first, first));
+  }
+
+  private static void checkVersions(final NodeConfig config, final SnapshotMetadata origin) {
+    if (!origin.isUsableBy(config.applicationName())) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "the backup belongs to application %s, but application.name=%s: set"
+                  + " application.name=%1$s, or restore another backup",
+              origin.application(),
+              config.applicationName()));
+    }
+    if (config.configuration().terms().formatVersion() < origin.formatVersion()) {
+      throw new IllegalArgumentException(
+          "the backup has format version "
+              + origin.formatVersion()
+              + ", so the new cluster cannot start at an older one: remove format.version");
+    }
+    final int version = config.configuration().terms().applicationVersion();
+    if (version != origin.applicationVersion()) {
+      throw new IllegalArgumentException(
+          "the backup has application version "
+              + origin.applicationVersion()
+              + ", but application.version="
+              + version
+              + ": set application.version=0, and activate later versions after the restore");
+    }
+  }
+
+  /**
+   * If root has restored the node, gives the new files and directories the owner of the directory
+   * that existed, because a service does not run as root.
+   */
+  private static void handOver(final Path part, final Path existing) throws IOException {
+    if (!part.getFileSystem().supportedFileAttributeViews().contains("unix")
+        || !Files.getAttribute(part, "unix:uid").equals(0)) {
+      return;
+    }
+    final List<Path> created = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(part)) {
+      files.forEach(created::add);
+    }
+    // Children come first, so that the new owner cannot replace one with a link meanwhile.
+    Collections.reverse(created);
+    for (Path parent = part.getParent(); !parent.equals(existing); parent = parent.getParent()) {
+      created.add(parent);
+    }
+    for (final Path file : created) {
+      for (final String id : List.of("unix:gid", "unix:uid")) {
+        Files.setAttribute(file, id, Files.getAttribute(existing, id), LinkOption.NOFOLLOW_LINKS);
+      }
+    }
+  }
+
+  private static boolean isEmpty(final Path directory) {
+    if (!Files.exists(directory)) {
+      return true;
+    }
+    if (!Files.isDirectory(directory)) {
+      return false;
+    }
+    try {
+      return Directories.contents(directory).isEmpty();
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Creates a cleanly closed journal without votes or promises. */
+  private static void createJournal(final JournalSettings settings) {
+    try (Journal journal = new Journal(settings)) {
+      journal.recover(
+          new VoteStore.Recovery() {
+            @Override
+            public void onRecord(final long instance, final long ballot, final byte state) {
+              throw new IllegalStateException("a new journal holds a vote: instance=" + instance);
+            }
+
+            @Override
+            public void onChosenThrough(final long instance) {
+              // Always 0, because nothing has been chosen.
+            }
+          });
+    }
+  }
+}

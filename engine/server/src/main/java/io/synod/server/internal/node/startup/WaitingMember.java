@@ -1,0 +1,80 @@
+package io.synod.server.internal.node.startup;
+
+import io.synod.net.tls.Identity;
+import io.synod.paxos.Configuration;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.peers.control.ControlMessage;
+import io.synod.server.internal.peers.control.ControlMessage.Bootstrap;
+import io.synod.server.internal.peers.control.ControlMessage.Refusal;
+import io.synod.server.internal.peers.control.ControlMessage.Ticket;
+import io.synod.server.internal.peers.control.ControlServer;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Answers for a member that has no data and knows no running cluster. It hands out its {@link
+ * Ticket}, and takes the order to bootstrap. With TLS, only an operator or a member of the new
+ * cluster may ask for either. Any thread may use this class.
+ */
+public final class WaitingMember implements ControlServer.Handler {
+  /** How long after handing out its ticket a node expects the order. */
+  private static final long ORDER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+
+  private final NodeConfig config;
+  private final Ticket ticket;
+  private final CountDownLatch order = new CountDownLatch(1);
+  private volatile long askedNs = System.nanoTime() - ORDER_TIMEOUT_NS;
+
+  /** Creates the ticket from the settings with which the member would bootstrap. */
+  public WaitingMember(final NodeConfig config) {
+    this.config = config;
+    // The application's version is omitted, because its default needs a state machine.
+    final Configuration origin = config.configuration();
+    final int terms =
+        NodeConfig.fingerprint(
+            origin.withTerms(origin.terms().withApplicationVersion(1)), config.applicationName());
+    ticket = new Ticket(UUID.randomUUID().toString(), config.nodeId(), membersOf(config), terms);
+  }
+
+  @Override
+  public ControlMessage answer(final ControlMessage request, final Identity caller) {
+    if (!(request instanceof Bootstrap bootstrap)) {
+      return new Refusal("it has no data, and waits for synod bootstrap");
+    }
+    if (caller != null && caller.role() != Identity.Role.OPERATOR && !isFounder(caller)) {
+      return new Refusal(
+          "the bootstrap needs the certificate of an operator or of a node in members, not that of "
+              + caller);
+    }
+    if (bootstrap.ticketId().isEmpty()) {
+      askedNs = System.nanoTime();
+    } else if (bootstrap.ticketId().equals(ticket.id())) {
+      order.countDown();
+    }
+    return ticket;
+  }
+
+  /** Returns true if a bootstrap is in progress, as far as this node can tell. */
+  public boolean isOrderExpected() {
+    return order.getCount() == 0 || System.nanoTime() - askedNs < ORDER_TIMEOUT_NS;
+  }
+
+  /** Returns true if the order has arrived within the timeout. */
+  public boolean awaitOrder(final long timeoutMs) throws InterruptedException {
+    return order.await(timeoutMs, TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns the value of {@link Ticket#members}. */
+  static String membersOf(final NodeConfig config) {
+    return config.listedMembers().stream()
+        .map(each -> each.member().id() + "=" + each.endpoint())
+        .collect(Collectors.joining(","));
+  }
+
+  private boolean isFounder(final Identity caller) {
+    return config.configuration().members().stream()
+        .anyMatch(member -> MemberService.names(caller, member, config));
+  }
+}

@@ -1,0 +1,33 @@
+package io.synod.server.internal.observe.admin;
+
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.runtime.NodeLogger;
+import java.util.Optional;
+import java.util.ServiceLoader;
+
+/**
+ * Starts a node's HTTP server. The module synod-admin implements this service, so an application
+ * that needs no HTTP can leave out that module and its libraries.
+ */
+public interface AdminProvider {
+  /** Returns the implementation, or nothing if synod-admin is not on the class or module path. */
+  static Optional<AdminProvider> find() {
+    return ServiceLoader.load(AdminProvider.class, AdminProvider.class.getClassLoader())
+        .findFirst();
+  }
+
+  /**
+   * Checks {@code admin.bind.address} without changing anything.
+   *
+   * @throws IllegalArgumentException with the cause and the remedy.
+   */
+  void check(NodeConfig config);
+
+  /**
+   * Starts listening. Until {@link AdminService#serve} is called, the server reports that the node
+   * is starting.
+   *
+   * @throws IllegalStateException if a port is in use or an address is not local.
+   */
+  AdminService start(NodeConfig config, NodeLogger log);
+}

@@ -1,0 +1,2 @@
+/** The HTTP admin API and its authentication. */
+package io.synod.server.internal.observe.admin;

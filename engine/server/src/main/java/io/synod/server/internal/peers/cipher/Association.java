@@ -1,0 +1,93 @@
+package io.synod.server.internal.peers.cipher;
+
+import java.nio.ByteOrder;
+import java.security.Provider;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * One key for the datagrams in one direction between two members. This class is thread-safe.
+ *
+ * <p>Data, feedback and probes travel through different sockets and overtake each other by any
+ * distance. Each of these lanes therefore has a counter and a replay window of its own. The lane is
+ * the highest byte of the counter on the wire, so no two lanes share a nonce.
+ */
+final class Association {
+  private static final int COUNTER_OFFSET = Integer.BYTES;
+  private static final int LANE_SHIFT = 56;
+
+  private static final class Lane {
+    final AesGcm gcm;
+    final ReplayWindow window = new ReplayWindow();
+    long sealed;
+
+    Lane(final AesGcm gcm) {
+      this.gcm = gcm;
+    }
+  }
+
+  final int id;
+  final int peerId;
+  final BooleanSupplier isTrusted;
+  final long createdNs = System.nanoTime();
+  private final Lane[] lanes = new Lane[DatagramCipher.LANES];
+
+  /** Whether the peer has used this key. */
+  volatile boolean hasOpened;
+
+  Association(
+      final Provider provider,
+      final int peerId,
+      final KeyOffer offer,
+      final BooleanSupplier isTrusted) {
+    this.isTrusted = isTrusted;
+    this.peerId = peerId;
+    id = offer.associationId();
+    for (int i = 0; i < lanes.length; i++) {
+      lanes[i] = new Lane(new AesGcm(provider, offer.key()));
+    }
+  }
+
+  /** Returns the number of datagrams that have been sealed. */
+  long sealedCount() {
+    long count = 0;
+    for (final Lane lane : lanes) {
+      synchronized (lane) {
+        count += lane.sealed;
+      }
+    }
+    return count;
+  }
+
+  /** Seals a datagram under the next counter of a lane, and returns its new length. */
+  int seal(final int laneId, final byte[] plain, final int length, final UnsafeBuffer sealed) {
+    final Lane lane = lanes[laneId];
+    synchronized (lane) {
+      final long counter = (long) laneId << LANE_SHIFT | ++lane.sealed;
+      sealed.putInt(0, id, ByteOrder.LITTLE_ENDIAN);
+      sealed.putLong(COUNTER_OFFSET, counter, ByteOrder.LITTLE_ENDIAN);
+      return lane.gcm.seal(plain, length, sealed.byteArray());
+    }
+  }
+
+  /** Returns the length of the plain text, or a negative result of {@link DatagramCipher#open}. */
+  int open(final UnsafeBuffer sealed, final int length, final byte[] plain) {
+    final long counter = sealed.getLong(COUNTER_OFFSET, ByteOrder.LITTLE_ENDIAN);
+    if (counter >>> LANE_SHIFT >= lanes.length) {
+      return DatagramCipher.FORGED;
+    }
+    final Lane lane = lanes[(int) (counter >>> LANE_SHIFT)];
+    synchronized (lane) {
+      if (!lane.window.isNew(counter)) {
+        return DatagramCipher.REPLAYED;
+      }
+      final int plainLength = lane.gcm.open(sealed.byteArray(), length, plain);
+      if (plainLength == AesGcm.REJECTED) {
+        return DatagramCipher.FORGED;
+      }
+      lane.window.add(counter);
+      hasOpened = true;
+      return plainLength;
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Seals the datagrams between members with AES-GCM, and holds their keys. */
+package io.synod.server.internal.peers.cipher;

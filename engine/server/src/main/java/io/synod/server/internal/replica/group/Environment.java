@@ -1,0 +1,39 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.server.internal.clients.frontend.ClientTransport;
+import io.synod.server.internal.storage.journal.LogStore;
+import io.synod.server.internal.observe.latency.CommitTracer;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.peers.wire.PeerNetwork;
+import java.util.random.RandomGenerator;
+import org.agrona.concurrent.EpochNanoClock;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Everything outside a {@link ReplicaGroup}. A production node supplies Aeron, files and threads,
+ * and the simulator supplies doubles. The supplier opens and closes these ports.
+ *
+ * @param clock monotonic time.
+ * @param random randomises the election timeouts.
+ * @param snapshots already searched for its newest intact snapshot.
+ * @param workers creates the background workers, which the group closes.
+ * @param events receives the events that the state machine publishes.
+ */
+public record Environment(
+    NanoClock clock,
+    EpochNanoClock wallClock,
+    RandomGenerator random,
+    PeerNetwork peers,
+    ClientTransport clients,
+    LogStore store,
+    SnapshotDirectory snapshots,
+    Worker.Factory workers,
+    EventSink events,
+    Metrics metrics,
+    CommitTracer tracer,
+    ErrorLog log,
+    Interceptor interceptor) {}

@@ -1,0 +1,32 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
+import io.synod.paxos.ReplicaSettings;
+import io.synod.server.internal.node.config.Capabilities;
+import io.synod.server.internal.clients.frontend.FrontendSettings;
+import io.synod.server.internal.storage.snapshot.SnapshotSettings;
+import io.synod.server.internal.peers.wire.WireConfig;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * The settings of a {@link ReplicaGroup} and its parts.
+ *
+ * @param batchLength the longest batch of several commands, in bytes.
+ * @param latest the newest configuration that is known at the start.
+ * @param locator gives a member the address that the node's settings impose on it, if any.
+ */
+public record GroupConfig(
+    FrontendSettings frontend,
+    ReplicaSettings replica,
+    SnapshotSettings snapshots,
+    WireConfig wire,
+    int batchLength,
+    Configuration latest,
+    Capabilities capabilities,
+    UnaryOperator<Member> locator,
+    List<Integer> preferredLeaders,
+    long maxClockSkewNs,
+    long stateHashInterval,
+    String application) {}

@@ -1,0 +1,32 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.paxos.ReplicaListener;
+import io.synod.server.internal.replica.rsm.PushSink;
+import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.ReplySink;
+
+/**
+ * Decorates the calls between the parts of a {@link ReplicaGroup}, so that the simulator's checkers
+ * can watch them. A decorator must pass every call on. Production uses {@link #NONE}, which adds no
+ * call.
+ */
+public interface Interceptor {
+  /** Decorates nothing. */
+  Interceptor NONE = new Interceptor() {};
+
+  default ReplicaListener replica(final ReplicaListener target) {
+    return target;
+  }
+
+  default ReplySink replies(final ReplySink target) {
+    return target;
+  }
+
+  default PushSink pushes(final PushSink target) {
+    return target;
+  }
+
+  default QueryApplier.Sink answers(final QueryApplier.Sink target) {
+    return target;
+  }
+}

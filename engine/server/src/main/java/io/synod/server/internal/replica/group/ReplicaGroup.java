@@ -1,0 +1,657 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.api.Durability;
+import io.synod.api.StateMachine;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.DivergenceDetector;
+import io.synod.paxos.Replica;
+import io.synod.paxos.ReplicaListener;
+import io.synod.paxos.ReplicaSettings;
+import io.synod.paxos.TransitionCause;
+import io.synod.paxos.ValueView;
+import io.synod.server.common.Membership;
+import io.synod.server.common.StateHash;
+import io.synod.server.internal.node.config.Capabilities;
+import io.synod.server.internal.clients.frontend.ClientFrontend;
+import io.synod.server.internal.observe.health.ApplicationCheck;
+import io.synod.server.internal.observe.health.NodeHealth;
+import io.synod.server.internal.observe.health.PeerMetrics;
+import io.synod.server.internal.storage.journal.LogStore;
+import io.synod.server.internal.observe.latency.CommitTracer;
+import io.synod.server.internal.replica.membership.ChangeCoordinator;
+import io.synod.server.internal.replica.membership.ChangeRequest;
+import io.synod.server.internal.replica.membership.MemberSurvey;
+import io.synod.server.internal.replica.membership.MembershipWatch;
+import io.synod.server.internal.replica.membership.PeerSelection;
+import io.synod.server.internal.replica.membership.TermsCheck;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.replica.rsm.ClusterClock;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.CommandProposer;
+import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.replica.rsm.PeerClocks;
+import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.TimerService;
+import io.synod.server.internal.node.runtime.AdminCommandQueue;
+import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotManager;
+import io.synod.server.internal.peers.wire.MemberReport;
+import io.synod.server.internal.peers.wire.PeerDecoder;
+import io.synod.server.internal.peers.wire.PeerEncoder;
+import io.synod.server.internal.peers.wire.PeerNetwork;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.agrona.CloseHelper;
+
+/**
+ * One Paxos group on one node: the replica, the state machine and everything between them and the
+ * network. The group is single-threaded and deterministic. It reaches the outside only through its
+ * {@link Environment}, so production and simulation can run the same code.
+ *
+ * <p>The host calls {@link #start} once. In each duty cycle it then calls {@link #doWork} and
+ * flushes the network, and every {@link #SLOW_WORK_INTERVAL_NS} it calls {@link #doSlowWork}. If a
+ * call throws, the host must not send another message and may only call {@link #saveState} and
+ * {@link #close}.
+ *
+ * <p>Other threads may call only the methods that say so.
+ */
+public final class ReplicaGroup implements AutoCloseable {
+  /** The interval between two calls of {@link #doSlowWork}. */
+  public static final long SLOW_WORK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private static final long STATE_HASH_RESEND_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long STATE_HASH_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
+
+  private final AdminCommandQueue<StateHash> stateHashRequests = new AdminCommandQueue<>();
+  private final AdminCommandQueue<Long> snapshotRequests = new AdminCommandQueue<>();
+  private final GroupConfig config;
+  private final int nodeId;
+  private final boolean isDurable;
+  private final boolean isLearner;
+  private final PeerNetwork peers;
+
+  private final LogStore store;
+  private final Metrics metrics;
+  private final CommitTracer tracer;
+  private final ErrorLog log;
+  private final Replica replica;
+  private final ClientFrontend frontend;
+  private final CommandApplier applier;
+  private final PeerClocks peerClocks;
+  private final ClusterClock clusterClock;
+  private final CommandProposer proposer;
+  private final TimerService timers;
+  private final SnapshotManager snapshots;
+  private final LogReaders logReaders;
+  private final ArchiveProgress archive;
+  private final QueryApplier queries;
+  private final DivergenceDetector divergence;
+  private final TransferCoordinator transfer;
+  private final ChangeCoordinator changes;
+  private final NodeHealth health;
+  private final RoleLog roles;
+  private final CrashDetector crashes;
+  private final PeerEncoder encoder;
+  private final PeerDecoder decoder;
+  private final PeerSelection peerSelection;
+  private final MembershipWatch membership;
+  private final ApplicationCheck applicationCheck;
+  private final TermsCheck termsCheck;
+  private final ReplicaMetrics replicaMetrics;
+  private final PeerMetrics peerMetrics;
+  private long peerDivergedInstance;
+
+  /**
+   * Assembles the group and registers its metrics. Nothing is read or sent before {@link #start}.
+   */
+  public ReplicaGroup(
+      final GroupConfig config, final StateMachine stateMachine, final Environment env) {
+    this.config = config;
+    nodeId = config.frontend().nodeId();
+    isDurable = config.frontend().durability() == Durability.DURABLE;
+    isLearner = config.frontend().self().isLearner();
+    peers = env.peers();
+
+    store = env.store();
+    metrics = env.metrics();
+    tracer = env.tracer();
+    log = env.log();
+
+    final Configuration members = config.replica().configuration();
+    final Interceptor interceptor = env.interceptor();
+    final Listener listener = new Listener();
+    encoder = new PeerEncoder(config.wire(), store.incarnation(), peers);
+    replica =
+        new Replica(
+            config.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
+    termsCheck = new TermsCheck(nodeId, config.capabilities(), config.latest());
+
+    frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, log::onWarning);
+    applier = createApplier(stateMachine, env);
+    applier.warnings(log::onWarning);
+    peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
+
+    clusterClock =
+        new ClusterClock(
+            peerClocks, config.maxClockSkewNs(), applier::clusterTimeNs, log::onWarning);
+    proposer = createProposer();
+    timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
+    snapshots = createSnapshotManager(stateMachine, env);
+    logReaders = new LogReaders(replica);
+    archive = new ArchiveProgress(env.wallClock());
+    queries = createQueries(stateMachine, env);
+    divergence = createDivergenceDetector(members, encoder, listener);
+    health =
+        new NodeHealth(
+            config.replica(),
+            replica.status(),
+            store,
+            snapshots::isLoading,
+            snapshots::progress,
+            log);
+    roles = new RoleLog(replica.status(), config.replica().electionTimeoutNs(), log);
+    crashes =
+        new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), log);
+    decoder =
+        new PeerDecoder(
+            config.wire(),
+            replica.inbox(),
+            snapshots,
+            divergence,
+            this::onClockProbe,
+            peers.decoderListener());
+    applicationCheck =
+        new ApplicationCheck(config.application(), members, nodeId, encoder, log::onWarning);
+    decoder.foreignHelloHandler(applicationCheck::onForeignHello);
+    final MemberSurvey survey = createSurvey(config.replica(), env.events());
+    changes =
+        new ChangeCoordinator(
+            config.replica(), config.preferredLeaders(), config.locator(), replica, survey);
+    transfer =
+        new TransferCoordinator(
+            config.replica(), config.preferredLeaders(), replica, survey, peers::isConnected, log);
+    peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
+    membership = new MembershipWatch(nodeId, replica, metrics, log);
+    frontend.start(applier, proposer, queries, clusterClock);
+    replicaMetrics = new ReplicaMetrics(metrics, replica.status());
+    peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());
+    registerMetrics();
+  }
+
+  /** Recovers the replica from the store, and starts to load the newest snapshot. */
+  public void start(final long nowNs) {
+
+    replica.sealCheck(termsCheck::checkFormat);
+    final long restoredThrough = snapshots.restore();
+    replica.start(nowNs, restoredThrough, applier.configuration());
+    membership.start(config.latest(), nowNs);
+    onReconfigured();
+    peerSelection.doWork(nowNs);
+    queries.start();
+    frontend.isCatchingUp(membership.isCatchingUp());
+    final int version = replica.status().confirmedConfiguration().terms().applicationVersion();
+    if (isLearner && version > applier.supportedVersions().max()) {
+      // The node would otherwise stop only after it has replayed the log up to the activation.
+      applier.supportedVersions().check(version, "the log");
+    }
+    snapshots.start();
+    health.start(nowNs);
+  }
+
+  /**
+   * Runs one duty cycle. Each step does a bounded amount of work.
+   *
+   * @param nowNs the time of {@link Environment#clock}.
+   * @return the amount of work done; 0 if the host may idle.
+   */
+  public int doWork(final long nowNs) {
+    frontend.tick(nowNs, replica.status().leaderId());
+    tracer.onPoll(nowNs, proposer.isEmpty());
+    int work = peers.poll(decoder);
+    work += frontend.poll();
+    timers.doWork();
+    work += proposer.propose();
+    if (isDurable) {
+      // Send the proposals before the fsync thread can take this core.
+      peers.flush();
+    }
+    work += store.doWork();
+    work += replica.doWork(nowNs);
+    peerSelection.doWork(nowNs);
+    work += changes.doWork(nowNs);
+    work += answerQueries();
+    work += snapshots.doWork(nowNs);
+    work += frontend.doWork();
+    work += peers.doWork(nowNs);
+    work += logReaders.doWork();
+    return work;
+  }
+
+  /**
+   * Does the work that is not on the path of a command.
+   *
+   * @throws DivergenceException if this node's state differs from the majority's.
+   */
+  public void doSlowWork(final long nowNs) {
+
+    replicaMetrics.doSlowWork(nowNs);
+    clusterClock.isConfirmed(isLatestConfirmed());
+    clusterClock.doWork();
+    replica.reachesQuorum(peerClocks.reachesQuorum());
+    crashes.doSlowWork(nowNs);
+    roles.update();
+    health.update(nowNs);
+    if (!snapshots.isSnapshotInProgress()) {
+      // Both steps need the state machine: a divergence is followed by saving it as evidence.
+      answerStateHash();
+      compareStates(nowNs);
+    }
+    archive.doSlowWork(replica.status().chosenThrough());
+    snapshots.retainAfter(logReaders.neededAfter(archive.archivedThrough()));
+    snapshots.doSlowWork(nowNs);
+    logReaders.doSlowWork();
+    transfer.doSlowWork(nowNs);
+    changes.doSlowWork(nowNs);
+    applicationCheck.doSlowWork(nowNs);
+    peerSelection.doSlowWork(nowNs);
+    membership.doSlowWork(nowNs);
+    frontend.isCatchingUp(membership.isCatchingUp());
+    store.doSlowWork(nowNs);
+  }
+
+  /** Requests a snapshot, and completes with its instance. Any thread may call this. */
+  public CompletableFuture<Long> takeSnapshot() {
+    return snapshotRequests.submit();
+  }
+
+  /** Requests the hash of the replicated state. Any thread may call this. */
+  public CompletableFuture<StateHash> stateHash() {
+    return stateHashRequests.submit();
+  }
+
+  /**
+   * Requests a leadership transfer, and completes with the new leader. Any thread may call this.
+   *
+   * @param successor the id of a server, or {@link TransferCoordinator#ANY}.
+   */
+  public CompletableFuture<Integer> transferLeadership(final int successor) {
+    return transfer.request(successor);
+  }
+
+  /** Requests the latest configuration and the status of its members. Any thread may call this. */
+  public CompletableFuture<Membership> listMembers() {
+    return changes.list();
+  }
+
+  /**
+   * Requests a configuration change. Any thread may call this.
+   *
+   * @return completes after the change has settled, or fails with a {@link
+   *     io.synod.server.common.MembershipChangeException}.
+   */
+  public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
+    return changes.submit(request);
+  }
+
+  /** The node's health as of the last {@link #doSlowWork}. Any thread may call this. */
+  public NodeHealth health() {
+    return health;
+  }
+
+  /** The clock problems that this node sees. Any thread may call this. */
+  public List<String> clockWarnings() {
+    return clusterClock.warnings();
+  }
+
+  /** The peers that run another application. Any thread may call this. */
+  public List<String> applicationWarnings() {
+    return applicationCheck.warnings();
+  }
+
+  /** The instance of the newest snapshot, or 0. Any thread may call this. */
+  public long newestSnapshot() {
+    return snapshots.newest();
+  }
+
+  public LogReaders logReaders() {
+    return logReaders;
+  }
+
+  public ArchiveProgress archive() {
+    return archive;
+  }
+
+  public MembershipWatch membership() {
+    return membership;
+  }
+
+  public Replica replica() {
+    return replica;
+  }
+
+  public CommandApplier applier() {
+    return applier;
+  }
+
+  public CommandProposer proposer() {
+    return proposer;
+  }
+
+  public ClientFrontend frontend() {
+    return frontend;
+  }
+
+  /** Returns a number that changes if the node stores or applies a value, or answers a query. */
+  public long progress() {
+    return replica.status().tail() + replica.status().appliedThrough() + queries.answered();
+  }
+
+  /** Whether a worker is saving or loading the state machine. */
+  public boolean isSnapshotInProgress() {
+    return snapshots.isSnapshotInProgress();
+  }
+
+  /** The number of the last event that the state machine has published. */
+  public long publishedEvents() {
+    return applier.systemState().published();
+  }
+
+  /** Saves the current state on the calling thread. No snapshot may be in progress. */
+  public void saveState(final SnapshotDirectory directory) {
+    snapshots.saveTo(directory);
+  }
+
+  /** Fails the pending requests and stops the workers. The host closes the {@link #frontend}. */
+  @Override
+  public void close() {
+    final CompletableFuture<StateHash> request = stateHashRequests.poll();
+    if (request != null) {
+      request.completeExceptionally(new IllegalStateException("the node is closed"));
+    }
+    CloseHelper.closeAll(transfer::close, changes::close, snapshots);
+  }
+
+  private void onReconfigured() {
+    final Configuration latest = replica.status().latestConfiguration();
+    termsCheck.checkFormat(replica.status().confirmedConfiguration());
+    termsCheck.checkEffective(replica.status().configuration());
+    decoder.agreedDurability(replica.status().configuration().terms().durability());
+    frontend.onTerms(replica.status().configuration().terms());
+    encoder.reconfigure(latest);
+    decoder.reconfigure(latest);
+    // Clients never return to an earlier configuration, so they must not hear a false one.
+    frontend.reconfigure(replica.status().confirmedConfiguration());
+    clusterClock.reconfigure(latest);
+    clusterClock.isConfirmed(isLatestConfirmed());
+    applicationCheck.reconfigure(latest);
+    snapshots.reconfigure(latest);
+    divergence.reconfigure(latest);
+
+    health.reconfigure(latest);
+    peerMetrics.reconfigure();
+    transfer.onReconfigured();
+  }
+
+  /** Every running node probes the clocks of the acceptors, so this hears of all that have run. */
+  private void onClockProbe(
+      final int from, final boolean isReply, final long originNs, final long wallNs) {
+    membership.onHeard(from);
+    health.contact().onClockProbe(from, isReply);
+    if (isReply) {
+      crashes.onReply(from, originNs);
+    }
+    peerClocks.onClockProbe(from, isReply, originNs, wallNs);
+  }
+
+  private boolean isLatestConfirmed() {
+    return replica.status().latestConfiguration().number()
+        == replica.status().confirmedConfiguration().number();
+  }
+
+  private int answerQueries() {
+    if (queries.hasWaiting()) {
+      // The next read round then travels while the queries of the last one are answered.
+      peers.flush();
+    }
+    return queries.doWork();
+  }
+
+  private void compareStates(final long nowNs) {
+    hashIfDue(replica.status().appliedThrough());
+    final boolean hasLeader = replica.status().leaderId() != Replica.NO_LEADER;
+    divergence.requestComparison(hasLeader ? replica.status().knownChosen() : 0, nowNs);
+    divergence.doWork(nowNs);
+  }
+
+  private void hashIfDue(final long instance) {
+    if (divergence.isDue(instance)) {
+      divergence.record(instance, applier.stateHash(), applier.configuration());
+    }
+  }
+
+  private void answerStateHash() {
+    final CompletableFuture<StateHash> request = stateHashRequests.poll();
+    if (request == null) {
+      return;
+    }
+    metrics.publish();
+    if (isLearner) {
+      request.complete(
+          new StateHash(
+              replica.status().appliedThrough(),
+              applier.stateHash(),
+              applier.supportedVersions().max()));
+    } else {
+      request.completeExceptionally(
+          new IllegalStateException("node " + nodeId + " is a witness and has no state machine"));
+    }
+  }
+
+  private SnapshotManager createSnapshotManager(
+      final StateMachine stateMachine, final Environment env) {
+    return new SnapshotManager(
+        config.snapshots(),
+        env.snapshots(),
+        stateMachine,
+        applier,
+        replica,
+        store::maxBytes,
+        store::outOfSpaceReason,
+        store::truncate,
+        encoder,
+        env.workers(),
+        snapshotRequests::poll,
+        log);
+  }
+
+  private CommandApplier createApplier(final StateMachine stateMachine, final Environment env) {
+    final Interceptor interceptor = env.interceptor();
+    return new CommandApplier(
+        stateMachine,
+        interceptor.replies(frontend.replies()),
+        interceptor.pushes(frontend.pushes()),
+        env.events(),
+        config.frontend().maxReplyLength());
+  }
+
+  private CommandProposer createProposer() {
+    // Every node holds values of the first configuration's length, whatever its own mtu is.
+    final int maxLength = config.replica().configuration().terms().maxValueLength();
+    return new CommandProposer(
+        replica,
+        clusterClock,
+        Math.min(config.batchLength(), maxLength),
+        config.frontend().maxCommandLength());
+  }
+
+  private QueryApplier createQueries(final StateMachine stateMachine, final Environment env) {
+    return new QueryApplier(
+        stateMachine,
+        env.interceptor().answers(frontend.answers()),
+        applier,
+        replica,
+        env.clock(),
+        snapshots::isSnapshotInProgress,
+        config.frontend().maxCommandLength(),
+        config.frontend().maxReplyLength());
+  }
+
+  private MemberSurvey createSurvey(final ReplicaSettings settings, final EventSink events) {
+    final Capabilities capabilities = config.capabilities();
+    final int minVersion = isLearner ? applier.supportedVersions().min() : 0;
+    final int maxVersion = isLearner ? applier.supportedVersions().max() : 0;
+    final Supplier<MemberReport> report =
+        () ->
+            new MemberReport(
+                store.diskId(),
+                replica.status().configuration().number(),
+                replica.status().storedThrough(),
+                replica.status().appliedThrough(),
+                isObserver()
+                    ? events.isIncomplete(publishedEvents())
+                    : replica.status().isRecoveringVotes(),
+                health.fitness(),
+                replica.status().hasForeignDisk(),
+                isLearner && !replica.status().isApplyingPaused(),
+                minVersion,
+                maxVersion,
+                capabilities.formatVersion(),
+                capabilities.durability(),
+                capabilities.maxCommandLength(),
+                capabilities.maxValueLength(),
+                settings.electionTimeoutNs(),
+                peerSelection.disconnectedSlots());
+    final MemberSurvey survey =
+        new MemberSurvey(settings, store.incarnation(), replica.status(), encoder, report);
+    decoder.memberHandler(survey);
+    return survey;
+  }
+
+  private boolean isObserver() {
+    final Configuration current = replica.status().configuration();
+    return current.indexOf(nodeId) >= 0 && current.member(nodeId).isObserver();
+  }
+
+  private DivergenceDetector createDivergenceDetector(
+      final Configuration members, final PeerEncoder encoder, final Listener listener) {
+    final long interval = isLearner ? config.stateHashInterval() : 0;
+    return new DivergenceDetector(
+        members,
+        nodeId,
+        applier.supportedVersions().max(),
+        interval,
+        STATE_HASH_RESEND_NS,
+        STATE_HASH_GRACE_NS,
+        encoder,
+        listener);
+  }
+
+  private void registerMetrics() {
+    frontend.counts().registerMetrics(metrics);
+    snapshots.registerMetrics(metrics);
+    crashes.registerMetrics(metrics);
+    archive.registerMetrics(metrics);
+    metrics.register(Metric.CLIENT_CONNECTIONS, frontend::admittedCount);
+    metrics.register(Metric.BATCHES_PROPOSED, proposer::batches);
+    metrics.register(Metric.BATCHES_DELAYED, proposer::windowFull);
+    metrics.register(Metric.COMMANDS_APPLIED, applier::commands);
+    metrics.register(Metric.COMMANDS_DEDUPLICATED, applier::deduplicated);
+    metrics.register(Metric.COMMANDS_SKIPPED, "sequence_gap", applier::gaps);
+    metrics.register(Metric.COMMANDS_SKIPPED, "session_ended", applier::ofEndedSessions);
+    metrics.register(Metric.COMMANDS_SKIPPED, "stale_connection", applier::fenced);
+    metrics.register(Metric.QUERIES_ANSWERED, queries::answered);
+    metrics.register(Metric.LEASE_QUERIES_ANSWERED, queries::answeredByLease);
+    metrics.register(Metric.QUERIES_REJECTED, queries::rejected);
+    metrics.register(Metric.SESSIONS, () -> applier.sessions().size());
+    metrics.register(Metric.SESSION_LIMIT, config.frontend()::sessionLimit);
+    metrics.register(Metric.SESSIONS_EXPIRED, applier::expired);
+    metrics.register(Metric.REPLY_CACHE_BYTES, () -> applier.sessions().replyCache().bytes());
+    metrics.register(Metric.REPLY_CACHE_LIMIT_BYTES, () -> applier.sessions().replyCache().limit());
+    metrics.register(Metric.REPLY_CACHE_EVICTIONS, applier::evicted);
+    metrics.register(Metric.TIMERS, () -> applier.systemState().timers().size());
+    metrics.register(Metric.CLUSTER_TIME_NANOSECONDS, applier::clusterTimeNs);
+    metrics.register(Metric.JOURNAL_HAS_CAPACITY, health::hasCapacity);
+    metrics.register(
+        Metric.VOTERS_NEEDED, () -> health.isVoter() ? health.votersNeeded() : Metrics.ABSENT);
+    metrics.register(Metric.CAN_TAKE_OVER, () -> health.canTakeOver() ? 1 : 0);
+    metrics.register(Metric.STATE_HASHES, divergence::comparisons);
+    metrics.register(Metric.STATE_AGREED_INSTANCE, divergence::agreedThrough);
+    metrics.register(Metric.PEER_DIVERGED_INSTANCE, () -> peerDivergedInstance);
+    metrics.register(Metric.EVENTS_PUBLISHED, this::publishedEvents);
+  }
+
+  private final class Listener implements ReplicaListener, DivergenceDetector.Listener {
+    @Override
+    public void onChosen(final long instance, final long ballot, final ValueView value) {
+      // Proposals and votes must not wait for the state machine.
+      peers.flush();
+      tracer.onApplying(instance);
+      applier.apply(instance, value.buffer(), value.offset(), value.length());
+      tracer.onApplied();
+      hashIfDue(instance);
+      snapshots.onApplied(instance, value.length());
+    }
+
+    @Override
+    public void onSnapshotNeeded(final int node) {
+      snapshots.onNeeded(node);
+    }
+
+    @Override
+    public void onReconfigured() {
+      ReplicaGroup.this.onReconfigured();
+    }
+
+    @Override
+    public void onLeading(final long ballot) {
+      tracer.onRole(true);
+      frontend.onLeading(ballot);
+      roles.onLeading(ballot);
+    }
+
+    @Override
+    public void onCampaign(final long ballot, final TransitionCause cause) {
+      roles.onCampaign(ballot, cause);
+    }
+
+    @Override
+    public void onStepDown(
+        final long ballot, final boolean wasLeader, final TransitionCause cause) {
+      roles.onStepDown(ballot, wasLeader, cause);
+    }
+
+    @Override
+    public void onFollowing(final int leader, final long ballot) {
+      // Unproposed commands must not be proposed in a later leadership, where they would follow a
+      // gap.
+      proposer.drop();
+      tracer.onRole(false);
+      frontend.onFollowing();
+      roles.onFollowing(leader, ballot);
+    }
+
+    @Override
+    public void onPeersDiverged(final long instance, final String description) {
+      peerDivergedInstance = instance;
+      log.onWarning(description + "; this node agrees with the majority and continues");
+    }
+
+    @Override
+    public void onUndecided(final long instance, final String description) {
+      peerDivergedInstance = instance;
+      log.onWarning(
+          description
+              + "; an upgrade, a membership change or a missing hash prevents a majority,"
+              + " so this node continues until a later comparison decides");
+    }
+
+    @Override
+    public void onDiverged(final long instance, final String description) {
+      throw new DivergenceException(description, instance, divergence.agreedThrough());
+    }
+  }
+}

@@ -1,0 +1,461 @@
+package io.synod.server.internal.replica.rsm;
+
+import io.synod.api.EventContext;
+import io.synod.api.SessionCloseReason;
+import io.synod.api.StateMachine;
+import io.synod.api.StateMachineException;
+import io.synod.codec.log.EntryKind;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.ConfigurationCodec;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Applies chosen batches to the state machine, on every node. It applies each session's commands
+ * exactly once and in order, fires timers by cluster time, opens and closes sessions, and passes
+ * the replies to a {@link ReplySink}. The session rules follow Ongaro's thesis, section 6.3.
+ *
+ * <p>A command is applied only if its session is open and its sequence number is the next one. A
+ * lower number is a retry, which gets the cached reply. A higher number follows a gap, because an
+ * earlier command was lost in a leader change. It is skipped, and the client resends all its
+ * in-flight commands in order.
+ *
+ * <p>A command is also skipped if the log already has a higher connection epoch for its session
+ * (fencing). A deposed leader's proposal can be re-proposed and chosen in a later instance than the
+ * entry with which a newer leader admitted the client again. At that admission the client was told
+ * its last applied sequence number. Another process may have resumed the session and used the next
+ * number for a different command.
+ *
+ * <p>Cluster time comes only from the leaders' timestamps, so it is the same on every node. A batch
+ * is applied at the highest timestamp so far, so time never goes back even if a new leader's clock
+ * is behind.
+ *
+ * <p>The applier also tracks the applied configuration, which is the last change that it has
+ * passed. Its terms name the active application version.
+ */
+public final class CommandApplier {
+  /** A time in the year 2225. After it, the next deadline of a repeating timer could overflow. */
+  private static final long MAX_CLUSTER_TIME_NS = Long.MAX_VALUE - EventContext.MAX_INTERVAL_NS - 1;
+
+  /** Stands in for the first configuration until {@link #restore(Configuration)} is called. */
+  private static final Configuration UNCONFIGURED = Configuration.servers(1);
+
+  private static final DirectBuffer LOST_REASON =
+      new UnsafeBuffer("the reason is no longer cached".getBytes(StandardCharsets.US_ASCII));
+
+  private final StateMachine stateMachine;
+  private final ReplySink replies;
+  private final SystemState systemState = new SystemState();
+  private final SessionTable sessions = systemState.sessions();
+  private final StateMachineInvoker invoker;
+  private final BatchReader reader = new BatchReader();
+  private final EntryHandler entries = new Entries();
+  private final SupportedVersions versions;
+  private SessionListener sessionListener = SessionListener.NONE;
+  private Configuration configuration;
+
+  /** Whether the state machine supports the active version. */
+  private boolean isSupported;
+
+  private long instance;
+  private long clusterTimeNs;
+  private long commands;
+  private long deduplicated;
+  private long gaps;
+  private long ofEndedSessions;
+  private long fenced;
+  private long expired;
+  private long evicted;
+
+  /** Creates an applier that discards the state machine's pushes and events. */
+  public CommandApplier(
+      final StateMachine stateMachine, final ReplySink replies, final int maxReplyLength) {
+    this(stateMachine, replies, PushSink.NONE, EventSink.NONE, maxReplyLength);
+  }
+
+  /**
+   * Creates an applier with no sessions and no timers, at application version 1.
+   *
+   * @param replies receives exactly one reply for each applied command.
+   * @param pushes receives the unsolicited messages that the state machine sends to clients.
+   * @param events receives the events that the state machine publishes.
+   * @param maxReplyLength the maximum length of a reply, push or event, in bytes.
+   */
+  public CommandApplier(
+      final StateMachine stateMachine,
+      final ReplySink replies,
+      final PushSink pushes,
+      final EventSink events,
+      final int maxReplyLength) {
+    this.stateMachine = stateMachine;
+    this.replies = replies;
+    invoker =
+        new StateMachineInvoker(stateMachine, replies, pushes, events, systemState, maxReplyLength);
+    versions = SupportedVersions.of(stateMachine);
+    restore(UNCONFIGURED);
+  }
+
+  /** Sets the listener for session events. By default they are ignored. */
+  public void sessionListener(final SessionListener listener) {
+    sessionListener = listener;
+    invoker.sessionListener(listener);
+  }
+
+  /** Sets the listener for warnings about messages that are too long. By default there is none. */
+  public void warnings(final Consumer<String> listener) {
+    invoker.warnings(listener);
+  }
+
+  /**
+   * Applies the value that was chosen in an instance.
+   *
+   * @param length the length of the value in bytes, or 0 for a no-op.
+   * @throws MalformedBatchException if the value is neither a valid batch nor a valid change.
+   * @throws UnsupportedVersionException if the state machine does not support the active version or
+   *     the one that the value activates. The state is then unchanged.
+   * @throws StateMachineException if the state machine throws.
+   */
+  public void apply(
+      final long instance, final DirectBuffer buffer, final int offset, final int length) {
+    if (!isSupported) {
+      versions.check(applicationVersion(), "instance " + instance + " of the log");
+    }
+    if (length == 0) {
+      return;
+    }
+    this.instance = instance;
+    if (ConfigurationCodec.isChange(buffer, offset, length)) {
+      applyChange(BatchReader.readChange(instance, buffer, offset, length));
+    } else {
+      reader.read(instance, buffer, offset, length, entries);
+    }
+    replies.onBatchApplied();
+  }
+
+  /**
+   * Sets the configuration of the initial state, or of a snapshot that is being restored. The state
+   * machine is not told, and its support is checked only when a value is applied: a node may skip
+   * the versions that it no longer supports by loading a snapshot.
+   */
+  public void restore(final Configuration applied) {
+    configuration = applied;
+    isSupported = versions.contains(applicationVersion());
+    invoker.applicationVersion(applicationVersion());
+  }
+
+  /** Returns the last change that was applied or restored, or else the first configuration. */
+  public Configuration configuration() {
+    return configuration;
+  }
+
+  /** Returns the active application version, as of the last applied instance. */
+  public int applicationVersion() {
+    return configuration.terms().applicationVersion();
+  }
+
+  /** Returns the application versions that the state machine supports. */
+  public SupportedVersions supportedVersions() {
+    return versions;
+  }
+
+  /**
+   * Restores the cluster time of a snapshot that the state machine and sessions were loaded from.
+   */
+  public void restore(final long timeNs) {
+    clusterTimeNs = Math.max(clusterTimeNs, timeNs);
+  }
+
+  /**
+   * Returns the first sequence number at or after {@code from} whose command was applied and whose
+   * reply the client has not confirmed, or 0 if there is none. The reply may have been evicted.
+   */
+  public long firstCached(final long sessionId, final long from) {
+    final ClientSession session = sessions.find(sessionId);
+    if (session == null) {
+      return 0;
+    }
+    final long first = Math.max(from, session.replies().confirmedThrough() + 1);
+    return session.replies().holds(first) ? first : 0;
+  }
+
+  /**
+   * Passes a cached reply to the sink again, or reports that it was evicted.
+   *
+   * @param sequence a sequence number that {@link #firstCached} returned.
+   */
+  public void resendReply(final long sessionId, final long sequence) {
+    final SessionReplies cached = sessions.find(sessionId).replies();
+    if (sequence <= cached.evictedThrough()) {
+      if (cached.wasRejected(sequence)) {
+        replies.onCommandRejected(sessionId, sequence, 0, LOST_REASON, 0, LOST_REASON.capacity());
+      } else {
+        replies.onReplyEvicted(sessionId, sequence);
+      }
+      return;
+    }
+    final SessionReplies.Reader reply = cached.read(sequence);
+    final long instance = reply.instance();
+    if (reply.isRejection()) {
+      replies.onCommandRejected(sessionId, sequence, instance, reply.payload(), 0, reply.length());
+    } else if (reply.length() > invoker.maxReplyLength()) {
+      replies.onReplyTooLong(sessionId, sequence, invoker.maxReplyLength());
+    } else {
+      replies.onReply(sessionId, sequence, instance, reply.payload(), 0, reply.length());
+    }
+  }
+
+  /** Returns the instance that is being applied. */
+  public long instance() {
+    return instance;
+  }
+
+  /** Returns the sessions as of the last applied entry. */
+  public SessionTable sessions() {
+    return sessions;
+  }
+
+  /**
+   * Returns the sessions and timers as of the last applied entry. The caller may change them only
+   * to load a snapshot.
+   */
+  public SystemState systemState() {
+    return systemState;
+  }
+
+  /**
+   * Returns a hash of all replicated state: the state machine and the {@link SystemState}. The cost
+   * is that of hashing both.
+   */
+  public long stateHash() {
+    return stateHash(stateMachine.stateHash(), systemState.hash());
+  }
+
+  /**
+   * Combines two hashes as {@link #stateHash()} does, for state that is saved or loaded elsewhere.
+   */
+  public static long stateHash(final long stateMachineHash, final long systemStateHash) {
+    return stateMachineHash * 31 + systemStateHash;
+  }
+
+  /**
+   * Returns the cluster time of the last applied entry, in nanoseconds since 1970-01-01T00:00:00Z,
+   * or 0 if there is none.
+   */
+  public long clusterTimeNs() {
+    return clusterTimeNs;
+  }
+
+  /** Returns the number of commands applied since the process started. */
+  public long commands() {
+    return commands;
+  }
+
+  /** Returns the number of retries of commands that had already been applied. */
+  public long deduplicated() {
+    return deduplicated;
+  }
+
+  /** Returns the number of commands skipped because an earlier command was missing. */
+  public long gaps() {
+    return gaps;
+  }
+
+  /** Returns the number of commands skipped because their session had ended. */
+  public long ofEndedSessions() {
+    return ofEndedSessions;
+  }
+
+  /** Returns the number of commands skipped because the log had a higher connection epoch. */
+  public long fenced() {
+    return fenced;
+  }
+
+  /** Returns the number of sessions that have expired. */
+  public long expired() {
+    return expired;
+  }
+
+  /** Returns the number of unconfirmed replies evicted from the cache since the process started. */
+  public long evicted() {
+    return evicted;
+  }
+
+  private void applyChange(final Configuration next) {
+    final int target = next.terms().applicationVersion();
+    versions.check(target, "instance " + instance + " of the log");
+    invoker.advanceTo(instance, clusterTimeNs);
+    int version = applicationVersion();
+    while (version < target) {
+      invoker.onVersionActivated(++version);
+    }
+    restore(next);
+  }
+
+  private void enforceReplyLimit() {
+    evicted += sessions.replyCache().enforceLimit();
+  }
+
+  private void advance(final long batchTimeNs) {
+    clusterTimeNs = Math.max(clusterTimeNs, batchTimeNs);
+    clusterTimeNs = Math.min(clusterTimeNs, MAX_CLUSTER_TIME_NS);
+    invoker.advanceTo(instance, clusterTimeNs);
+  }
+
+  private final class Entries implements EntryHandler {
+    private boolean isFenced;
+
+    @Override
+    public void onCommand(
+        final long instance,
+        final long batchTimeNs,
+        final long sessionId,
+        final long sequence,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      final ClientSession session = sessionExpecting(batchTimeNs, sessionId, sequence);
+      if (session != null) {
+        commands++;
+        invoker.onCommand(session, sequence, buffer, offset, length);
+        enforceReplyLimit();
+      }
+    }
+
+    @Override
+    public void onRejectedCommand(
+        final long instance,
+        final long batchTimeNs,
+        final long sessionId,
+        final long sequence,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      final ClientSession session = sessionExpecting(batchTimeNs, sessionId, sequence);
+      if (session != null) {
+        session.replies().add(instance, true, buffer, offset, length);
+        replies.onCommandRejected(sessionId, sequence, instance, buffer, offset, length);
+        enforceReplyLimit();
+      }
+    }
+
+    /**
+     * Returns the command's session if the command is the next one to apply. Otherwise this method
+     * handles the retry or counts the skipped command, and returns null.
+     */
+    private ClientSession sessionExpecting(
+        final long batchTimeNs, final long sessionId, final long sequence) {
+      advance(batchTimeNs);
+      final ClientSession session = sessions.find(sessionId);
+      if (session == null) {
+        ofEndedSessions++;
+        sessionListener.onSessionEnded(sessionId);
+        return null;
+      }
+      if (isFenced) {
+        fenced++;
+        return null;
+      }
+      session.onActive(clusterTimeNs);
+      final long expected = session.appliedThrough() + 1;
+      if (sequence < expected) {
+        repeat(session, sequence);
+      } else if (sequence > expected) {
+        gaps++;
+      } else {
+        session.replies().confirm(sequence - session.window());
+        return session;
+      }
+      return null;
+    }
+
+    @Override
+    public void onOrigin(final long sessionId, final long epoch, final long confirmedThrough) {
+      final ClientSession session = sessions.find(sessionId);
+      isFenced = session != null && epoch < session.epoch();
+      if (session != null && !isFenced) {
+        session.replies().confirm(confirmedThrough);
+      }
+    }
+
+    @Override
+    public void onReplyCacheLimit(final long bytes) {
+      sessions.replyCache().limit(bytes);
+      enforceReplyLimit();
+    }
+
+    @Override
+    public void onSessionOpen(
+        final long batchTimeNs,
+        final long sessionId,
+        final long clientId,
+        final long nonce,
+        final long timeoutNs,
+        final int window,
+        final int limit,
+        final String principal) {
+      advance(batchTimeNs);
+      ClientSession session = sessions.findByClient(clientId, nonce);
+      if (session == null && sessions.size() >= limit) {
+        sessionListener.onSessionRejected(clientId, nonce);
+        return;
+      }
+      final boolean isNew = session == null;
+      if (isNew) {
+        session =
+            new ClientSession(
+                sessionId,
+                clientId,
+                nonce,
+                timeoutNs,
+                window,
+                principal,
+                sessions.replyCache().open(0, 0),
+                clusterTimeNs);
+        sessions.open(session);
+      }
+      session.onActive(clusterTimeNs);
+      sessionListener.onSessionOpened(session);
+      if (isNew) {
+        invoker.onSessionOpened(session);
+      }
+    }
+
+    @Override
+    public void onSessionEvent(
+        final long batchTimeNs, final EntryKind kind, final long sessionId, final long epoch) {
+      advance(batchTimeNs);
+      final ClientSession session = sessions.find(sessionId);
+      if (session == null) {
+        sessionListener.onSessionEnded(sessionId);
+      } else if (kind == EntryKind.SESSION_KEEP_ALIVE) {
+        session.onActive(clusterTimeNs);
+        session.onEpoch(epoch);
+        sessionListener.onSessionKeepAlive(session, epoch);
+      } else if (kind == EntryKind.SESSION_CLOSE) {
+        // Like a command, a close can be chosen after another process has resumed the session.
+        if (epoch == 0 || epoch >= session.epoch()) {
+          invoker.endSession(session, SessionCloseReason.CLOSED);
+        }
+      } else if (session.hasTimedOut(clusterTimeNs)) {
+        // If the session has not timed out, one of its entries was chosen after the leader decided
+        // to expire it, and the expiry is ignored.
+        expired++;
+        invoker.endSession(session, SessionCloseReason.EXPIRED);
+      }
+    }
+
+    @Override
+    public void onTime(final long batchTimeNs) {
+      advance(batchTimeNs);
+    }
+
+    private void repeat(final ClientSession session, final long sequence) {
+      deduplicated++;
+      if (session.replies().holds(sequence)) {
+        resendReply(session.id(), sequence);
+      }
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.synod.server.internal.replica.rsm;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * Receives the reply to each command, on every node. The sink must copy a buffer's bytes before it
+ * returns.
+ */
+public interface ReplySink {
+  /**
+   * Receives the reply to a command that was just applied, or the cached reply to a retry.
+   *
+   * @param instance the instance in which the command was applied.
+   */
+  void onReply(
+      long sessionId, long sequence, long instance, DirectBuffer buffer, int offset, int length);
+
+  /**
+   * Reports that the authoriser rejected a command, so it will never be applied. A retry of the
+   * command is reported again.
+   *
+   * @param instance the instance that first recorded the rejection, or 0 if the reason was evicted.
+   * @param buffer the reason, in US-ASCII.
+   */
+  default void onCommandRejected(
+      final long sessionId,
+      final long sequence,
+      final long instance,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {}
+
+  /** Reports a retry of an applied command whose reply is no longer cached. */
+  default void onReplyEvicted(final long sessionId, final long sequence) {}
+
+  /** Reports, also for a retry, that a command was applied but its reply exceeds the limit. */
+  default void onReplyTooLong(final long sessionId, final long sequence, final int maxLength) {}
+
+  /** Reports the end of a batch, so that buffered replies can be sent. */
+  void onBatchApplied();
+}

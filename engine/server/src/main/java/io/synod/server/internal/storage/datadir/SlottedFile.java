@@ -1,0 +1,102 @@
+package io.synod.server.internal.storage.datadir;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.agrona.BitUtil;
+
+/**
+ * A small file that is overwritten in place. That takes one fdatasync, whereas a rename takes two
+ * fsyncs that both commit file system metadata.
+ *
+ * <p>The file has four slots. Writes alternate between the even and the odd slots, so the previous
+ * contents are intact whenever the host crashes. Each write fills two slots, so that one bad sector
+ * cannot bring the previous contents back. A slot holds a CRC32C of its other fields, the length of
+ * the contents, a sequence number and the contents.
+ *
+ * @param slotLength the distance between slots in bytes, a multiple of a disk block.
+ */
+record SlottedFile(Path path, int slotLength) {
+  private static final int BLOCK_LENGTH = 4096;
+  private static final int GENERATIONS = 2;
+  private static final int SLOTS = 2 * GENERATIONS;
+  private static final int LENGTH_OFFSET = Integer.BYTES;
+  private static final int SEQUENCE_OFFSET = LENGTH_OFFSET + Integer.BYTES;
+  private static final int HEADER_LENGTH = SEQUENCE_OFFSET + Long.BYTES;
+
+  /** The outcome of one write. */
+  record Revision(long sequence, ByteBuffer contents) {}
+
+  /** Returns the newest intact revision, or null if the file is missing or has none. */
+  Revision read() throws IOException {
+    if (!Files.exists(path)) {
+      return null;
+    }
+    Revision newest = null;
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      for (int slot = 0; slot < SLOTS; slot++) {
+        final Revision found = read(channel, slot);
+        if (found != null && (newest == null || found.sequence > newest.sequence)) {
+          newest = found;
+        }
+      }
+    }
+    return newest;
+  }
+
+  /** Creates or blanks the file, and syncs its directory entry. */
+  void create(final Disk disk) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      disk.write(path, channel, ByteBuffer.allocate(SLOTS * slotLength), 0);
+    }
+    disk.sync(path.getParent());
+  }
+
+  /**
+   * Writes a revision, and syncs it before returning.
+   *
+   * @param sequence one more than that of the newest revision, or the same to write that one again.
+   */
+  void write(final Disk disk, final FileChannel channel, final long sequence, final byte[] contents)
+      throws IOException {
+    // Whole blocks are written, so the kernel need not first read a block that may be unreadable.
+    final int length = BitUtil.align(HEADER_LENGTH + contents.length, BLOCK_LENGTH);
+    if (length > slotLength) {
+      throw new IllegalArgumentException(
+          "the contents exceed a slot; report a bug: file=" + path + " length=" + contents.length);
+    }
+    final ByteBuffer bytes = ByteBuffer.allocate(length);
+    bytes.putInt(0).putInt(contents.length).putLong(sequence).put(contents);
+    bytes.putInt(0, checksum(bytes, contents.length));
+    for (long slot = Math.floorMod(sequence, GENERATIONS); slot < SLOTS; slot += GENERATIONS) {
+      disk.write(path, channel, bytes.clear(), slot * slotLength);
+    }
+    disk.sync(path, channel);
+  }
+
+  /** Returns null if the slot is blank, torn or unreadable. */
+  private Revision read(final FileChannel channel, final int slot) {
+    final ByteBuffer bytes = ByteBuffer.allocate(slotLength);
+    try {
+      channel.read(bytes, (long) slot * slotLength);
+    } catch (final IOException ex) {
+      return null;
+    }
+    final int length = bytes.getInt(LENGTH_OFFSET);
+    if (length < 1
+        || length > slotLength - HEADER_LENGTH
+        || bytes.getInt(0) != checksum(bytes, length)) {
+      return null;
+    }
+    return new Revision(bytes.getLong(SEQUENCE_OFFSET), bytes.slice(HEADER_LENGTH, length));
+  }
+
+  private static int checksum(final ByteBuffer slot, final int length) {
+    return new Checksum()
+        .compute(slot.duplicate(), LENGTH_OFFSET, HEADER_LENGTH - LENGTH_OFFSET + length);
+  }
+}

@@ -1,0 +1,387 @@
+package io.synod.server.internal.storage.journal;
+
+import io.synod.api.Durability;
+import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.storage.datadir.DataDirectory;
+import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.datadir.DirectoryLock;
+import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.Host;
+import io.synod.server.internal.storage.datadir.JournalException;
+import io.synod.server.internal.storage.datadir.ManifestMembership;
+import io.synod.server.internal.storage.datadir.NodeManifest;
+import io.synod.server.internal.storage.datadir.SealFile;
+import io.synod.server.internal.storage.datadir.SyncWatermark;
+import io.synod.server.internal.storage.datadir.SyncWatermarkFile;
+import io.synod.server.internal.storage.datadir.TruncationMark;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A node's locked and validated data directory. It belongs to one node for life, and only one
+ * process may use it at a time. The checks in this class run before the manifest or any segment is
+ * modified. {@link JournalRecovery} checks the records later, and can also refuse the directory.
+ */
+public final class JournalDirectory implements AutoCloseable {
+  private final Disk disk;
+  private final Path directory;
+  private final DirectoryLock lock;
+  private final NodeManifest previous;
+  private final TruncationMark truncated;
+  private final SyncWatermark synced;
+  private final SealFile seal;
+  private final List<Segment> segments;
+  private final String bootId;
+  private NodeManifest manifest;
+
+  /** Validates a directory that the caller has locked. */
+  private JournalDirectory(
+      final JournalSettings settings, final Host host, final DirectoryLock lock)
+      throws IOException {
+    this.lock = lock;
+    disk = host.disk();
+    bootId = host.bootId();
+    directory = settings.directory();
+    previous = previous(settings, host);
+    truncated = TruncationMark.read(directory);
+    synced = previous.segment() == 0 ? SyncWatermark.NONE : SyncWatermark.read(directory);
+    checkPromiseIsKnown(directory, previous, synced, bootId);
+    segments = segments(directory, previous, truncated);
+    checkSalts(segments, previous);
+    seal = SealFile.read(directory, previous);
+    lock.checkPlace(disk);
+    deleteTruncated(segments, truncated);
+    final boolean mayHaveLostVotes =
+        previous.mayHaveLostVotes()
+            || (hasHostCrashed(previous, bootId) && previous.durability() == Durability.REPLICATED);
+    manifest = previous.started(mayHaveLostVotes, settings.application());
+    manifest.write(disk, directory);
+  }
+
+  /**
+   * Locks and validates the directory, and records a new incarnation in its manifest. The lock is
+   * held until {@link #close()}.
+   *
+   * @throws JournalException if the directory is refused.
+   */
+  static JournalDirectory open(final JournalSettings settings, final Host host) {
+    final Path directory = settings.directory();
+    try {
+      checkBootstrap(settings);
+      if (settings.bootstrap()) {
+        Directories.create(host.disk(), directory);
+      }
+      final DirectoryLock lock = DirectoryLock.take(directory);
+      try {
+        return new JournalDirectory(settings, host, lock);
+      } catch (final RuntimeException | IOException ex) {
+        lock.close();
+        throw ex;
+      }
+    } catch (final IOException | UncheckedIOException ex) {
+      throw new JournalException(
+          "the data directory cannot be opened: directory="
+              + directory
+              + " reason="
+              + Directories.reason(ex),
+          ex);
+    }
+  }
+
+  /** Returns the manifest as the previous incarnation left it. */
+  NodeManifest previous() {
+    return previous;
+  }
+
+  NodeManifest manifest() {
+    return manifest;
+  }
+
+  /** Replaces the manifest. It records the seal's number too, which exposes an outdated seal. */
+  void manifest(final NodeManifest changed) {
+    final NodeManifest next = changed.with(changed.membership().withSealed(seal.durableNumber()));
+    next.write(disk, directory);
+    manifest = next;
+  }
+
+  SealFile seal() {
+    return seal;
+  }
+
+  /** Returns the mark that says where the journal starts. */
+  TruncationMark truncated() {
+    return truncated;
+  }
+
+  /** Returns the sync watermark that was found at start-up. */
+  SyncWatermark synced() {
+    return synced;
+  }
+
+  /**
+   * Whether the sync watermark is unreadable or covers records that recovery did not find. This is
+   * false after a clean shutdown, because the manifest then identifies the lost records more
+   * precisely.
+   */
+  boolean isSyncedLost(final long nextRecord) {
+    return !previous.isCleanShutdown() && (!synced.isKnown() || synced.position() >= nextRecord);
+  }
+
+  /**
+   * Whether compaction has deleted the segment that the manifest names as synced. If so, no
+   * remaining segment is guaranteed to have reached the disk.
+   */
+  boolean isTruncatedAfterManifest() {
+    return truncated.isBehind(previous);
+  }
+
+  /** Whether a host crash at DURABLE may have left an unsynced, torn tail. */
+  boolean mayEndInPieces() {
+    return hasHostCrashed(previous, bootId) && previous.durability() == Durability.DURABLE;
+  }
+
+  /** Whether the page cache may hold records that a killed process appended but did not sync. */
+  boolean mayHoldUnsyncedMemory() {
+    // If a boot id is unknown, recovery must be right both with and without a reboot.
+    return !previous.isCleanShutdown()
+        && (previous.bootId().equals(bootId)
+            || previous.bootId().equals(Host.UNKNOWN_BOOT_ID)
+            || bootId.equals(Host.UNKNOWN_BOOT_ID));
+  }
+
+  /**
+   * At REPLICATED, a recent promise may be on disk only in the sync watermark. If that is
+   * unreadable after a host crash, the promise may be lost.
+   */
+  private static void checkPromiseIsKnown(
+      final Path directory,
+      final NodeManifest previous,
+      final SyncWatermark synced,
+      final String bootId) {
+    if (hasHostCrashed(previous, bootId)
+        && previous.durability() == Durability.REPLICATED
+        && !synced.isKnown()) {
+      throw new JournalException(
+          "the host crashed and the sync watermark is corrupt or missing, so the node's"
+              + " last promise is unknown; the node must not vote again under the same id; "
+              + Remedies.replace(previous.nodeId())
+              + ": file="
+              + directory.resolve(SyncWatermark.FILE_NAME));
+    }
+  }
+
+  /**
+   * Records in the manifest that the recovered segments and this incarnation's first are synced.
+   */
+  void opened(final Durability durability, final long segment) {
+    manifest(manifest.opened(bootId, durability, segment));
+  }
+
+  /** Opens the sync watermark file, and creates it if it is missing. */
+  SyncWatermarkFile openSyncWatermark() throws IOException {
+    return new SyncWatermarkFile(disk, directory, synced);
+  }
+
+  /** Returns the segments of all earlier incarnations, oldest first. */
+  List<Segment> segments() {
+    return segments;
+  }
+
+  /** Creates the directory for the segments of this incarnation. */
+  Path createIncarnation() throws IOException {
+    final Path incarnation =
+        directory
+            .resolve(DataDirectory.SEGMENTS)
+            .resolve(String.format(Locale.ROOT, "%019d", manifest.incarnation()));
+    Directories.create(disk, incarnation);
+    return incarnation;
+  }
+
+  @Override
+  public void close() {
+    lock.close();
+  }
+
+  private static void checkBootstrap(final JournalSettings settings) throws IOException {
+    final Path directory = settings.directory();
+    final boolean hasIdentity = Files.exists(directory.resolve(NodeManifest.FILE_NAME));
+    if (settings.bootstrap() && hasIdentity) {
+      throw new JournalException(
+          "bootstrap=true, but the data directory "
+              + directory
+              + " already holds data; set bootstrap=false, or use an empty directory for a"
+              + " new cluster");
+    }
+    if (hasIdentity) {
+      return;
+    }
+    DataDirectory.checkEmpty(directory, settings.nodeId());
+    if (!settings.bootstrap()) {
+      throw new JournalException(
+          "the data directory "
+              + directory
+              + " is empty; check data.dir. Set bootstrap=true only for the first start of a new"
+              + " cluster. A node that lost its disk must not vote again under the same id: "
+              + Remedies.replace(settings.nodeId()));
+    }
+  }
+
+  private static NodeManifest previous(final JournalSettings settings, final Host host)
+      throws IOException {
+    if (settings.bootstrap()) {
+      checkBootstrap(settings);
+      return new NodeManifest(
+          settings.clusterId(),
+          settings.nodeId(),
+          ManifestMembership.create(settings.enrollment(), host.salts().getAsLong()),
+          host.salts().getAsLong(),
+          0,
+          host.bootId(),
+          settings.durability(),
+          false,
+          0,
+          true,
+          1,
+          0,
+          0,
+          settings.application());
+    }
+    final Path directory = settings.directory();
+    final NodeManifest previous = NodeManifest.read(directory);
+    checkOwner(settings, previous);
+    checkRestored(directory, previous);
+    return previous;
+  }
+
+  private static void checkOwner(final JournalSettings settings, final NodeManifest previous) {
+    final Path directory = settings.directory();
+    DataDirectory.checkOwner(
+        directory,
+        previous.clusterId(),
+        previous.nodeId(),
+        settings.clusterId(),
+        settings.nodeId());
+    if (!previous.application().isEmpty()
+        && !previous.application().equals(settings.application())) {
+      throw new JournalException(
+          String.format(
+              Locale.ROOT,
+              "the data directory %s belongs to application %s, but this node runs %s: run %2$s (with"
+                  + " --class-path if it is in your own jar), or use another data.dir. If only the"
+                  + " name has changed, pass --application %2$s=CLASS, or set application.name=%2$s"
+                  + " in an embedded node",
+              directory,
+              previous.application(),
+              settings.application()));
+    }
+  }
+
+  private static void checkRestored(final Path directory, final NodeManifest previous)
+      throws IOException {
+    for (final Path incarnation : DataDirectory.incarnations(directory)) {
+      if (DataDirectory.incarnationOf(incarnation) > previous.incarnation()) {
+        throw new JournalException(
+            "the data directory "
+                + directory
+                + " has segments that are newer than its manifest, so it was partly restored"
+                + " from an older copy; the node must not vote with these files; "
+                + Remedies.replace(previous.nodeId())
+                + ": incarnation="
+                + previous.incarnation()
+                + " segments="
+                + incarnation);
+      }
+    }
+  }
+
+  /**
+   * Runs the start-up checks of the segment files without locking or modifying the directory.
+   *
+   * @throws JournalException if a start would refuse the directory, for example because a segment
+   *     is missing or comes from another copy.
+   */
+  public static void check(
+      final Path directory,
+      final NodeManifest manifest,
+      final TruncationMark truncated,
+      final SyncWatermark synced)
+      throws IOException {
+    checkPromiseIsKnown(directory, manifest, synced, Host.systemBootId());
+    checkRestored(directory, manifest);
+    segments(directory, manifest, truncated);
+    SealFile.read(directory, manifest);
+  }
+
+  static boolean hasHostCrashed(final NodeManifest previous, final String bootId) {
+    return !previous.isCleanShutdown() && Host.mayHaveRebooted(previous.bootId(), bootId);
+  }
+
+  private static List<Segment> segments(
+      final Path directory, final NodeManifest previous, final TruncationMark truncated)
+      throws IOException {
+    final List<Segment> segments = new ArrayList<>();
+    for (final Path file : DataDirectory.segmentFiles(directory)) {
+      final long number = SegmentCycle.segmentOf(file);
+      final long incarnation = DataDirectory.incarnationOf(file.getParent());
+      segments.add(new Segment(number, incarnation, previous.salt(), file, new BlockIndex(0)));
+    }
+    segments.sort(Comparator.comparingLong(Segment::number));
+    long last = 0;
+    for (final Segment segment : segments) {
+      if (segment.number() == last) {
+        throw new JournalException(
+            "two files have the same segment number, so files of two data directories were"
+                + " mixed; remove the foreign file: segment="
+                + last
+                + " file="
+                + segment.file());
+      }
+      last = segment.number();
+    }
+    if (last < previous.segment() && !truncated.isBehind(previous)) {
+      throw new JournalException(
+          "the newest segments are missing, so the node's last promise is unknown; put the"
+              + " files back, or "
+              + Remedies.replace(previous.nodeId())
+              + ": directory="
+              + directory
+              + " newestSegment="
+              + last
+              + " lastKnown="
+              + previous.segment());
+    }
+    return segments;
+  }
+
+  private static void checkSalts(final List<Segment> segments, final NodeManifest manifest)
+      throws IOException {
+    for (final Segment segment : segments) {
+      final SegmentOwner owner = SegmentOwner.read(segment.file());
+      if (owner != null && owner.salt() != manifest.salt()) {
+        throw new JournalException(
+            "a segment belongs to another data directory; remove the foreign file. If it has replaced"
+                + " one of this node's, "
+                + Remedies.replace(manifest.nodeId())
+                + ": file="
+                + segment.file()
+                + " "
+                + owner);
+      }
+    }
+  }
+
+  /** Finishes a compaction that a crash interrupted, by deleting the segments below the mark. */
+  private static void deleteTruncated(final List<Segment> segments, final TruncationMark truncated)
+      throws IOException {
+    final List<Segment> old =
+        segments.stream().filter(each -> each.number() < truncated.firstSegment()).toList();
+    segments.removeAll(old);
+    Truncation.delete(old.stream().map(Segment::file).toList());
+  }
+}

@@ -1,0 +1,83 @@
+package io.synod.server.internal.storage.journal;
+
+import io.synod.paxos.VoteRanges;
+import io.synod.server.internal.storage.datadir.JournalException;
+import io.synod.server.internal.storage.datadir.TruncationMark;
+
+/** The mutable summary of all records so far. The header of each new record repeats most of it. */
+final class JournalState {
+  /** The number of the next record. */
+  long nextRecord = 1;
+
+  /** The instance of the last record. */
+  long lastInstance;
+
+  /** The ballot of the last record. */
+  long lastBallot;
+
+  /** The highest instance of all records. */
+  long highestInstance;
+
+  /** The highest ballot promised. */
+  long promised;
+
+  /** Every instance up to and including this one is chosen. */
+  long chosenThrough;
+
+  /** The number of the effective configuration. */
+  int configuration = 1;
+
+  /** The number of the last synced record. */
+  long syncedThrough;
+
+  /** The instances whose newest record is corrupt or may have been lost. */
+  final VoteRanges faulty = new VoteRanges();
+
+  boolean isFaulty(final long instance) {
+    if (faulty.size() == 0) {
+      return false;
+    }
+    final int index = faulty.indexOf(instance);
+    return index >= 0 && faulty.state(index) == VoteRanges.FAULTY;
+  }
+
+  /** Initializes the state for a journal whose oldest segments were deleted. */
+  void begin(final TruncationMark mark) {
+    nextRecord = mark.firstRecord();
+    highestInstance = mark.through();
+    chosenThrough = mark.through();
+    promised = mark.promised();
+    if (mark.through() > 0) {
+      faulty.record(1, mark.through(), mark.promised(), VoteRanges.FAULTY);
+    }
+  }
+
+  /** Whether any instance above the given one is faulty. */
+  boolean isFaultyAbove(final long instance) {
+    for (int i = faulty.size() - 1; i >= 0 && faulty.last(i) > instance; i--) {
+      if (faulty.state(i) == VoteRanges.FAULTY) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Clears an instance's faulty state, because a newer, intact record supersedes the corrupt one.
+   */
+  void repaired(final long instance) {
+    if (isFaulty(instance)) {
+      faulty.record(instance, 0, VoteRanges.VOTE);
+    }
+  }
+
+  /** Refuses files whose record numbers would overflow, and so break the journal's invariants. */
+  void checkRecovered() {
+    if (nextRecord < 1 || nextRecord > Long.MAX_VALUE / 2) {
+      throw new JournalException(
+          "the journal has valid checksums but an impossible record number; report a bug:"
+              + " nextRecord="
+              + nextRecord);
+    }
+  }
+}

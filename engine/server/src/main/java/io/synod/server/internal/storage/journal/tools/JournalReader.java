@@ -1,0 +1,535 @@
+package io.synod.server.internal.storage.journal.tools;
+
+import io.synod.codec.journal.RecordDecoder;
+import io.synod.codec.journal.SegmentHeaderDecoder;
+import io.synod.paxos.ValueView;
+import io.synod.server.internal.storage.datadir.DataDirectory;
+import io.synod.server.internal.storage.datadir.Fallocate;
+import io.synod.server.internal.storage.datadir.JournalException;
+import io.synod.server.internal.storage.datadir.NodeManifest;
+import io.synod.server.internal.storage.datadir.StoredMembership;
+import io.synod.server.internal.storage.datadir.SyncWatermark;
+import io.synod.server.internal.storage.datadir.TruncationMark;
+import io.synod.server.internal.storage.journal.BlockIndex;
+import io.synod.server.internal.storage.journal.JournalDirectory;
+import io.synod.server.internal.storage.journal.RecordKind;
+import io.synod.server.internal.storage.journal.RecordView;
+import io.synod.server.internal.storage.journal.RedoFile;
+import io.synod.server.internal.storage.journal.RequiredJvmFlags;
+import io.synod.server.internal.storage.journal.Segment;
+import io.synod.server.internal.storage.journal.SegmentCycle;
+import io.synod.server.internal.storage.journal.SegmentMaps;
+import io.synod.server.internal.storage.journal.SegmentMemory;
+import io.synod.server.internal.storage.journal.SegmentOwner;
+import io.synod.server.internal.storage.journal.SegmentScanner;
+import io.synod.server.internal.storage.journal.tools.JournalCorruption.Kind;
+import io.synod.server.internal.node.runtime.NativeLibraries;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Reads a data directory for the offline tools, such as {@code synod journal verify}. It takes no
+ * lock and writes nothing, so the node may be running. Unlike a node, it reports corruption and
+ * continues. Records that a running node appends during the read may or may not be seen.
+ */
+public final class JournalReader implements AutoCloseable {
+  private static final long UNKNOWN = -1;
+  private static final int PROGRESS_MASK = (1 << 14) - 1;
+
+  private final List<Segment> segments = new ArrayList<>();
+  private final List<Long> ends = new ArrayList<>();
+  private final List<JournalCorruption> found = new ArrayList<>();
+  private final SegmentMaps maps = new SegmentMaps();
+  private final SegmentMaps valueMaps = new SegmentMaps();
+  private final SegmentScanner scanner = new SegmentScanner();
+  private final RecordView value = new RecordView();
+  private final JournalRecord visited = new JournalRecord();
+  private final Path directory;
+  private final NodeManifest manifest;
+  private final TruncationMark truncated;
+  private final SyncWatermark synced;
+  private final long totalBytes;
+  private JournalVisitor visitor;
+  private long readBytes;
+  private Long salt;
+  private long clusterId;
+  private int nodeId = (int) UNKNOWN;
+  private long nextRecord;
+  private boolean isForeign;
+
+  /**
+   * Lists the segments of a data directory.
+   *
+   * @throws JournalException if the path is not a data directory or cannot be read.
+   */
+  public JournalReader(final Path directory) {
+    RequiredJvmFlags.check();
+    NativeLibraries.load();
+    this.directory = directory;
+    try {
+      if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
+        throw new JournalException("the directory cannot be read: permission denied: " + directory);
+      }
+      if (!Files.isDirectory(directory.resolve(DataDirectory.SEGMENTS))
+          && !Files.exists(directory.resolve(NodeManifest.FILE_NAME))) {
+        throw new JournalException(
+            "not a data directory: it has neither a manifest nor segments: directory=" + directory);
+      }
+      manifest = readManifest();
+      truncated = TruncationMark.read(directory);
+      synced = SyncWatermark.read(directory);
+      long total = 0;
+      DataDirectory.segmentFiles(directory).forEach(this::addSegment);
+      findRefusal();
+      // A node that crashed during compaction leaves obsolete segments.
+      segments.removeIf(segment -> segment.number() < truncated.firstSegment());
+      segments.sort(Comparator.comparingLong(Segment::number));
+      segments.replaceAll(this::withKnownSalt);
+      removeDuplicates();
+      removeBlankEnd();
+      for (final Segment segment : segments) {
+        final long end = Math.min(Files.size(segment.file()), Fallocate.endOfData(segment.file()));
+        ends.add(end);
+        total += end;
+      }
+      totalBytes = total;
+    } catch (final IOException | UncheckedIOException ex) {
+      throw new JournalException(
+          "the data directory cannot be read: directory="
+              + directory
+              + " reason="
+              + ex.getMessage(),
+          ex);
+    }
+  }
+
+  /** Returns the segment files, oldest first. */
+  public List<Path> files() {
+    return segments.stream().map(Segment::file).toList();
+  }
+
+  /** Returns the total length of the segments in bytes, without their unwritten space. */
+  public long totalBytes() {
+    return totalBytes;
+  }
+
+  /** Returns the cluster id and node id as text, as far as they are known from the data read. */
+  public String owner() {
+    return manifest == null && nodeId == UNKNOWN
+        ? "unknown"
+        : "clusterId=" + clusterId + " nodeId=" + nodeId;
+  }
+
+  /** Returns the application's name, or an empty string if the directory does not record one. */
+  public String application() {
+    return manifest == null ? "" : manifest.application();
+  }
+
+  /** Whether the last incarnation shut down cleanly. This is false while the node is running. */
+  private boolean isCleanShutdown() {
+    return manifest != null && manifest.isCleanShutdown();
+  }
+
+  /**
+   * Whether the node's next start will replay a redo log, which may restore records that appear to
+   * be missing. This is true if there is a redo log and the last shutdown was not clean.
+   */
+  public boolean hasRedoLog() {
+    return manifest != null
+        && !manifest.isCleanShutdown()
+        && Files.exists(directory.resolve(RedoFile.FILE_NAME));
+  }
+
+  /** Passes every record and every problem to the visitor, in journal order. */
+  public void read(final JournalVisitor newVisitor) {
+    visitor = newVisitor;
+    nextRecord = truncated.firstRecord();
+    readBytes = 0;
+    found.forEach(visitor::onCorruption);
+    boolean isWanted = true;
+    for (int i = 0; i < segments.size() && isWanted; i++) {
+      isWanted = readSegment(i);
+      readBytes += ends.get(i);
+      visitor.onProgress(readBytes, totalBytes);
+    }
+    if (isWanted && !segments.isEmpty()) {
+      lostBefore(
+          segments.size() - 1, isCleanShutdown() ? manifest.nextRecord() : synced.position() + 1);
+    }
+  }
+
+  /**
+   * Wraps a view around the value of a record that was visited earlier.
+   *
+   * @param place the record's {@link JournalRecord#place()}.
+   * @param view receives the value, which is valid until the next call.
+   * @return false if the record is no longer intact.
+   */
+  public boolean value(final long place, final ValueView view) {
+    final SegmentMemory memory = valueMaps.map(segments.get(JournalRecord.segmentIndex(place)));
+    if (!value.tryWrap(memory, JournalRecord.offset(place), memory.capacity())
+        || !value.isBodyIntact()) {
+      return false;
+    }
+    view.wrap(memory.buffer(), value.valueOffset(), value.valueLength());
+    return true;
+  }
+
+  @Override
+  public void close() {
+    maps.close();
+    valueMaps.close();
+  }
+
+  private boolean readSegment(final int index) {
+    final Segment segment = segments.get(index);
+    try {
+      return walk(index, segment, maps.map(segment));
+    } catch (final JournalException ex) {
+      final boolean isMissing = !Files.isReadable(segment.file());
+      report(
+          isMissing ? Kind.UNREADABLE : Kind.NEWER, segment, scanner.position(), ex.getMessage());
+    } catch (final InternalError ex) {
+      // The JVM reports SIGBUS this way: the disk could not read a mapped page.
+      report(Kind.UNREADABLE, segment, scanner.position(), "the disk cannot read these bytes");
+    }
+    return true;
+  }
+
+  private boolean walk(final int index, final Segment segment, final SegmentMemory memory) {
+    final long successor = successor(index);
+    final int end = (int) Math.min(memory.capacity(), ends.get(index));
+    boolean isWanted = true;
+    boolean isAtEnd = false;
+    isForeign = false;
+    scanner.wrap(memory, 0, end);
+    while (isWanted && !isAtEnd && !isForeign) {
+      final int at = scanner.position();
+      final SegmentScanner.Found next = scanner.next();
+      if (next == SegmentScanner.Found.RECORD) {
+        isWanted = onRecord(index, segment, memory, at);
+      } else if (successor > 0 && nextRecord == successor) {
+        isAtEnd = true;
+      } else {
+        final int corruptAt = scanner.position();
+        isAtEnd = !resync(segment, successor);
+        if (isAtEnd) {
+          onEnd(index, segment, corruptAt, next);
+        } else if (next == SegmentScanner.Found.END
+            && isAppendedMeanwhile(memory, corruptAt, end)) {
+          scanner.wrap(memory, corruptAt, end);
+        } else {
+          if (next == SegmentScanner.Found.CORRUPTION) {
+            report(
+                Kind.FRAME,
+                segment,
+                corruptAt,
+                (scanner.record().offset() - corruptAt) + " bytes are not a valid record");
+          }
+          isWanted = onRecord(index, segment, memory, corruptAt);
+        }
+      }
+    }
+    if (isWanted && successor > 0) {
+      lostBefore(index, successor);
+    }
+    return isWanted;
+  }
+
+  /** Finds the next record that recovery would accept. */
+  private boolean resync(final Segment segment, final long successor) {
+    while (scanner.resync()) {
+      final RecordDecoder record = scanner.record().record();
+      if (record.incarnation() == segment.incarnation()
+          && record.recordNumber() >= nextRecord
+          && (successor < 0 || record.recordNumber() < successor)
+          && (scanner.isCommitted() || scanner.record().isBodyIntact())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether a running node has appended at an offset that was empty a moment ago. */
+  private boolean isAppendedMeanwhile(final SegmentMemory memory, final int at, final int end) {
+    if (scanner.record().record().recordNumber() == nextRecord) {
+      return false;
+    }
+    final SegmentScanner again = new SegmentScanner();
+    again.wrap(memory, at, end);
+    return again.next() == SegmentScanner.Found.RECORD;
+  }
+
+  private void onEnd(
+      final int index, final Segment segment, final int at, final SegmentScanner.Found next) {
+    if (next == SegmentScanner.Found.CORRUPTION) {
+      final boolean isTorn = index == segments.size() - 1 && !isCleanShutdown();
+      report(
+          isTorn ? Kind.TORN : Kind.FRAME,
+          segment,
+          at,
+          "invalid data, with no record after it in this file");
+    }
+  }
+
+  private boolean onRecord(
+      final int index, final Segment segment, final SegmentMemory memory, final int at) {
+    final RecordView view = scanner.record();
+    final RecordDecoder record = view.record();
+    final long number = record.recordNumber();
+    if (record.incarnation() != segment.incarnation() || number < nextRecord) {
+      report(
+          Kind.FOREIGN,
+          segment,
+          view.offset(),
+          "a record is out of sequence or from another incarnation: recordNumber="
+              + number
+              + " expected="
+              + nextRecord
+              + " incarnation="
+              + record.incarnation());
+      return true;
+    }
+    if (number > nextRecord) {
+      if (isTruncatedMeanwhile(segment)) {
+        isForeign = true;
+        return true;
+      }
+      report(Kind.LOST, segment, at, lost(nextRecord, number - 1));
+    }
+    nextRecord = number + 1;
+    visited.wrap(segment, index, memory, view);
+    if (!visited.isIntact()) {
+      report(
+          Kind.BODY,
+          segment,
+          view.offset(),
+          "the body of record " + number + " is corrupt, instance=" + record.instance());
+    } else if (visited.kind() == RecordKind.SEGMENT && !isOwn(segment, view)) {
+      isForeign = true;
+      nextRecord = number;
+      return true;
+    }
+    if ((number & PROGRESS_MASK) == 0) {
+      visitor.onProgress(readBytes + view.offset(), totalBytes);
+    }
+    return visitor.onRecord(visited);
+  }
+
+  private boolean isOwn(final Segment segment, final RecordView view) {
+    if (view.bodyLength() < RecordView.SEGMENT_BODY_LENGTH) {
+      report(Kind.BODY, segment, view.offset(), "the segment's header is too short");
+      return true;
+    }
+    final SegmentHeaderDecoder header = view.segmentHeader();
+    if (nodeId == UNKNOWN) {
+      clusterId = header.clusterId();
+      nodeId = header.nodeId();
+    }
+    if (header.clusterId() == clusterId
+        && header.nodeId() == nodeId
+        && header.segment() == segment.number()
+        && (manifest == null || segment.salt() == manifest.salt())) {
+      return true;
+    }
+    report(
+        Kind.FOREIGN,
+        segment,
+        view.offset(),
+        "the segment belongs to another data directory or has the wrong name: clusterId="
+            + header.clusterId()
+            + " nodeId="
+            + header.nodeId()
+            + " segment="
+            + header.segment());
+    return false;
+  }
+
+  /** Returns the number of the first record after a segment, or less than 1 if it is unknown. */
+  private long successor(final int index) {
+    if (isCleanShutdown() && segments.get(index).number() == manifest.segment()) {
+      return manifest.nextRecord();
+    }
+    if (index + 1 == segments.size()) {
+      return UNKNOWN;
+    }
+    try {
+      return scanner.firstRecordNumber(maps.map(segments.get(index + 1)));
+    } catch (final JournalException | InternalError ex) {
+      // The problem is reported when that segment is read.
+      return UNKNOWN;
+    }
+  }
+
+  private void lostBefore(final int index, final long successor) {
+    if (nextRecord < successor) {
+      final Segment segment = segments.get(index);
+      final boolean isSegmentMissing =
+          index + 1 < segments.size() && segments.get(index + 1).number() > segment.number() + 1;
+      report(
+          Kind.LOST,
+          segment,
+          Math.min(scanner.position(), ends.get(index)),
+          lost(nextRecord, successor - 1)
+              + (isSegmentMissing
+                  ? ", with segments "
+                      + (segment.number() + 1)
+                      + " to "
+                      + (segments.get(index + 1).number() - 1)
+                  : ""));
+      nextRecord = successor;
+    }
+  }
+
+  private static String lost(final long first, final long last) {
+    return first == last
+        ? "record " + first + " is missing"
+        : "records " + first + " to " + last + " are missing";
+  }
+
+  private NodeManifest readManifest() {
+    StoredMembership.requireKnownFormat(directory);
+    final Path file = directory.resolve(NodeManifest.FILE_NAME);
+    try {
+      final NodeManifest read = NodeManifest.read(directory);
+      clusterId = read.clusterId();
+      nodeId = read.nodeId();
+      salt = read.salt();
+      return read;
+    } catch (final JournalException ex) {
+      if (ex.getCause() instanceof AccessDeniedException) {
+        throw ex;
+      }
+      found.add(
+          new JournalCorruption(
+              Kind.MANIFEST,
+              file,
+              0,
+              Files.exists(file) ? ex.getMessage() : "the file is missing"));
+      return null;
+    }
+  }
+
+  /**
+   * Reports a directory that a node would refuse, which can happen even if every record is intact.
+   */
+  private void findRefusal() throws IOException {
+    if (manifest != null && found.isEmpty()) {
+      try {
+        JournalDirectory.check(directory, manifest, truncated, synced);
+      } catch (final JournalException ex) {
+        found.add(
+            new JournalCorruption(
+                Kind.MANIFEST,
+                directory.resolve(NodeManifest.FILE_NAME),
+                0,
+                "the node would refuse to start: " + ex.getMessage()));
+      }
+    }
+  }
+
+  private void addSegment(final Path file) {
+    try {
+      final long number = SegmentCycle.segmentOf(file);
+      final long incarnation = DataDirectory.incarnationOf(file.getParent());
+      segments.add(new Segment(number, incarnation, saltOf(file), file, new BlockIndex(0)));
+    } catch (final JournalException ex) {
+      found.add(
+          new JournalCorruption(
+              Kind.FOREIGN, file, 0, "the file name is not a valid segment name"));
+    }
+  }
+
+  /** A foreign segment is read with its own salt, so that its header can be reported. */
+  private long saltOf(final Path file) {
+    try {
+      final SegmentOwner owner = SegmentOwner.read(file);
+      if (owner != null) {
+        salt = salt == null ? Long.valueOf(owner.salt()) : salt;
+        return owner.salt();
+      }
+    } catch (final IOException | JournalException ex) {
+      // The problem is reported when the segment is read.
+    }
+    return UNKNOWN;
+  }
+
+  /** A segment whose header is corrupt is read with the directory's salt. */
+  private Segment withKnownSalt(final Segment segment) {
+    if (segment.salt() != UNKNOWN) {
+      return segment;
+    }
+    // If no salt is known, no record can be told from a value, so none must match.
+    final long known = salt == null ? new SecureRandom().nextLong() : salt;
+    return new Segment(
+        segment.number(), segment.incarnation(), known, segment.file(), segment.index());
+  }
+
+  private void removeDuplicates() {
+    for (int i = segments.size() - 1; i > 0; i--) {
+      if (segments.get(i).number() == segments.get(i - 1).number()) {
+        found.add(
+            new JournalCorruption(
+                Kind.FOREIGN,
+                segments.get(i).file(),
+                0,
+                "another file has the same segment number: " + segments.get(i - 1).file()));
+        segments.remove(i);
+      }
+    }
+  }
+
+  /**
+   * Drops trailing segments that a running node has only preallocated. This happens before the
+   * scan, so that records appended during the scan do not look like a gap.
+   */
+  private void removeBlankEnd() {
+    int last = segments.size() - 1;
+    while (last > 0 && !isCleanShutdown() && isBlank(last)) {
+      segments.remove(last--);
+    }
+  }
+
+  private boolean isBlank(final int index) {
+    try {
+      final SegmentMemory memory = maps.map(segments.get(index));
+      scanner.wrap(memory, 0, memory.capacity());
+      return memory.capacity() > 0 && scanner.next() == SegmentScanner.Found.END && !isUsed(index);
+    } catch (final JournalException | InternalError ex) {
+      // The problem is reported when that segment is read.
+      return false;
+    }
+  }
+
+  private boolean isUsed(final int index) {
+    try {
+      scanner.wrap(
+          maps.map(segments.get(index)),
+          0,
+          (int) Math.min(Integer.MAX_VALUE, Fallocate.endOfData(segments.get(index).file())));
+      return scanner.resync();
+    } catch (final IOException ex) {
+      return true;
+    }
+  }
+
+  /** Whether a running node has compacted this segment away and may be recycling its file. */
+  private boolean isTruncatedMeanwhile(final Segment segment) {
+    return TruncationMark.read(directory).firstSegment() > segment.number();
+  }
+
+  private void report(
+      final Kind kind, final Segment segment, final long at, final String description) {
+    if (isTruncatedMeanwhile(segment)) {
+      return;
+    }
+    visitor.onCorruption(new JournalCorruption(kind, segment.file(), at, description));
+  }
+}

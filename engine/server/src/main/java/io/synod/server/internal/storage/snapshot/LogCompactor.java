@@ -1,0 +1,194 @@
+package io.synod.server.internal.storage.snapshot;
+
+import io.synod.paxos.Replica;
+import io.synod.server.internal.storage.journal.LogStore;
+import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.Worker;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Deletes the log prefix that snapshots cover, and detects when the journal needs a newer snapshot
+ * to free space. Truncations run one at a time, because each rewrites the mark that says where the
+ * journal starts. A failed deletion is retried, or its files would occupy the disk until the next
+ * start.
+ */
+final class LogCompactor {
+  /** Retries and the out-of-space timeout wait this many retry intervals. */
+  private static final int TIMEOUT_MULTIPLIER = 10;
+
+  /** The journal may grow by this much, plus twice the snapshot's length, for a peer's sake. */
+  static final long MIN_RETAINED_BYTES = 1L << 30;
+
+  private final LongSupplier journalBytes;
+  private final Supplier<String> outOfSpaceReason;
+  private final LongFunction<LogStore.Deletion> truncations;
+  private final Replica replica;
+  private final Worker worker;
+  private final ErrorLog log;
+  private final long timeoutNs;
+  private final int kept;
+
+  private long coveredThrough;
+  private long maxRetainedBytes;
+
+  /** The journal's size when it last held nothing back for a peer. */
+  private long bytesBeforeRetention;
+
+  private long truncatedThrough;
+  private long triedThrough;
+  private long triedNs;
+  private long bytesAtNewest;
+  private long spaceCheckNs;
+  private boolean isOutOfSpace;
+  private int snapshotsWhileOutOfSpace;
+
+  /** The released segments that are not deleted yet, or null if there are none. */
+  private LogStore.Deletion pendingDeletion;
+
+  private boolean isDeleting;
+  private boolean hasFailed;
+
+  LogCompactor(
+      final LongSupplier journalBytes,
+      final Supplier<String> outOfSpaceReason,
+      final LongFunction<LogStore.Deletion> truncations,
+      final Replica replica,
+      final Worker worker,
+      final ErrorLog log,
+      final long retryNs,
+      final int kept) {
+    this.journalBytes = journalBytes;
+    this.outOfSpaceReason = outOfSpaceReason;
+    this.truncations = truncations;
+    this.replica = replica;
+    this.worker = worker;
+    this.log = log;
+    this.kept = kept;
+    timeoutNs = TIMEOUT_MULTIPLIER * retryNs;
+  }
+
+  /**
+   * Handles a new snapshot, after which this node no longer needs the log through the given
+   * instance.
+   *
+   * @param length the snapshot's length in bytes.
+   */
+  void onNewest(final long coveredThrough, final long length) {
+    this.coveredThrough = coveredThrough;
+    maxRetainedBytes = MIN_RETAINED_BYTES + 2 * length;
+    bytesAtNewest = journalBytes.getAsLong();
+    snapshotsWhileOutOfSpace++;
+  }
+
+  /**
+   * Handles an operator's snapshot request. If the journal is out of space, the log is truncated
+   * through the newest snapshot, because no later snapshot may ever be taken. The older snapshots
+   * are then useless as a fallback, so a segment that is merely late does not justify this.
+   */
+  void freeSpace(final long newest) {
+    if (!replica.status().hasCapacity() && !outOfSpaceReason.get().isEmpty()) {
+      coveredThrough = newest;
+    }
+  }
+
+  /**
+   * Whether the journal has been out of space for longer than a late segment would explain. This
+   * turns false once as many new snapshots have arrived as are retained. More would free nothing,
+   * and installing each uses some of the space that is reserved for promises.
+   */
+  boolean needsSnapshot() {
+    return isOutOfSpace && snapshotsWhileOutOfSpace < kept;
+  }
+
+  /** Returns the growth of the journal since the newest snapshot, in bytes. */
+  long bytesSinceNewest() {
+    return journalBytes.getAsLong() - bytesAtNewest;
+  }
+
+  /**
+   * Truncates the log if that is due.
+   *
+   * @param neededAfter the instance after which a peer needs the log, or {@link LogRetention#NONE}.
+   */
+  void doSlowWork(final long neededAfter, final long nowNs) {
+    if (replica.status().hasCapacity()) {
+      spaceCheckNs = nowNs;
+      snapshotsWhileOutOfSpace = 0;
+    }
+    isOutOfSpace = nowNs - spaceCheckNs >= timeoutNs;
+    final long through = limit(neededAfter);
+    final boolean isWaiting = through == triedThrough && nowNs - triedNs < timeoutNs;
+    if (isDeleting || isWaiting || (pendingDeletion == null && !truncate(through))) {
+      return;
+    }
+    triedThrough = through;
+    triedNs = nowNs;
+    if (pendingDeletion != null) {
+      final LogStore.Deletion truncation = pendingDeletion;
+      isDeleting = true;
+      worker.execute(() -> delete(truncation));
+    }
+  }
+
+  /**
+   * Returns the instance through which the log may be truncated. A peer's request is ignored if the
+   * next segment finds no space, or once a newer snapshot would be cheaper to send than the log.
+   */
+  private long limit(final long neededAfter) {
+    if (neededAfter >= coveredThrough) {
+      bytesBeforeRetention = journalBytes.getAsLong();
+      return coveredThrough;
+    }
+    final boolean isAffordable =
+        journalBytes.getAsLong() - bytesBeforeRetention <= maxRetainedBytes
+            && outOfSpaceReason.get().isEmpty();
+    return isAffordable ? neededAfter : coveredThrough;
+  }
+
+  /**
+   * Releases the covered segments, and returns false if truncation is not due or not possible yet.
+   * If the journal holds segments back because of corruption, a later call tries again.
+   */
+  private boolean truncate(final long through) {
+    if (through <= truncatedThrough
+        || through > replica.status().appliedThrough()
+        || !replica.prefix().truncate(through)) {
+      return false;
+    }
+    final long before = journalBytes.getAsLong();
+    final LogStore.Deletion truncation = truncations.apply(through);
+    if (!truncation.isEmpty()) {
+      pendingDeletion = truncation;
+      truncatedThrough = through;
+      // Otherwise the journal would have to regrow by the deleted length before any growth was
+      // noticed.
+      bytesAtNewest -= before - journalBytes.getAsLong();
+    }
+    return true;
+  }
+
+  private void delete(final LogStore.Deletion truncation) {
+    try {
+      truncation.run();
+      worker.complete(this::onDeleted);
+    } catch (final RuntimeException | Error e) {
+      worker.complete(() -> onFailed(e));
+    }
+  }
+
+  private void onDeleted() {
+    isDeleting = false;
+    hasFailed = false;
+    pendingDeletion = null;
+  }
+
+  private void onFailed(final Throwable reason) {
+    isDeleting = false;
+    if (!hasFailed) {
+      hasFailed = true;
+      log.onError("could not delete compacted journal segments and will retry", reason);
+    }
+  }
+}

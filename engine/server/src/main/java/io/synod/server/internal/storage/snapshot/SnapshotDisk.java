@@ -1,0 +1,66 @@
+package io.synod.server.internal.storage.snapshot;
+
+import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The file operations of snapshots. The defaults use the file system. The simulator replaces {@link
+ * #sync} to model power loss, or every method to keep the files in memory.
+ */
+@FunctionalInterface
+public interface SnapshotDisk {
+  /** The host's file system. */
+  SnapshotDisk SYSTEM = Disk.SYSTEM::sync;
+
+  /** Makes the content of a file, or the names in a directory, durable. */
+  void sync(Path path) throws IOException;
+
+  default SeekableByteChannel open(final Path file, final OpenOption... options)
+      throws IOException {
+    return FileChannel.open(file, options);
+  }
+
+  default boolean exists(final Path path) {
+    return Files.exists(path);
+  }
+
+  /** Creates a directory that only its owner can access. */
+  default void createDirectory(final Path directory) throws IOException {
+    Directories.createForOwner(directory);
+  }
+
+  /** Lists a directory in any order. A missing directory is empty. */
+  default List<Path> list(final Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    }
+  }
+
+  /** Renames a file atomically, replacing the target. */
+  default void move(final Path source, final Path target) throws IOException {
+    Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** Returns the number of usable bytes on the file system that holds a directory. */
+  default long freeBytes(final Path directory) throws IOException {
+    return FreeSpaceProbe.SYSTEM.freeBytes(directory);
+  }
+
+  /** Deletes a file if it exists. */
+  default void delete(final Path file) throws IOException {
+    Files.deleteIfExists(file);
+  }
+}

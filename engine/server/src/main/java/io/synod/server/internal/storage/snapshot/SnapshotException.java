@@ -1,0 +1,16 @@
+package io.synod.server.internal.storage.snapshot;
+
+/** Thrown if a snapshot cannot be written or read, or is invalid. */
+public final class SnapshotException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /** Creates an exception whose message gives the problem and, if there is one, the file. */
+  public SnapshotException(final String message) {
+    super(message);
+  }
+
+  /** Creates an exception with a cause. */
+  public SnapshotException(final String message, final Throwable cause) {
+    super(message, cause);
+  }
+}

@@ -1,0 +1,424 @@
+package io.synod.server.internal.storage.snapshot;
+
+import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
+import io.synod.paxos.SnapshotSender;
+import io.synod.server.internal.node.runtime.Worker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+/**
+ * Downloads a snapshot from other nodes into a file. It is the pull-based counterpart of Raft's
+ * InstallSnapshot. Requests are pipelined, but limited by the bytes that are not yet written, so
+ * the transfer cannot outrun the disk.
+ *
+ * <p>The file is identical on all nodes with the same code, so the transfer continues from the next
+ * node if its source stops responding. It also resumes after the intact part that an earlier
+ * attempt or incarnation has left.
+ */
+final class SnapshotFetcher implements AutoCloseable {
+  private static final int NO_NODE = -1;
+
+  /** The maximum number of parts that have been requested but not yet written. */
+  private static final int MAX_UNWRITTEN_PARTS = 64;
+
+  /**
+   * The bytes in flight are limited to this fraction of what the source has delivered. They arrive
+   * twice if the fetcher abandons a source that was only stalled.
+   */
+  private static final int GROWTH_DIVISOR = 5;
+
+  /** Consecutive timeouts double the timeout, up to this multiple of the retry interval. */
+  private static final int MAX_BACKOFF = 4;
+
+  /** Each abandoned transfer doubles all timeouts, up to this factor, until one has finished. */
+  private static final int MAX_SLOWDOWN = 64;
+
+  private final int nodeId;
+  private final SnapshotDisk disk;
+  private final SnapshotSender peers;
+  private final Worker worker;
+  private final Path file;
+  private final Owner owner;
+  private final int partLength;
+  private final long retryNs;
+  private final long reserveBytes;
+  private final Queue<ByteBuffer> free = new ArrayDeque<>();
+
+  /** The peers of the latest configuration. This node is not among them before it has joined. */
+  private List<Member> nodes;
+
+  private State state = State.IDLE;
+  private long instance;
+  private long total;
+  private long received;
+  private long written;
+  private long askedThrough;
+  private long requestedNs;
+  private long receivedAtSwitch;
+  private int backoff = 1;
+  private int slowdown = 1;
+  private int source = NO_NODE;
+
+  private boolean hasAnswered;
+  private boolean isUnreachable;
+  private boolean isLeaderSkipped;
+  private int refusals;
+  private long transfer;
+  private ByteBuffer filling;
+
+  /** Only the worker uses this, until the worker has ended. */
+  private SeekableByteChannel channel;
+
+  private enum State {
+    IDLE,
+    CHECKING,
+    FETCHING,
+    FINISHING
+  }
+
+  /** A task for the worker, which may block on the disk and fail. */
+  @FunctionalInterface
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  /** The callbacks of the component that needs snapshots. */
+  interface Owner {
+    /** Whether a snapshot at this instance would be useful. */
+    boolean wants(long instance);
+
+    /** Returns the id of the leader, which is asked less often, or -1 if it is unknown. */
+    int leaderId();
+
+    /** Returns the intact prefix of the snapshot in a file. The worker calls this. */
+    SnapshotPart intactPart(Path file);
+
+    /**
+     * Verifies and publishes a complete file. The worker calls this.
+     *
+     * @throws SnapshotException if the file is invalid.
+     */
+    void admit(Path file, long instance);
+
+    /** Called on the node's thread after the file has been published. */
+    void onFetched(long instance);
+
+    /** Called on the node's thread if the transfer has failed. */
+    void onFetchFailed(String reason);
+  }
+
+  SnapshotFetcher(
+      final SnapshotSettings settings,
+      final SnapshotDisk disk,
+      final SnapshotSender peers,
+      final Worker worker,
+      final Path file,
+      final Owner owner) {
+    this.disk = disk;
+    this.peers = peers;
+    this.worker = worker;
+    this.file = file;
+    this.owner = owner;
+    nodes = settings.configuration().peers();
+    partLength = settings.partLength();
+    retryNs = settings.retryNs();
+    reserveBytes = settings.reserveBytes();
+    nodeId = settings.nodeId();
+  }
+
+  /** Fetches from the peers of a new latest configuration. A transfer in progress continues. */
+  void reconfigure(final Configuration latest) {
+    final int sourceId = source == NO_NODE ? NO_NODE : id(source);
+    nodes = latest.peers();
+    source = Configuration.indexOf(nodes, sourceId);
+    if (source == NO_NODE && state != State.IDLE && !nextSource() && state != State.FINISHING) {
+      state = State.IDLE;
+      transfer++;
+    }
+  }
+
+  /** Returns true if no transfer is in progress. */
+  boolean isIdle() {
+    return state == State.IDLE;
+  }
+
+  /** Returns the bytes received of the snapshot in transfer, or 0 if there is no transfer. */
+  long received() {
+    return state == State.IDLE ? 0 : received;
+  }
+
+  /** Returns the instance of the snapshot in transfer, or 0 if there is none. */
+  long instance() {
+    return state == State.IDLE ? 0 : instance;
+  }
+
+  /** Returns {@link #instance()}, or 0 if the source of the transfer is silent. */
+  long advancingInstance() {
+    return state == State.FETCHING && backoff == MAX_BACKOFF ? 0 : instance();
+  }
+
+  /** Asks the next node which snapshot it has, unless a transfer is in progress. */
+  void look(final long nowNs) {
+    if (state == State.IDLE && nowNs - requestedNs >= retryNs && nextSource()) {
+      requestedNs = nowNs;
+      peers.fetchSnapshot(id(source), 0, 0);
+    }
+  }
+
+  void onChunk(
+      final int from,
+      final long ofInstance,
+      final long position,
+      final long ofTotal,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final long nowNs) {
+    if (length == 0) {
+      onOffer(Configuration.indexOf(nodes, from), ofInstance, ofTotal, nowNs);
+    } else if (state == State.FETCHING
+        && ofInstance == instance
+        && ofTotal == total
+        && position == received) {
+      take(buffer, offset, length);
+      // An abandoned source may still deliver more than the new one has been asked for.
+      askedThrough = Math.max(askedThrough, received);
+      hasAnswered = true;
+      backoff = 1;
+      refusals = 0;
+      requestedNs = nowNs;
+    } else if (ofInstance == instance && position < received) {
+      // The link is busy with a repeated request. Another timeout would only add to its queue.
+      requestedNs = nowNs;
+    }
+  }
+
+  int doWork(final long nowNs) {
+    if (state != State.FETCHING) {
+      return 0;
+    }
+    if (written == total) {
+      state = State.FINISHING;
+      final long transferId = transfer;
+      final long finished = instance;
+      execute(transferId, () -> finish(transferId, finished));
+      return 1;
+    }
+    if (received == askedThrough && !isUnreachable) {
+      // No request is in flight. The fetcher is waiting for the disk, so the source must not time
+      // out.
+      requestedNs = nowNs;
+    } else if (nowNs - requestedNs >= timeoutNs()) {
+      nextSource();
+      // Treat the requests in flight as lost, and repeat them to the next source.
+      askedThrough = received;
+      receivedAtSwitch = received;
+      backoff = Math.min(MAX_BACKOFF, 2 * backoff);
+      requestedNs = nowNs;
+    }
+    int work = 0;
+    // Send one request at a time until the source is known to have the snapshot. Each refusal makes
+    // the fetcher ask the next node, so pipelined requests would multiply.
+    while (askedThrough < total
+        && ((hasAnswered && mayAskAhead()) || askedThrough == received)
+        && askedThrough + partLength - written <= (long) MAX_UNWRITTEN_PARTS * partLength
+        && ask()) {
+      askedThrough = Math.min(total, askedThrough + partLength);
+      work++;
+    }
+    return work;
+  }
+
+  /** Closes the file. The worker must have ended. */
+  @Override
+  public void close() {
+    CloseHelper.quietClose(channel);
+  }
+
+  private long timeoutNs() {
+    return retryNs * backoff * slowdown;
+  }
+
+  private boolean mayAskAhead() {
+    return askedThrough + partLength - received <= (received - receivedAtSwitch) / GROWTH_DIVISOR;
+  }
+
+  private boolean ask() {
+    isUnreachable = !peers.fetchSnapshot(id(source), instance, askedThrough);
+    return !isUnreachable;
+  }
+
+  private void onOffer(final int from, final long offered, final long length, final long nowNs) {
+    if (state == State.FETCHING && from == source && offered != instance) {
+      // The source does not have this snapshot, or no longer has it. Try the next node.
+      refusals++;
+      requestedNs = nowNs - timeoutNs();
+      if (refusals >= nodes.size()) {
+        // The only source may be slower than the timeout, and then every attempt would end here.
+        slowdown = Math.min(MAX_SLOWDOWN, 2 * slowdown);
+        onFailed(transfer, "its source does not answer, and no other node has the same snapshot");
+      }
+    }
+    if (from >= 0 && state == State.IDLE && owner.wants(offered)) {
+      refusals = 0;
+      source = from;
+      instance = offered;
+      total = length;
+      filling = null;
+      hasAnswered = true;
+      state = State.CHECKING;
+      final long transferId = ++transfer;
+      execute(transferId, () -> check(transferId, offered, length));
+    }
+  }
+
+  private void take(final DirectBuffer buffer, final int offset, final int length) {
+    int taken = 0;
+    while (taken < length) {
+      if (filling == null) {
+        filling = free.isEmpty() ? ByteBuffer.allocateDirect(partLength) : free.poll();
+        filling.clear();
+      }
+      final int part = Math.min(length - taken, filling.remaining());
+      buffer.getBytes(offset + taken, filling, part);
+      taken += part;
+      received += part;
+      if (!filling.hasRemaining() || received == total) {
+        final ByteBuffer full = filling.flip();
+        final long transferId = transfer;
+        final long position = received - full.remaining();
+        filling = null;
+        execute(transferId, () -> write(transferId, full, position));
+      }
+    }
+  }
+
+  /**
+   * Selects the next source in round-robin order. It skips the leader in every second round if
+   * there is another source.
+   */
+  private boolean nextSource() {
+    final int size = nodes.size();
+    if (size == 1 && id(0) == nodeId) {
+      return false;
+    }
+    hasAnswered = false;
+    do {
+      source = (source + 1) % size;
+      if (size > 2 && id(source) == owner.leaderId()) {
+        isLeaderSkipped = !isLeaderSkipped;
+        if (isLeaderSkipped) {
+          source = (source + 1) % size;
+        }
+      }
+    } while (id(source) == nodeId);
+    return true;
+  }
+
+  /**
+   * Runs a step on the worker, and reports every failure to the node's thread. An unreported
+   * failure would leave the transfer stuck forever.
+   */
+  private void execute(final long transferId, final Step step) {
+    worker.execute(
+        () -> {
+          try {
+            step.run();
+          } catch (final SnapshotException e) {
+            worker.complete(() -> onFailed(transferId, e.getMessage()));
+          } catch (final ClosedChannelException e) {
+            // The node is stopping. Keep the file, so that the next start can resume.
+            worker.complete(() -> onFailed(transferId, "the transfer was interrupted"));
+          } catch (final IOException e) {
+            // Delete the file. The disk may be full, and the journal needs the remaining space.
+            CloseHelper.quietCloseAll(channel, () -> disk.delete(file));
+            worker.complete(
+                () -> onFailed(transferId, "the file cannot be written: " + e.getMessage()));
+          } catch (final RuntimeException | Error e) {
+            worker.complete(() -> onFailed(transferId, e.toString()));
+          }
+        });
+  }
+
+  private void check(final long transferId, final long offered, final long length)
+      throws IOException {
+    CloseHelper.quietClose(channel);
+    final SnapshotPart part = owner.intactPart(file);
+    final long held = part.instance() == offered && part.length() < length ? part.length() : 0;
+    channel = disk.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    channel.truncate(held);
+    checkSpace(length - held);
+    worker.complete(() -> onChecked(transferId, held));
+  }
+
+  private void checkSpace(final long neededBytes) throws IOException {
+    if (reserveBytes > 0 && disk.freeBytes(file.getParent()) - neededBytes < reserveBytes) {
+      throw new IOException(
+          "the disk is full: neededBytes=" + neededBytes + " reserveBytes=" + reserveBytes);
+    }
+  }
+
+  private void write(final long transferId, final ByteBuffer bytes, final long position)
+      throws IOException {
+    final long through = position + bytes.remaining();
+    channel.position(position);
+    while (bytes.hasRemaining()) {
+      channel.write(bytes);
+    }
+    worker.complete(() -> onWritten(transferId, bytes, through));
+  }
+
+  private void finish(final long transferId, final long finished) {
+    CloseHelper.quietClose(channel);
+    owner.admit(file, finished);
+    worker.complete(() -> onFinished(transferId, finished));
+  }
+
+  private void onChecked(final long transferId, final long held) {
+    if (transferId == transfer) {
+      state = State.FETCHING;
+      received = held;
+      written = held;
+      askedThrough = held;
+      receivedAtSwitch = held;
+      backoff = 1;
+    }
+  }
+
+  private void onWritten(final long transferId, final ByteBuffer bytes, final long through) {
+    free.add(bytes);
+    if (transferId == transfer) {
+      written = through;
+    }
+  }
+
+  private void onFinished(final long transferId, final long finished) {
+    if (transferId == transfer) {
+      state = State.IDLE;
+      slowdown = 1;
+      owner.onFetched(finished);
+    }
+  }
+
+  private void onFailed(final long transferId, final String reason) {
+    if (transferId == transfer && state != State.IDLE) {
+      state = State.IDLE;
+      transfer++;
+      owner.onFetchFailed(reason);
+    }
+  }
+
+  private int id(final int index) {
+    return nodes.get(index).id();
+  }
+}

@@ -1,0 +1,166 @@
+package io.synod.server.internal.storage.snapshot;
+
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
+import io.synod.paxos.ChosenPrefix;
+import io.synod.server.internal.node.runtime.Worker;
+import java.nio.ByteOrder;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Hands the state machine to a separate thread that saves or loads it. Meanwhile the node's thread
+ * keeps voting but applies nothing. Both hand-overs go through queues, so each thread sees all of
+ * the other's writes.
+ */
+final class SnapshotTask implements AutoCloseable {
+  private final StateMachine stateMachine;
+  private final Worker worker;
+  private final ChosenPrefix prefix;
+  private boolean isInProgress;
+  private volatile boolean isAbandoned;
+  private final AtomicLong writes = new AtomicLong();
+
+  SnapshotTask(final StateMachine stateMachine, final ChosenPrefix prefix, final Worker worker) {
+    this.prefix = prefix;
+    this.stateMachine = stateMachine;
+    this.worker = worker;
+  }
+
+  /**
+   * Whether the other thread owns the state machine, so that the node's thread must not touch it.
+   */
+  boolean isInProgress() {
+    return isInProgress;
+  }
+
+  /**
+   * Pauses applying and hands the state machine over. No other task may be in progress.
+   *
+   * @param use runs on the other thread.
+   * @param returned runs on the node's thread after the task and before applying resumes. It
+   *     receives the exception that {@code use} threw, or null.
+   */
+  void submit(final Consumer<StateMachine> use, final Consumer<Throwable> returned) {
+    if (isInProgress) {
+      throw new IllegalStateException("a snapshot is already being saved or loaded");
+    }
+    prefix.pauseApplying();
+    isInProgress = true;
+    isAbandoned = false;
+    worker.execute(
+        () -> {
+          Throwable thrown = null;
+          try {
+            use.accept(stateMachine);
+          } catch (final RuntimeException | Error e) {
+            thrown = e;
+          }
+          final Throwable result = thrown;
+          worker.complete(() -> poll(returned, result));
+        });
+  }
+
+  /** Aborts a save at its next write, because the node needs the state machine back soon. */
+  void abandon() {
+    isAbandoned = true;
+  }
+
+  /** Whether the latest task was told to abort. */
+  boolean isAbandoned() {
+    return isAbandoned;
+  }
+
+  /**
+   * Wraps an output so that it can be aborted and pauses regularly. If cores are scarce, the node's
+   * thread must not be starved by this one.
+   */
+  SnapshotOutput paced(final SnapshotOutput output) {
+    return new PacedOutput(output);
+  }
+
+  /** Returns the number of writes of all snapshots so far. */
+  long writes() {
+    return writes.get();
+  }
+
+  int doWork() {
+    return worker.doWork();
+  }
+
+  @Override
+  public void close() {
+    abandon();
+    worker.close();
+  }
+
+  private void poll(final Consumer<Throwable> returned, final Throwable thrown) {
+    isInProgress = false;
+    returned.accept(thrown);
+    if (!isInProgress) {
+      prefix.resumeApplying();
+    }
+  }
+
+  private final class PacedOutput implements SnapshotOutput {
+    private static final int PART_LENGTH = 32 * 1024;
+
+    /** Reading the clock for every number would cost more than writing it. */
+    private static final int NUMBERS_PER_THROTTLE = 64;
+
+    /** Reused, so that a large state that is saved number by number creates no garbage. */
+    private final UnsafeBuffer number = new UnsafeBuffer(new byte[Long.BYTES]);
+
+    private final SnapshotOutput output;
+
+    private PacedOutput(final SnapshotOutput output) {
+      this.output = output;
+    }
+
+    @Override
+    public int applicationVersion() {
+      return output.applicationVersion();
+    }
+
+    @Override
+    public void write(final DirectBuffer buffer, final int offset, final int length) {
+      int taken = 0;
+      while (taken < length) {
+        if (isAbandoned) {
+          throw new SnapshotException(
+              "the snapshot was abandoned because the node may have to lead, must load a"
+                  + " newer snapshot or is stopping; try again");
+        }
+        final int part = Math.min(PART_LENGTH, length - taken);
+        output.write(buffer, offset + taken, part);
+        taken += part;
+        writes.lazySet(writes.get() + 1);
+        if (length > Long.BYTES || writes.get() % NUMBERS_PER_THROTTLE == 0) {
+          worker.throttle();
+        }
+      }
+    }
+
+    @Override
+    public void writeByte(final byte value) {
+      writeNumber(value, Byte.BYTES);
+    }
+
+    @Override
+    public void writeInt(final int value) {
+      writeNumber(value, Integer.BYTES);
+    }
+
+    @Override
+    public void writeLong(final long value) {
+      writeNumber(value, Long.BYTES);
+    }
+
+    private void writeNumber(final long value, final int length) {
+      number.putLong(0, value, ByteOrder.LITTLE_ENDIAN);
+      write(number, 0, length);
+    }
+  }
+}

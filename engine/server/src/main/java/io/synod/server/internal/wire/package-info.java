@@ -1,5 +1,0 @@
-/**
- * Encodes, validates and decodes the messages between nodes. This package is deterministic and does
- * not allocate.
- */
-package io.synod.server.internal.wire;

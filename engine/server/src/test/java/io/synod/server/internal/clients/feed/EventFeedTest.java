@@ -1,0 +1,160 @@
+package io.synod.server.internal.clients.feed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.server.internal.clients.listener.TestPort;
+import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.node.runtime.ErrorLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+import net.openhft.chronicle.queue.ChronicleQueue;
+import net.openhft.chronicle.queue.ExcerptTailer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class EventFeedTest {
+  private static final int LENGTH = 1000;
+
+  /** More events than the buffer holds. */
+  private static final int MANY = 20_000;
+
+  @TempDir private Path directory;
+
+  private final List<String> logged = new CopyOnWriteArrayList<>();
+  private final FeedAdmission admission =
+      new FeedAdmission(null, peer -> true, errorLog(this::log));
+  private TestPort port;
+
+  @BeforeEach
+  void listen() throws IOException {
+    port = new TestPort(1, null, TestPort.ROOMY);
+  }
+
+  @AfterEach
+  void closePort() {
+    port.close();
+  }
+
+  @Test
+  void shouldLoseNothingWhenTheThreadPausesAndNoOtherNodeStoresEvents() {
+    final CompletableFuture<Void> paused = new CompletableFuture<>();
+    final CompletableFuture<Void> resumed = new CompletableFuture<>();
+    try (EventFeed feed =
+        new EventFeed(
+            settings(),
+            port.listener,
+            admission,
+            errorLog(
+                (message, thrown) -> {
+                  paused.complete(null);
+                  resumed.join();
+                }))) {
+      // The feed's thread logs the gap, and this log blocks it.
+      feed.onPublished(5);
+      paused.join();
+      resumed.completeOnTimeout(null, 200, TimeUnit.MILLISECONDS);
+      publish(feed.events(), 6, MANY);
+    }
+    assertEquals(LongStream.rangeClosed(6, MANY).boxed().toList(), tail());
+  }
+
+  @Test
+  void shouldBeIncompleteUntilSkippedEventsAreFetchedOrKnownToBeLost() {
+    final CompletableFuture<Void> resumed = new CompletableFuture<>();
+    // The feed's thread logs the lost events before it skips them, and this log blocks it.
+    try (EventFeed feed =
+        new EventFeed(
+            settings(), port.listener, admission, errorLog((message, thrown) -> resumed.join()))) {
+      final EventSink events = feed.events();
+      try {
+        assertFalse(events.isIncomplete(0));
+        assertTrue(events.isIncomplete(5));
+        publish(events, 6, 7);
+        assertTrue(events.isIncomplete(7));
+      } finally {
+        resumed.complete(null);
+      }
+      await(() -> !events.isIncomplete(7));
+    }
+  }
+
+  @Test
+  void shouldResumeWhenTheDiskHasFreeSpaceAgain() {
+    final AtomicLong free = new AtomicLong();
+    try (EventFeed feed =
+        new EventFeed(
+            settings(), port.listener, admission, ignored -> free.get(), errorLog(this::log))) {
+      publish(feed.events(), 1, 10);
+      await(() -> feed.problem().contains("not enough free disk space"));
+      free.set(Long.MAX_VALUE);
+      await(() -> feed.problem().isEmpty());
+      publish(feed.events(), 11, 20);
+    }
+    assertEquals(1, logged.size(), logged::toString);
+    assertEquals(LongStream.rangeClosed(1, 20).boxed().toList(), tail());
+  }
+
+  private FeedSettings settings() {
+    return new FeedSettings(1, directory, 64 << 20, 0, 8, new FeedMembers(1, Map.of(), Map.of()));
+  }
+
+  private void log(final String message, final Throwable thrown) {
+    logged.add(message);
+  }
+
+  private static void await(final BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      assertFalse(Thread.currentThread().isInterrupted(), "the test timed out");
+      Thread.onSpinWait();
+    }
+  }
+
+  private static void publish(final EventSink events, final long from, final long through) {
+    final UnsafeBuffer event = new UnsafeBuffer(new byte[LENGTH]);
+    for (long number = from; number <= through; number++) {
+      events.onEvent(number, number, event, 0, LENGTH);
+    }
+  }
+
+  private List<Long> tail() {
+    final List<Long> numbers = new ArrayList<>();
+    try (ChronicleQueue queue = ChronicleQueue.single(directory.toString());
+        ExcerptTailer tailer = queue.createTailer()) {
+      while (tailer.readDocument(event -> numbers.add(event.read("number").int64()))) {
+        // Read until no event is left.
+      }
+    }
+    return numbers;
+  }
+
+  private static ErrorLog errorLog(final BiConsumer<String, Throwable> sink) {
+    return new ErrorLog() {
+      @Override
+      public void onWarning(final String message) {
+        sink.accept(message, null);
+      }
+
+      @Override
+      public void onError(final String message, final Throwable cause) {
+        sink.accept(message, cause);
+      }
+    };
+  }
+}

@@ -1,0 +1,219 @@
+package io.synod.server.internal.node.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.client.SynodClient;
+import io.synod.server.EchoMachine;
+import io.synod.server.TestCluster;
+import io.synod.server.common.SafetyStopException;
+import io.synod.server.common.StateDivergedException;
+import io.synod.server.internal.storage.datadir.SafetyStop;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.server.internal.storage.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests divergence detection with real nodes on loopback, one of which has a different state. */
+@Timeout(180)
+@Tag("slow")
+@Tag("essential")
+class DivergenceTest {
+  private static final int BASE_PORT = TestPorts.reserve();
+  private static final int INTERVAL = 16;
+  private static final int COMMANDS = 3 * INTERVAL;
+
+  @TempDir private Path directory;
+
+  private final UnsafeBuffer command = new UnsafeBuffer(new byte[64]);
+  private int offered;
+  private int replies;
+
+  @Test
+  void shouldAgreeWhenNothingIsWrong() {
+    try (TestCluster cluster = cluster(3)) {
+      run(cluster, connect(cluster), COMMANDS);
+      for (int id = 1; id <= 3; id++) {
+        final int node = id;
+        cluster.await(
+            "agreement", () -> cluster.metric(node, Metric.STATE_AGREED_INSTANCE) >= 2 * INTERVAL);
+        assertEquals(0, cluster.metric(id, Metric.PEER_DIVERGED_INSTANCE));
+      }
+    }
+  }
+
+  @Test
+  void shouldStopADivergedFollowerAndContinueWithoutIt() throws IOException {
+    shouldStopTheOddOne(false);
+  }
+
+  @Test
+  void shouldStopADivergedLeaderAndContinueWithoutIt() throws IOException {
+    shouldStopTheOddOne(true);
+  }
+
+  @Test
+  void shouldStopBothWhenTwoDifferAndThereIsNoThird() {
+    try (TestCluster cluster = cluster(2)) {
+      final SynodClient client = connect(cluster);
+      run(cluster, client, 1);
+      awaitFirstComparison(cluster, 2);
+      cluster.machine(1).diverge();
+      final StateDivergedException first =
+          assertThrows(StateDivergedException.class, () -> runToTheEndOfANode(cluster, client));
+      assertTrue(first.getMessage().contains("no majority"), first::getMessage);
+      final int stopped = Files.exists(evidence(1, INTERVAL)) ? 1 : 2;
+      cluster.stop(stopped);
+      assertThrows(
+          StateDivergedException.class, () -> cluster.await("the end of the other", () -> false));
+      assertTrue(Files.exists(evidence(3 - stopped, INTERVAL)));
+    }
+  }
+
+  @Test
+  void shouldStopANodeThatRestartsWithAnotherStateInAnIdleCluster() {
+    try (TestCluster cluster = cluster(3)) {
+      run(cluster, connect(cluster), 1);
+      cluster.stop(3);
+      final EchoMachine wrong = new EchoMachine();
+      wrong.diverge();
+      cluster.start(3, false, wrong);
+
+      final StateDivergedException thrown =
+          assertThrows(StateDivergedException.class, () -> cluster.await("its end", () -> false));
+
+      assertTrue(thrown.getMessage().contains("this node 3="), thrown::getMessage);
+      assertFalse(Files.exists(evidence(3, INTERVAL)), "a periodic comparison found it");
+    }
+  }
+
+  @Test
+  void shouldNotCompareWhenItIsOff() {
+    try (TestCluster cluster =
+        new TestCluster(
+            directory,
+            BASE_PORT,
+            context -> context.set("state.hash.interval", 0),
+            "server",
+            "server",
+            "server")) {
+      cluster.startAll(3);
+      final SynodClient client = connect(cluster);
+      run(cluster, client, 1);
+      cluster.machine(1).diverge();
+      run(cluster, client, COMMANDS);
+      assertEquals(0, cluster.metric(1, Metric.STATE_HASHES));
+    }
+  }
+
+  private void shouldStopTheOddOne(final boolean isLeader) throws IOException {
+    try (TestCluster cluster = cluster(3)) {
+      final SynodClient client = connect(cluster);
+      run(cluster, client, 1);
+      awaitFirstComparison(cluster, 3);
+      final int leader = cluster.awaitLeader();
+      final int odd = isLeader ? leader : leader % 3 + 1;
+      cluster.machine(odd).diverge();
+
+      final StateDivergedException thrown =
+          assertThrows(StateDivergedException.class, () -> runToTheEndOfANode(cluster, client));
+
+      assertTrue(thrown.getMessage().contains("instance=" + INTERVAL), thrown::getMessage);
+      assertTrue(thrown.getMessage().contains("this node " + odd + "="), thrown::getMessage);
+      assertEquals(thrown.getMessage(), cluster.node(odd).failure());
+      assertEquals(
+          "has failed and no longer votes (StateDivergedException)",
+          cluster.node(odd).notReadyReason());
+      assertEquals("", cluster.node(odd).notLiveReason());
+      cluster.stop(odd);
+      cluster.await("the others to go on", () -> replies >= offered);
+      run(cluster, client, COMMANDS);
+      final int other = odd % 3 + 1;
+      cluster.await(
+          "the others to know", () -> cluster.metric(other, Metric.PEER_DIVERGED_INSTANCE) > 0);
+
+      checkEvidence(odd);
+      final SafetyStopException refused =
+          assertThrows(
+              SafetyStopException.class, () -> cluster.start(odd, false, new EchoMachine()));
+      assertTrue(refused.getMessage().contains("report.txt"), refused::getMessage);
+      Files.delete(evidence(odd, INTERVAL).resolveSibling(SafetyStop.FILE_NAME));
+      cluster.start(odd, false, new EchoMachine());
+      run(cluster, client, COMMANDS);
+      cluster.await(
+          "agreement", () -> cluster.metric(odd, Metric.STATE_AGREED_INSTANCE) >= 4 * INTERVAL);
+    }
+  }
+
+  private static void awaitFirstComparison(final TestCluster cluster, final int count) {
+    cluster.await(
+        "the comparison after the start",
+        () ->
+            IntStream.rangeClosed(1, count)
+                .allMatch(id -> cluster.metric(id, Metric.STATE_AGREED_INSTANCE) > 0));
+  }
+
+  private void checkEvidence(final int odd) throws IOException {
+    final String report = Files.readString(evidence(odd, INTERVAL).resolve("report.txt"));
+    assertTrue(report.contains("node=" + odd + " appliedThrough="), report);
+    final List<Path> states = SnapshotDirectory.list(evidence(odd, INTERVAL));
+    assertEquals(1, states.size());
+    final SnapshotMetadata head = SnapshotReader.verify(states.get(0), TestCluster.CLUSTER_ID);
+    assertTrue(head.instance() >= INTERVAL);
+    // The evidence must not be among the snapshots that a restart loads.
+    assertFalse(
+        SnapshotDirectory.list(directory.resolve("node-" + odd).resolve("snapshots")).stream()
+            .anyMatch(file -> file.getFileName().equals(states.get(0).getFileName())));
+  }
+
+  private Path evidence(final int id, final long instance) {
+    return directory.resolve("node-" + id).resolve("evidence-" + instance);
+  }
+
+  private TestCluster cluster(final int count) {
+    final String[] roles = new String[count];
+    java.util.Arrays.fill(roles, "server");
+    final TestCluster cluster =
+        new TestCluster(
+            directory, BASE_PORT, context -> context.set("state.hash.interval", INTERVAL), roles);
+    cluster.startAll(count);
+    return cluster;
+  }
+
+  private SynodClient connect(final TestCluster cluster) {
+    return cluster.connect(
+        cluster
+            .clientContext(1, 2, 3)
+            .replyListener((sequence, instance, buffer, offset, length) -> replies++));
+  }
+
+  /**
+   * Runs past exactly one state hash. Nodes exchange only their newest hash, and do so after
+   * sending the replies.
+   */
+  private void runToTheEndOfANode(final TestCluster cluster, final SynodClient client) {
+    run(cluster, client, INTERVAL);
+    cluster.await("the end of a node that differs", () -> false);
+  }
+
+  /** Waits for each reply, so that each command has its own instance. */
+  private void run(final TestCluster cluster, final SynodClient client, final int count) {
+    for (int i = 0; i < count; i++) {
+      cluster.await("an accepted offer", () -> client.offer(command, 0, 64) > 0);
+      offered++;
+      cluster.await("a reply", () -> replies >= offered);
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.synod.server.internal.node.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.StateMachineException;
+import io.synod.paxos.SafetyViolationException;
+import io.synod.server.EchoMachine;
+import io.synod.server.SynodNode;
+import io.synod.server.TestCluster;
+import io.synod.server.common.SafetyStopException;
+import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.datadir.JournalException;
+import io.synod.server.internal.storage.datadir.SafetyStop;
+import io.synod.server.internal.storage.journal.FailingJournals;
+import io.synod.server.internal.observe.metrics.Metric;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+class SafetyStopTest {
+  private static final int BASE_PORT = TestPorts.reserve();
+
+  @TempDir private Path directory;
+
+  @Test
+  @Tag("slow")
+  @Tag("essential")
+  void shouldRefuseEveryRestartOfAWipedNodeThatHasStopped() throws Exception {
+    // Only the leader that has heard the second incarnation notices the wipe, so it must stay.
+    try (TestCluster cluster =
+        new TestCluster(
+            directory,
+            BASE_PORT,
+            context -> context.electionTimeoutMs(TestCluster.LONG_ELECTION_TIMEOUT_MS),
+            "server",
+            "server",
+            "server")) {
+      cluster.tap(1, 2, 3);
+      cluster.startAll(3);
+      final int wiped = cluster.awaitLeader() % 3 + 1;
+      final int other = wiped % 3 + 1;
+      cluster.stop(wiped);
+      cluster.start(wiped, false, new EchoMachine());
+      cluster.awaitLeader();
+      // With the third node down, a commit shows that the leader has heard the second incarnation.
+      cluster.stop(other);
+      cluster.connect(cluster.clientContext(1, 2, 3));
+      cluster.await("a commit", () -> cluster.metric(wiped, Metric.SESSIONS) > 0);
+      cluster.start(other, false, new EchoMachine());
+      cluster.awaitLeader();
+      cluster.stop(wiped);
+      Directories.delete(cluster.context(wiped).dataDirectory());
+
+      // The bootstrap would be refused if another node answered.
+      final List<Integer> others = List.of(other, other % 3 + 1);
+      others.forEach(id -> cluster.isolate(id, true));
+      cluster.start(wiped, true, new EchoMachine());
+      others.forEach(id -> cluster.isolate(id, false));
+      assertThrows(SafetyViolationException.class, () -> cluster.await("the stop", () -> false));
+      cluster.stop(wiped);
+
+      for (final boolean bootstrap : new boolean[] {true, false, false}) {
+        assertRefused(
+            () -> cluster.start(wiped, bootstrap, new EchoMachine()),
+            "later incarnation of this node",
+            "synod members replace");
+      }
+    }
+  }
+
+  @Test
+  void shouldRefuseToRestartUntilTheFileIsDeletedIfTheLastFsyncFailed() throws IOException {
+    try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server")) {
+      final FailingJournals journals = new FailingJournals();
+      final SynodNode node =
+          TestCluster.launchOnJournal(
+              cluster.context(1).bootstrap(true), new EchoMachine(), journals::open);
+      journals.fail();
+      assertThrows(JournalException.class, node::close);
+
+      assertRefused(
+          () -> cluster.start(1, false, new EchoMachine()), "Input/output error", "reboot");
+      Files.delete(cluster.context(1).dataDirectory().resolve(SafetyStop.FILE_NAME));
+      cluster.start(1, false, new EchoMachine());
+    }
+  }
+
+  @Test
+  void shouldNotPersistAFailureThatARestartCanHeal() {
+    try (SafetyStop stop = reserved()) {
+      stop.onFailure(new StateMachineException("a command", new OutOfMemoryError()), false);
+    }
+    reserved().close();
+  }
+
+  @Test
+  void shouldRefuseIfOnlyTheRenameSucceeded() {
+    final SafetyStop stop = reserved();
+    stop.close();
+    stop.onFailure(new SafetyViolationException("two values"), false);
+
+    assertRefused(new SafetyStop(directory)::check, "did not accept the report");
+  }
+
+  @Test
+  void shouldRefuseIfOnlyTheWriteSucceeded() throws IOException {
+    try (SafetyStop stop = reserved()) {
+      final Path obstacle = Files.createDirectory(directory.resolve(SafetyStop.FILE_NAME));
+      stop.onFailure(new SafetyViolationException("two values"), false);
+      Files.delete(obstacle);
+    }
+
+    assertRefused(new SafetyStop(directory)::check, "two values", SafetyStop.RESERVE_FILE_NAME);
+  }
+
+  @Test
+  void shouldTellTheCallerIfNothingCouldBePersisted() throws IOException {
+    final SafetyStop stop = reserved();
+    stop.close();
+    Files.delete(directory.resolve(SafetyStop.RESERVE_FILE_NAME));
+    final SafetyViolationException failure = new SafetyViolationException("two values");
+    stop.onFailure(failure, false);
+
+    assertEquals(1, failure.getSuppressed().length);
+    assertInstanceOf(SafetyStopException.class, failure.getSuppressed()[0]);
+  }
+
+  private SafetyStop reserved() {
+    final SafetyStop stop = new SafetyStop(directory);
+    stop.reserve();
+    return stop;
+  }
+
+  private static void assertRefused(final Executable start, final String... phrases) {
+    final String message = assertThrows(SafetyStopException.class, start).getMessage();
+    for (final String phrase : phrases) {
+      assertTrue(message.contains(phrase), message);
+    }
+  }
+}

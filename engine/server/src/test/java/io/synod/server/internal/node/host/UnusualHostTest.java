@@ -1,0 +1,147 @@
+package io.synod.server.internal.node.host;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.paxos.SafetyViolationException;
+import io.synod.server.ChildJvm;
+import io.synod.server.EchoMachine;
+import io.synod.server.NodeContext;
+import io.synod.server.SynodNode;
+import io.synod.server.TestCluster;
+import io.synod.server.internal.storage.datadir.SafetyStop;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.node.startup.RestoredData;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs nodes in JVMs of their own, because native libraries are loaded once per process. */
+class UnusualHostTest {
+  private static final int BASE_PORT = TestPorts.reserve();
+  private static final String LATIN_DIGITS = "-Duser.extensions=u-nu-latn";
+  private static final String DONE = "done";
+
+  @TempDir private Path directory;
+
+  @Test
+  @Tag("slow")
+  @Tag("essential")
+  void shouldNameTheFlagForALocaleWithOtherDigits() throws Exception {
+    final String output = run(Lifecycle.class, null, "-Duser.language=fa", "-Duser.country=IR");
+
+    assertTrue(output.contains("start the JVM with " + LATIN_DIGITS), output);
+    assertFalse(Files.exists(directory.resolve("node-1")));
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("essential")
+  void shouldRunWithOtherDigitsAndWithoutATemporaryDirectory() throws Exception {
+    final String output =
+        run(
+            Lifecycle.class,
+            null,
+            "-Duser.language=fa",
+            "-Duser.country=IR",
+            LATIN_DIGITS,
+            "-Djava.io.tmpdir=/proc",
+            "-Djffi.extract.dir=" + directory,
+            "-Djna.tmpdir=" + directory);
+
+    assertTrue(output.contains(DONE), output);
+    try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server")) {
+      cluster.start(1, false, new EchoMachine());
+      cluster.await("the session of the first run", () -> cluster.metric(1, Metric.SESSIONS) == 1);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("essential")
+  void shouldNameTheCauseIfNoNativeLibraryCanBeLoaded() throws Exception {
+    final String output = run(Lifecycle.class, null, "-Djffi.extract.dir=/proc");
+
+    assertTrue(output.contains("not mounted noexec: tried /proc"), output);
+    assertFalse(Files.exists(directory.resolve("node-1")));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldRunAndRestoreOntoAFreshVolumeIfTheTemporaryDirectoryIsNoexec() throws Exception {
+    final String mounts =
+        "mkdir tmp volume && mount -t tmpfs -o noexec tmp tmp && mount -t tmpfs volume volume"
+            + " && mkdir volume/lost+found && mount -t tmpfs -o ro app /mnt && cd /mnt";
+    final String output =
+        run(
+            Lifecycle.class,
+            mounts,
+            "-Djava.io.tmpdir=" + directory.resolve("tmp"),
+            "-Djffi.extract.dir=" + directory,
+            "-Djna.tmpdir=" + directory);
+
+    assertTrue(output.contains(DONE), output);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldPersistASafetyStopOnAFullDisk() throws Exception {
+    final String output = run(FullDisk.class, "mount -t tmpfs -o size=64k small $PWD");
+
+    assertTrue(output.contains("stopped for safety") && output.contains("two values"), output);
+  }
+
+  /** Runs a main class, after shell commands in a private mount namespace if there are any. */
+  private String run(final Class<?> main, final String mounts, final String... flags)
+      throws IOException, InterruptedException {
+    return ChildJvm.run(
+        ChildJvm.command(mounts, List.of(flags), main, directory.toString()), directory);
+  }
+
+  /** Bootstraps a node, takes a snapshot, and restores that into the directory "volume". */
+  static final class Lifecycle {
+    private Lifecycle() {}
+
+    public static void main(final String[] arguments) {
+      final Path directory = Path.of(arguments[0]);
+      final Path snapshot;
+      final NodeContext restored;
+      try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 1)) {
+        cluster.connect(cluster.clientContext(1));
+        cluster.await("a session", () -> cluster.metric(1, Metric.SESSIONS) == 1);
+        final CompletableFuture<Long> taken = cluster.node(1).takeSnapshot();
+        cluster.await("a snapshot", taken::isDone);
+        snapshot = cluster.snapshotFile(1, taken.join());
+        restored = cluster.context(1).clusterId(2).dataDirectory(directory.resolve("volume"));
+      }
+      RestoredData.create(
+          NodeInternals.config(restored), snapshot, null, bytes -> {}, settings -> true);
+      SynodNode.launchOnCallerThread(restored, new EchoMachine()).close();
+      System.out.println(DONE);
+    }
+  }
+
+  /** Fills the disk, stops for safety, and tries to start. */
+  static final class FullDisk {
+    private FullDisk() {}
+
+    public static void main(final String[] arguments) {
+      final Path directory = Path.of(arguments[0]);
+      try (SafetyStop stop = new SafetyStop(directory)) {
+        stop.reserve();
+        try (OutputStream filler = Files.newOutputStream(directory.resolve("filler"))) {
+          filler.write(new byte[1 << 20]);
+        } catch (final IOException full) {
+          stop.onFailure(new SafetyViolationException("two values"), false);
+        }
+      }
+      new SafetyStop(directory).check();
+    }
+  }
+}

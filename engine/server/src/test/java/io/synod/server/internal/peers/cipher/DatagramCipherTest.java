@@ -1,0 +1,189 @@
+package io.synod.server.internal.peers.cipher;
+
+import static io.synod.server.internal.peers.cipher.DatagramCipher.DATA_LANE;
+import static io.synod.server.internal.peers.cipher.DatagramCipher.FEEDBACK_LANE;
+import static io.synod.server.internal.peers.cipher.DatagramCipher.FORGED;
+import static io.synod.server.internal.peers.cipher.DatagramCipher.REPLAYED;
+import static io.synod.server.internal.peers.cipher.DatagramCipher.UNKNOWN_KEY;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.Provider;
+import java.security.Security;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Node 1 seals datagrams for node 2. */
+class DatagramCipherTest {
+  private static final byte[] TEXT = "a datagram".getBytes(StandardCharsets.US_ASCII);
+  private static final Provider PROVIDER = AesGcm.chooseProvider(warning -> {});
+
+  private final KeyRing firstRing = new KeyRing(PROVIDER);
+  private final KeyRing secondRing = new KeyRing(PROVIDER);
+  private final KeyRing.Link toSecond = firstRing.open(2, 1);
+  private final KeyRing.Link toFirst = secondRing.open(1, 0);
+  private final DatagramCipher first = new DatagramCipher(firstRing);
+  private final DatagramCipher second = new DatagramCipher(secondRing);
+
+  @BeforeEach
+  void exchangeKeys() {
+    toSecond.accept(toFirst.offer(() -> true), () -> true);
+    toFirst.accept(toSecond.offer(() -> true), () -> true);
+  }
+
+  /** Test case 15 of McGrew and Viega, "The Galois/Counter Mode of Operation". */
+  @Test
+  void shouldMatchAPublishedVector() {
+    final HexFormat hex = HexFormat.of();
+    final AesGcm gcm =
+        new AesGcm(PROVIDER, hex.parseHex("feffe9928665731c6d6a8f9467308308".repeat(2)));
+    final byte[] plain =
+        hex.parseHex(
+            "d9313225f88406e5a55909c5aff5269a86a7a9531534f7da2e4c303d8a318a72"
+                + "1c3c0c95956809532fcf0e2449a6b525b16aedf5aa0de657ba637b391aafd255");
+    final String nonce = "cafebabefacedbaddecaf888";
+    final byte[] sealed =
+        Arrays.copyOf(hex.parseHex(nonce), plain.length + DatagramCipher.OVERHEAD);
+
+    assertEquals(sealed.length, gcm.seal(plain, plain.length, sealed));
+    assertEquals(
+        nonce
+            + "522dc1f099567d07f47f37a32a84427d643a8cdcbfe5c0c97598a2bd2555d1aa"
+            + "8cb08e48590dbb3da7b08b1056828838c5f61e6393ba7a0abcc9f662898015ad"
+            + "b094dac5d93471bdec1a502270e3cc6c",
+        hex.formatHex(sealed));
+  }
+
+  @Test
+  void shouldPassOverAProviderThatAcceptsADamagedTag() {
+    final List<String> warnings = new ArrayList<>();
+    Security.insertProviderAt(new CarelessProvider(), 1);
+    try {
+      assertSame(PROVIDER, AesGcm.chooseProvider(warnings::add));
+    } finally {
+      Security.removeProvider(CarelessProvider.NAME);
+    }
+    assertTrue(warnings.toString().contains(CarelessProvider.NAME), warnings::toString);
+  }
+
+  @Test
+  void shouldOpenADatagramOnceAndOnlyAtItsReceiver() {
+    final byte[] sealed = seal(DATA_LANE);
+    final ByteBuffer received = ByteBuffer.allocate(64).put(sealed);
+
+    assertEquals(1, second.open(received));
+    assertEquals(ByteBuffer.wrap(TEXT), received.flip());
+    assertEquals(REPLAYED, open(second, sealed));
+    assertEquals(UNKNOWN_KEY, open(first, sealed));
+
+    final byte[] reflected = seal(DATA_LANE);
+    second.seal(1, DATA_LANE, ByteBuffer.wrap(TEXT)).get(reflected, 0, Integer.BYTES);
+    assertEquals(FORGED, open(first, reflected));
+  }
+
+  @Test
+  void shouldNeverRepeatANonce() {
+    final Set<ByteBuffer> nonces = new HashSet<>();
+    for (int i = 0; i < 300; i++) {
+      assertTrue(
+          nonces.add(ByteBuffer.wrap(seal(i % DatagramCipher.LANES), 0, AesGcm.NONCE_LENGTH)));
+    }
+  }
+
+  /** A damaged counter would move the window past the intact datagram if it counted. */
+  @Test
+  void shouldKeepNoStateForADamagedDatagram() {
+    final byte[] sealed = seal(DATA_LANE);
+    for (int bit = 0; bit < sealed.length * Byte.SIZE; bit++) {
+      final byte[] damaged = sealed.clone();
+      damaged[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+      assertTrue(open(second, damaged) < 0);
+      assertTrue(open(second, Arrays.copyOf(sealed, bit / Byte.SIZE)) < 0);
+    }
+
+    assertEquals(1, open(second, sealed));
+  }
+
+  @Test
+  void shouldLetOneLaneOvertakeAnotherByAnyDistance() {
+    final byte[] feedback = seal(FEEDBACK_LANE);
+    final byte[] data = seal(DATA_LANE);
+    for (int i = 0; i <= ReplayWindow.LENGTH; i++) {
+      assertEquals(1, open(second, seal(DATA_LANE)));
+    }
+
+    assertEquals(1, open(second, feedback));
+    assertEquals(REPLAYED, open(second, data));
+  }
+
+  @Test
+  void shouldKeepAWindowThatAgreesWithASet() {
+    final Random random = new Random(1);
+    final ReplayWindow window = new ReplayWindow();
+    final Set<Long> seen = new HashSet<>();
+    long highest = 0;
+    for (int i = 0; i < 200_000; i++) {
+      final int reach = random.nextInt(500) == 0 ? 3 * ReplayWindow.LENGTH : 3;
+      final long counter =
+          Math.max(
+              0,
+              random.nextBoolean()
+                  ? highest + random.nextInt(reach)
+                  : highest - random.nextInt(ReplayWindow.LENGTH + 100));
+      final boolean isNew = highest - counter <= ReplayWindow.LENGTH && seen.add(counter);
+      assertEquals(isNew, window.isNew(counter));
+      if (isNew) {
+        window.add(counter);
+        highest = Math.max(highest, counter);
+      }
+    }
+  }
+
+  @Test
+  void shouldKeepTheKeyInUseWhileOffersAreLostAndForgetItLater() {
+    assertEquals(1, open(second, seal(DATA_LANE)));
+    for (int i = 0; i < 2 * KeyRing.MAX_INBOUND_KEYS; i++) {
+      toFirst.offer(() -> true);
+    }
+    assertEquals(1, open(second, seal(DATA_LANE)));
+
+    final byte[] old = seal(DATA_LANE);
+    for (int i = 0; i < KeyRing.MAX_INBOUND_KEYS; i++) {
+      final byte[] underWay = seal(DATA_LANE);
+      toSecond.accept(toFirst.offer(() -> true), () -> true);
+      assertEquals(1, open(second, seal(DATA_LANE)));
+      assertEquals(1, open(second, underWay));
+    }
+    assertEquals(UNKNOWN_KEY, open(second, old));
+  }
+
+  @Test
+  void shouldUseNoKeyOfAClosedLink() {
+    toFirst.close();
+
+    assertEquals(UNKNOWN_KEY, open(second, seal(DATA_LANE)));
+    assertNull(second.seal(1, DATA_LANE, ByteBuffer.wrap(TEXT)));
+  }
+
+  private byte[] seal(final int lane) {
+    final ByteBuffer sealed = first.seal(2, lane, ByteBuffer.wrap(TEXT));
+    final byte[] bytes = new byte[sealed.remaining()];
+    sealed.get(bytes);
+    return bytes;
+  }
+
+  private static int open(final DatagramCipher receiver, final byte[] datagram) {
+    return receiver.open(ByteBuffer.allocate(datagram.length).put(datagram));
+  }
+}

@@ -1,0 +1,189 @@
+package io.synod.server.internal.peers.control;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.net.socket.BlockingStream;
+import io.synod.net.socket.SocketStream;
+import io.synod.net.protocol.ByteStream;
+import io.synod.net.protocol.Greeting;
+import io.synod.net.protocol.Service;
+import io.synod.net.tls.Identity.Role;
+import io.synod.net.tls.TlsContext;
+import io.synod.server.internal.peers.control.ControlMessage.Describe;
+import io.synod.server.internal.peers.control.ControlMessage.Refusal;
+import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
+import io.synod.server.internal.clients.listener.TestPort;
+import io.synod.server.internal.node.pki.TemporaryAuthority;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(120)
+class ControlServerTest {
+  private static final ControlMessage ANSWER = new Unlisted(1, false);
+  private static final long TIMEOUT_MS = 60_000;
+
+  private final TestService service = new TestService(7, null, (request, caller) -> ANSWER);
+  private final List<BlockingStream> streams = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    CloseHelper.closeAll(streams);
+    service.close();
+  }
+
+  @Test
+  void shouldAnswerDuringAFloodOfSilentCallersAndDropThem() throws IOException {
+    for (int i = 0; i < 2 * ControlServer.MAX_CALLERS; i++) {
+      connect().write(ByteBuffer.allocate(1), TIMEOUT_MS);
+    }
+
+    assertEquals(ANSWER, TestService.ask(service.endpoint(), null, Describe.ANONYMOUS));
+    for (final BlockingStream stream : streams) {
+      assertEquals(ByteStream.END, stream.poll(ByteBuffer.allocate(1), TIMEOUT_MS));
+    }
+  }
+
+  /** The calls reach the server together, so that slow handshakes cause no timeout. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNotDropAMembersCallForSilentCallers(
+      final boolean hasTls, @TempDir final Path directory) throws Exception {
+    final TemporaryAuthority authority = new TemporaryAuthority(directory, 7);
+    final TlsContext member = hasTls ? authority.context(Role.MEMBER, "a:1") : null;
+    final TlsContext client = hasTls ? authority.context(Role.CLIENT, "eve") : null;
+    try (TestPort port = new TestPort(1, member, TestPort.ROOMY);
+        ControlServer server = new ControlServer((request, caller) -> ANSWER)) {
+      final BlockingStream honest = port.own(TestService.connect(port.endpoint(), member));
+      honest.awaitOpen(TIMEOUT_MS);
+      final List<SocketStream> calls = new ArrayList<>(List.of(port.take()));
+      for (int i = 0; i < ControlServer.MAX_CALLERS + 8; i++) {
+        if (hasTls) {
+          port.own(TestService.connect(port.endpoint(), client)).awaitOpen(TIMEOUT_MS);
+        } else {
+          port.socket(2)
+              .getOutputStream()
+              .write(Greeting.hello(Service.MEMBER, 0, 7).encode().array());
+        }
+        calls.add(port.take());
+      }
+
+      calls.forEach(server::accept);
+
+      assertTrue(port.listener.connections() <= ControlServer.MAX_CALLERS + 1);
+      assertEquals(ANSWER, ControlClient.exchange(honest, Describe.ANONYMOUS));
+    }
+  }
+
+  @Test
+  void shouldOutliveAnErrorInOneCall() throws IOException {
+    final AtomicBoolean hasFailed = new AtomicBoolean();
+    try (TestService faulty =
+        new TestService(
+            7,
+            null,
+            (request, caller) -> {
+              if (!hasFailed.getAndSet(true)) {
+                throw new OutOfMemoryError("expected by the test");
+              }
+              return ANSWER;
+            })) {
+      assertThrows(
+          IOException.class, () -> TestService.ask(faulty.endpoint(), null, Describe.ANONYMOUS));
+      assertEquals(ANSWER, TestService.ask(faulty.endpoint(), null, Describe.ANONYMOUS));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ffffff7f, invalid length",
+    "ffffffff, invalid length",
+    "08000000000063005f1b0000, only a newer build knows",
+    "0400000001000000, truncated",
+    "0c000000000005005f1b0000ffffff7f, truncated",
+    "0c000000000005005f1b0000ffffffff, truncated",
+    "0c00000000000500591b000000000000, invalid length or field",
+    "08000000000004005f1b0000, invalid length or field"
+  })
+  void shouldSayWhatIsWrongWithARequest(final String hex, final String reason) throws IOException {
+    assertTrue(
+        ((Refusal) send(ByteBuffer.wrap(HexFormat.of().parseHex(hex)))).reason().contains(reason));
+  }
+
+  @Test
+  void shouldIgnoreTheFieldsOfALaterVersion() throws IOException {
+    final byte[] request = ControlCodec.encode(Describe.ANONYMOUS).array();
+    request[0] = (byte) (request[0] + 8);
+
+    assertEquals(ANSWER, send(ByteBuffer.wrap(Arrays.copyOf(request, request.length + 8))));
+  }
+
+  /** A handler that waits for a lock or a future consumes the thread's wake-up in the same way. */
+  @Test
+  void shouldCloseAlthoughItsHandlerHasConsumedTheWakeUp() throws Exception {
+    final CountDownLatch isAsked = new CountDownLatch(1);
+    final CountDownLatch mayAnswer = new CountDownLatch(1);
+    final TestService slow =
+        new TestService(
+            7,
+            null,
+            (request, caller) -> {
+              isAsked.countDown();
+              assertDoesNotThrow(() -> mayAnswer.await());
+              LockSupport.parkNanos(1);
+              return ANSWER;
+            });
+    streams.add(TestService.connect(slow.endpoint(), null));
+    streams.get(0).write(ControlCodec.encode(Describe.ANONYMOUS), TIMEOUT_MS);
+    isAsked.await();
+    final Thread closer = new Thread(slow::close);
+    closer.setDaemon(true);
+    closer.start();
+    while (Stream.of(closer.getStackTrace())
+            .noneMatch(frame -> frame.getClassName().equals(ControlServer.class.getName()))
+        || closer.getState() != Thread.State.TIMED_WAITING) {
+      Thread.sleep(1);
+    }
+
+    mayAnswer.countDown();
+
+    closer.join(TIMEOUT_MS);
+    assertFalse(closer.isAlive());
+  }
+
+  private ControlMessage send(final ByteBuffer request) throws IOException {
+    final BlockingStream stream = connect();
+    stream.write(request, TIMEOUT_MS);
+    final ByteBuffer answer = ByteBuffer.allocate(ControlCodec.MAX_ANSWER_LENGTH);
+    while (ControlCodec.decode(answer) == null) {
+      stream.read(answer, TIMEOUT_MS);
+    }
+    return ControlCodec.decode(answer);
+  }
+
+  private BlockingStream connect() throws IOException {
+    final BlockingStream stream = TestService.connect(service.endpoint(), null);
+    streams.add(stream);
+    return stream;
+  }
+}

@@ -1,0 +1,29 @@
+package io.synod.server.internal.peers.transport;
+
+import io.synod.server.internal.node.runtime.ErrorLog;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Records warnings and errors. */
+public final class RecordingListener implements ErrorLog {
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final List<String> errors = new CopyOnWriteArrayList<>();
+
+  List<String> warnings() {
+    return warnings;
+  }
+
+  List<String> errors() {
+    return errors;
+  }
+
+  @Override
+  public void onWarning(final String words) {
+    warnings.add(words);
+  }
+
+  @Override
+  public void onError(final String words, final Throwable cause) {
+    errors.add(words);
+  }
+}

@@ -1,0 +1,30 @@
+package io.synod.server.internal.storage.journal;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.server.internal.storage.datadir.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SegmentPoolTest {
+  private static final int ALLOCATED = 64 * 1024;
+
+  @TempDir private Path data;
+
+  /** Recovery would find old records beyond the new length, and refuse them as out of sequence. */
+  @Test
+  void shouldLeaveNothingOfALongerSegment() throws IOException {
+    final SegmentPool pool = new SegmentPool(Disk.SYSTEM, data, ALLOCATED, 1);
+    final byte[] old = new byte[3 * ALLOCATED];
+    Arrays.fill(old, (byte) 1);
+
+    assertTrue(pool.offer(Files.write(data.resolve("old.cq4"), old)));
+
+    assertArrayEquals(new byte[old.length], Files.readAllBytes(pool.take(7)));
+  }
+}

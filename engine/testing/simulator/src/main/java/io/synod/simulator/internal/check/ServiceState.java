@@ -1,0 +1,69 @@
+package io.synod.simulator.internal.check;
+
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The replicated state of a node, as a snapshot holds it: the state machine and the system state.
+ */
+public final class ServiceState {
+  private final SimulatedMachine machine;
+  private final CommandApplier applier;
+
+  public ServiceState(final SimulatedMachine machine, final CommandApplier applier) {
+    this.machine = machine;
+    this.applier = applier;
+  }
+
+  /** Only the hashes of state machines with the same newest version are comparable. */
+  int hashVersion() {
+    return machine.maxVersion();
+  }
+
+  long hash() {
+    return applier.stateHash();
+  }
+
+  /** Serialises the length of the state machine's snapshot, that snapshot, and the system state. */
+  public byte[] save() {
+    final byte[] state = SnapshotBytes.save(machine, applier.applicationVersion());
+    final byte[] tables = SnapshotBytes.save(applier.systemState()::save);
+    return ByteBuffer.allocate(Integer.BYTES + state.length + tables.length)
+        .putInt(state.length)
+        .put(state)
+        .put(tables)
+        .array();
+  }
+
+  /** Describes how a snapshot differs from the one that is saved after loading it. */
+  static String difference(final byte[] saved, final byte[] savedAgain) {
+    final int length = ByteBuffer.wrap(saved).getInt();
+    final int again = ByteBuffer.wrap(savedAgain).getInt();
+    final byte[] state = Arrays.copyOfRange(saved, Integer.BYTES, Integer.BYTES + length);
+    final int at =
+        Arrays.mismatch(
+            state, Arrays.copyOfRange(savedAgain, Integer.BYTES, Integer.BYTES + again));
+    return at < 0
+        ? "after loading and saving it again, its "
+            + length
+            + " bytes are the same, so saveSnapshot omits state that stateHash() covers"
+        : "after loading and saving it again, "
+            + length
+            + " bytes became "
+            + again
+            + " bytes that differ from offset "
+            + at
+            + " on";
+  }
+
+  /** Replaces the state machine with another instance, and loads the snapshot into it. */
+  public void reload(final byte[] snapshot) {
+    final int tablesAt = Integer.BYTES + ByteBuffer.wrap(snapshot).getInt();
+    machine.reload(
+        applier.applicationVersion(), Arrays.copyOfRange(snapshot, Integer.BYTES, tablesAt));
+    SnapshotBytes.load(
+        applier.systemState()::load, Arrays.copyOfRange(snapshot, tablesAt, snapshot.length));
+  }
+}

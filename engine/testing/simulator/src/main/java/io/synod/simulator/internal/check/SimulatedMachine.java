@@ -1,0 +1,333 @@
+package io.synod.simulator.internal.check;
+
+import io.synod.api.CommandContext;
+import io.synod.api.EventContext;
+import io.synod.api.QueryContext;
+import io.synod.api.SessionCloseReason;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
+import io.synod.codec.frame.Bytes;
+import io.synod.server.internal.observe.metrics.ApplicationMetrics;
+import io.synod.server.internal.replica.rsm.ForwardingContext;
+import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.history.AppliedEvent;
+import io.synod.simulator.internal.history.Operation;
+import java.util.Arrays;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import org.agrona.DirectBuffer;
+
+/**
+ * Wraps the state machine of one node. It reports each call and each requested action to {@link
+ * ExecutionCheck}, adds the node, instance and command to any failure, and can swap the state
+ * machine for another instance that is loaded from a snapshot.
+ */
+public final class SimulatedMachine implements StateMachine {
+  private final int node;
+  private final Supplier<? extends StateMachine> machines;
+  private final Function<StateMachine, String> invariant;
+  private final ExecutionCheck check;
+  private final Watched watched = new Watched();
+  private StateMachine current;
+
+  /** The instance that was replaced by the last reload, which still has its old state. */
+  private StateMachine former;
+
+  private byte[] lastCommand;
+  private long lastTimeNs;
+  private byte[] lastQuery;
+  private long queriedInstance;
+  private boolean executing;
+  private boolean isLoaded;
+  private boolean isHashWrong;
+
+  /**
+   * Creates the wrapper and a state machine in its initial state.
+   *
+   * @param invariant returns a description of the violation in a state, or null if the state is
+   *     valid.
+   */
+  public SimulatedMachine(
+      final int node,
+      final Supplier<? extends StateMachine> machines,
+      final Function<StateMachine, String> invariant,
+      final ExecutionCheck check) {
+    this.node = node;
+    this.machines = machines;
+    this.invariant = invariant;
+    this.check = check;
+    current = create();
+  }
+
+  /** Registers the metrics as a node does, so that a run covers the code that updates them. */
+  private StateMachine create() {
+    final StateMachine machine = machines.get();
+    ApplicationMetrics.of(machine);
+    return machine;
+  }
+
+  /** Returns true once after each command, which distinguishes a fresh reply from a cached one. */
+  public boolean isExecuting() {
+    final boolean was = executing;
+    executing = false;
+    return was;
+  }
+
+  /** Whether the node has loaded a snapshot since the last call. */
+  public boolean takeLoaded() {
+    final boolean was = isLoaded;
+    isLoaded = false;
+    return was;
+  }
+
+  /** Sets whether {@link #stateHash} returns a wrong value. */
+  public void reportWrongHash(final boolean isWrong) {
+    isHashWrong = isWrong;
+  }
+
+  public byte[] lastCommand() {
+    return lastCommand;
+  }
+
+  /** Returns the cluster time that the last command saw. */
+  public long lastTimeNs() {
+    return lastTimeNs;
+  }
+
+  /**
+   * Loads a snapshot into another instance. It alternates between a new instance and one with an
+   * older state, like that of a node that fetches a snapshot.
+   */
+  void reload(final int version, final byte[] snapshot) {
+    final StateMachine next = former == null ? create() : former;
+    former = former == null ? current : null;
+    current = next;
+    try {
+      SnapshotBytes.load(current, version, snapshot);
+    } catch (final RuntimeException | SimulationFailure ex) {
+      throw new SimulationFailure(
+          "the state machine cannot load its own snapshot: " + ex.getMessage() + " node=" + node,
+          ex);
+    }
+  }
+
+  /** Checks the invariant after an instance has been applied. */
+  public void check(final long instance) {
+    final String wrong = invariant.apply(current);
+    if (wrong != null) {
+      throw new SimulationFailure(
+          "an invariant does not hold: "
+              + wrong
+              + ": node="
+              + node
+              + " instance="
+              + instance
+              + state(current));
+    }
+  }
+
+  /**
+   * Returns the state machine's {@code toString()}, or nothing if it does not override that method.
+   */
+  private static String state(final StateMachine machine) {
+    final String text = String.valueOf(machine);
+    return text.startsWith(machine.getClass().getName() + "@")
+        ? ""
+        : " state=" + text.lines().collect(Collectors.joining(" "));
+  }
+
+  @Override
+  public void onCommand(
+      final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
+    check.onCommand(node, context.sessionId(), context.principal());
+    executing = true;
+    lastTimeNs = context.clusterTimeNs();
+    lastCommand = Bytes.copy(buffer, offset, length);
+    try {
+      current.onCommand(watched.of(context), buffer, offset, length);
+    } catch (final RuntimeException ex) {
+      throw threw(
+          ex,
+          context,
+          "session="
+              + context.sessionId()
+              + " sequence="
+              + context.sequence()
+              + " ["
+              + Operation.show(lastCommand)
+              + "]");
+    }
+  }
+
+  @Override
+  public void onTimer(final EventContext context, final long timerId) {
+    deliver(
+        context,
+        AppliedEvent.Kind.TIMER,
+        timerId,
+        "",
+        () -> current.onTimer(watched.of(context), timerId));
+  }
+
+  @Override
+  public void onSessionOpened(
+      final EventContext context, final long sessionId, final String principal) {
+    deliver(
+        context,
+        AppliedEvent.Kind.OPENED,
+        sessionId,
+        principal,
+        () -> current.onSessionOpened(watched.of(context), sessionId, principal));
+  }
+
+  @Override
+  public void onSessionClosed(
+      final EventContext context, final long sessionId, final SessionCloseReason reason) {
+    deliver(
+        context,
+        AppliedEvent.Kind.valueOf(reason.name()),
+        sessionId,
+        "",
+        () -> current.onSessionClosed(watched.of(context), sessionId, reason));
+  }
+
+  @Override
+  public void onVersionActivated(final EventContext context, final int version) {
+    check.onActivated(context.instance(), context.clusterTimeNs(), version);
+    try {
+      current.onVersionActivated(watched.of(context), version);
+    } catch (final RuntimeException ex) {
+      throw threw(ex, context, "activation of version=" + version);
+    }
+  }
+
+  @Override
+  public void onQuery(
+      final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
+    final byte[] query = Bytes.copy(buffer, offset, length);
+    // A flood repeats one query, and hashing the state is slow.
+    final boolean isChecked =
+        context.instance() != queriedInstance || !Arrays.equals(query, lastQuery);
+    queriedInstance = context.instance();
+    lastQuery = query;
+    final long before = isChecked ? current.stateHash() : 0;
+    current.onQuery(context, buffer, offset, length);
+    if (isChecked && current.stateHash() != before) {
+      throw new SimulationFailure(
+          "a query changed the state: node="
+              + node
+              + " instance="
+              + context.instance()
+              + " ["
+              + Operation.show(query)
+              + "]");
+    }
+  }
+
+  @Override
+  public void saveSnapshot(final SnapshotOutput output) {
+    final CRC32C content = new CRC32C();
+    current.saveSnapshot(
+        SnapshotBytes.versioned(
+            (buffer, offset, length) -> {
+              content.update(Bytes.copy(buffer, offset, length));
+              output.write(buffer, offset, length);
+            },
+            output.applicationVersion()));
+    check.onSaved(current.stateHash(), content.getValue());
+  }
+
+  @Override
+  public void loadSnapshot(final SnapshotInput input) {
+    current.loadSnapshot(input);
+    isLoaded = true;
+  }
+
+  @Override
+  public int maxTimers() {
+    return current.maxTimers();
+  }
+
+  @Override
+  public int minVersion() {
+    return current.minVersion();
+  }
+
+  @Override
+  public int maxVersion() {
+    return current.maxVersion();
+  }
+
+  @Override
+  public long stateHash() {
+    return isHashWrong ? ~current.stateHash() : current.stateHash();
+  }
+
+  private void deliver(
+      final EventContext context,
+      final AppliedEvent.Kind kind,
+      final long id,
+      final String principal,
+      final Runnable call) {
+    check.onEvent(node, context.instance(), context.clusterTimeNs(), kind, id, principal);
+    try {
+      call.run();
+    } catch (final RuntimeException ex) {
+      throw threw(ex, context, kind + " id=" + id);
+    }
+  }
+
+  private SimulationFailure threw(
+      final RuntimeException ex, final EventContext context, final String occasion) {
+    return new SimulationFailure(
+        "the state machine threw "
+            + ex
+            + ": node="
+            + node
+            + " instance="
+            + context.instance()
+            + " "
+            + occasion,
+        ex);
+  }
+
+  /** Forwards the state machine's actions to the real context, and reports them to the check. */
+  private final class Watched extends ForwardingContext {
+    Watched of(final EventContext real) {
+      forwardTo(real);
+      return this;
+    }
+
+    @Override
+    public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {
+      final boolean isSet = super.schedule(timerId, deadlineNs, intervalNs);
+      if (isSet) {
+        check.onSchedule(node, timerId, deadlineNs, intervalNs);
+      }
+      return isSet;
+    }
+
+    @Override
+    public void cancel(final long timerId) {
+      super.cancel(timerId);
+      check.onCancel(node, timerId);
+    }
+
+    @Override
+    public void push(
+        final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
+      check.onPush(node, sessionId, length);
+      super.push(sessionId, buffer, offset, length);
+    }
+
+    @Override
+    public void closeSession(final long sessionId) {
+      check.onCloseSession(node, sessionId);
+      super.closeSession(sessionId);
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.synod.simulator.internal.fault;
+
+import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.client.SimulatedClients;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SeededRandom;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Ends some runs with a node whose state hashes are wrong. Only that node may stop, and it must. If
+ * the node has just restarted, it must stop even though no client sends a command.
+ */
+public final class DivergedNode {
+
+  private static final int COMMANDS = 2;
+  private static final long TIMEOUT_NS = 60_000 * SimulationPlan.MILLISECOND;
+
+  private DivergedNode() {}
+
+  /** Must be the last phase of a run, because the cluster may have no quorum afterwards. */
+  public static void attempt(
+      final SimulationPlan plan,
+      final SimulatedCluster cluster,
+      final SimulatedClients clients,
+      final Set<Integer> dead) {
+    final SeededRandom random = plan.random("diverged node");
+    if (plan.stateHashInterval() == 0
+        || plan.has(Fault.UPGRADE)
+        || !plan.has(Fault.DIVERGED_NODE)) {
+      return;
+    }
+    final Configuration configuration = cluster.configuration();
+    final int id =
+        SimulationPlan.draw(
+            configuration, member -> member.isLearner() && !dead.contains(member.id()), random);
+    final List<Member> servers =
+        configuration.members().stream().filter(SimulationPlan::serves).toList();
+    final long correct =
+        servers.stream().filter(member -> member.id() != id && !dead.contains(member.id())).count();
+    if (correct <= servers.size() / 2 || !cluster.node(id).isUp()) {
+      return;
+    }
+    for (final SimulatedNode node : cluster.members()) {
+      if (node.isUp() && node.id() != id) {
+        GroupProcess.of(node).expectDivergedPeer();
+      }
+    }
+    final boolean isRestarted = random.nextBoolean();
+    if (isRestarted) {
+      cluster.crash(id);
+      cluster.start(id);
+    }
+    final GroupProcess wrong = GroupProcess.of(cluster.node(id));
+    wrong.diverge();
+    final BooleanSupplier hasStopped =
+        () -> {
+          if (!isRestarted && clients.areDone()) {
+            clients.extend(COMMANDS);
+          }
+          return wrong.hasStoppedForDivergence();
+        };
+    if (!cluster.runUntil(hasStopped, TIMEOUT_NS)) {
+      throw new SimulationFailure("a diverged node did not stop: node=" + id);
+    }
+  }
+}

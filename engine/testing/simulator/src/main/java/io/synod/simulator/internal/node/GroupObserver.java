@@ -1,0 +1,369 @@
+package io.synod.simulator.internal.node;
+
+import io.synod.codec.client.RejectCode;
+import io.synod.codec.frame.Bytes;
+import io.synod.paxos.Replica;
+import io.synod.paxos.ReplicaCounter;
+import io.synod.paxos.ReplicaListener;
+import io.synod.paxos.TransitionCause;
+import io.synod.paxos.ValueView;
+import io.synod.server.internal.replica.group.Interceptor;
+import io.synod.server.internal.replica.group.ReplicaGroup;
+import io.synod.server.internal.replica.rsm.PushSink;
+import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.ReplySink;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.check.ClusterTimeCheck;
+import io.synod.simulator.internal.check.CounterCheck;
+import io.synod.simulator.internal.check.LeaderCheck;
+import io.synod.simulator.internal.check.ReactionCheck;
+import io.synod.simulator.internal.check.ReplyCacheCheck;
+import io.synod.simulator.internal.check.SafetyChecker;
+import io.synod.simulator.internal.check.ServiceState;
+import io.synod.simulator.internal.check.SimulatedMachine;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.cluster.Subject;
+import io.synod.simulator.internal.history.AppliedCommand;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.regex.Pattern;
+import org.agrona.DirectBuffer;
+
+/**
+ * Reports the events inside one incarnation of a {@link ReplicaGroup} to the checkers. At
+ * checkpoints it compares the state with that of the other nodes, and sometimes replaces it with
+ * its own snapshot.
+ */
+final class GroupObserver implements Interceptor {
+  /** The reasons for which a query may be rejected. The clients check that they apply. */
+  private static final Pattern REJECTION =
+      Pattern.compile(RejectCode.NOT_AUTHORISED.name() + "|max.command.length=");
+
+  private final SimulatedNode node;
+  private final SimulationPlan plan;
+  private final SafetyChecker checker;
+  private final SimulatedMachine machine;
+
+  private ReplicaGroup group;
+  private ServiceState state;
+  private ReplyCacheCheck replyCache;
+  private ReactionCheck reactions;
+  private LeaderCheck leadership;
+  private CounterCheck counters;
+  private final ClusterTimeCheck.Incarnation clusterTime;
+  private int position;
+  private long chosenAtStart;
+  private boolean isDiverged;
+
+  /** Creates an observer. Call {@link #attach} before the group starts. */
+  GroupObserver(
+      final SimulatedNode node,
+      final SimulationPlan plan,
+      final SafetyChecker checker,
+      final SimulatedMachine machine) {
+    this.node = node;
+    this.plan = plan;
+    this.checker = checker;
+    this.machine = machine;
+
+    clusterTime = checker.clusterTime().of(node);
+  }
+
+  void attach(final ReplicaGroup group) {
+    this.group = group;
+    state = new ServiceState(machine, group.applier());
+    replyCache = new ReplyCacheCheck(node.id(), group.applier().sessions(), checker.executions());
+    reactions = new ReactionCheck(node, group.replica());
+    leadership = new LeaderCheck(node, group.replica(), plan, checker.cluster());
+    counters =
+        new CounterCheck(node.id(), group.replica().status().counts(), checker.cluster().history());
+    node.peers().observers(reactions, leadership, counters, clusterTime);
+  }
+
+  void onStarted(final long nowNs) {
+    chosenAtStart = group.replica().status().chosenThrough();
+    reactions.onStarted(nowNs);
+  }
+
+  void onCycleStart(final long nowNs) {
+    leadership.onCycleStart(nowNs);
+  }
+
+  void onCycleEnd(final long nowNs) {
+    checkRestored();
+    reactions.onCycleEnd(nowNs);
+    leadership.onCycleEnd();
+    counters.onCycleEnd();
+    checker.changes().onCycleEnd(node);
+  }
+
+  void onProposing(final long instance) {
+    clusterTime.onProposing(instance);
+  }
+
+  void onProposed(final long instance) {
+    leadership.onProposed(instance);
+    counters.count(ReplicaCounter.PROPOSALS);
+  }
+
+  void onQuorum() {
+    leadership.onQuorum();
+  }
+
+  /** Makes the divergence detector, and nothing else, see a wrong state hash from now on. */
+  void diverge() {
+    isDiverged = true;
+  }
+
+  /** Runs a step of the group in which the divergence detector may hash the state. */
+  void runDetector(final Runnable step) {
+    machine.reportWrongHash(isDiverged);
+    step.run();
+    machine.reportWrongHash(false);
+  }
+
+  /** Records the state when a snapshot of it begins. */
+  void onSaving() {
+    checker.snapshots().onSaved(node.id(), node.appliedThrough(), state, state.save());
+  }
+
+  /** Checks the state if the group has finished loading a snapshot. */
+  private void checkRestored() {
+    if (!group.isSnapshotInProgress() && machine.takeLoaded()) {
+      final long instance = group.replica().status().appliedThrough();
+      node.restored(instance);
+      checker.changes().onApplied(node, instance, group.applier().configuration());
+      checker.onRestored(node, instance, state, state.save());
+      if (group.applier().clusterTimeNs() != checker.executions().timeNs(instance)) {
+        throw new SimulationFailure(
+            "a snapshot restores another cluster time: node="
+                + node.id()
+                + " instance="
+                + instance);
+      }
+      checker.executions().onLoaded(node.id(), instance);
+    }
+  }
+
+  void onPublished(
+      final long number,
+      final long clusterTimeNs,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    final byte[] event = Bytes.copy(buffer, offset, length);
+    checker.feed().onPublished(node.id(), number, clusterTimeNs, event);
+  }
+
+  @Override
+  public ReplicaListener replica(final ReplicaListener target) {
+    return new ReplicaListener() {
+      @Override
+      public void onChosen(final long instance, final long ballot, final ValueView value) {
+        if (group.isSnapshotInProgress()) {
+          throw new SimulationFailure(
+              "applied during a snapshot: node=" + node.id() + " instance=" + instance);
+        }
+        node.onChosen(instance, ballot, value);
+        position = 0;
+        runDetector(() -> target.onChosen(instance, ballot, value));
+        onApplied(instance);
+      }
+
+      @Override
+      public void onLeading(final long ballot) {
+        counters.count(ReplicaCounter.ELECTIONS_WON);
+        target.onLeading(ballot);
+      }
+
+      @Override
+      public void onFollowing(final int leader, final long ballot) {
+        if (leader == Replica.NO_LEADER) {
+          counters.count(ReplicaCounter.STEP_DOWNS);
+        }
+        reactions.onFollowing(leader, ballot);
+
+        target.onFollowing(leader, ballot);
+      }
+
+      @Override
+      public void onSnapshotNeeded(final int peer) {
+        target.onSnapshotNeeded(peer);
+      }
+
+      @Override
+      public void onReconfigured() {
+        target.onReconfigured();
+      }
+
+      @Override
+      public void onCampaign(final long ballot, final TransitionCause cause) {
+        target.onCampaign(ballot, cause);
+      }
+
+      @Override
+      public void onStepDown(
+          final long ballot, final boolean wasLeader, final TransitionCause cause) {
+        target.onStepDown(ballot, wasLeader, cause);
+      }
+    };
+  }
+
+  @Override
+  public ReplySink replies(final ReplySink target) {
+    return new Replies(target);
+  }
+
+  @Override
+  public PushSink pushes(final PushSink target) {
+    return new SimulatedPushes(
+        node.id(), checker.pushes(), target, () -> group.applier().sessions());
+  }
+
+  @Override
+  public QueryApplier.Sink answers(final QueryApplier.Sink target) {
+    return new QueryApplier.Sink() {
+      @Override
+      public boolean hasCapacity(final long asker) {
+        return target.hasCapacity(asker);
+      }
+
+      @Override
+      public void onAnswer(
+          final long asker,
+          final long number,
+          final boolean isAnswered,
+          final long instance,
+          final DirectBuffer answer,
+          final int length) {
+        if (isAnswered && instance < chosenAtStart) {
+          throw new SimulationFailure(
+              "a query was answered before the log was replayed: node="
+                  + node.id()
+                  + " instance="
+                  + instance);
+        }
+        checkAnswer(number, isAnswered, answer, length);
+        target.onAnswer(asker, number, isAnswered, instance, answer, length);
+      }
+    };
+  }
+
+  private void onApplied(final long instance) {
+    checker.executions().onBatchApplied(node.id());
+    checker.changes().onApplied(node, instance, group.applier().configuration());
+    replyCache.onApplied(instance);
+    machine.check(instance);
+    if (plan.hasCustomWorkload()) {
+      checker.states().onApplied(node.id(), instance, machine.stateHash());
+    }
+    if (group.isSnapshotInProgress()) {
+      onSaving();
+    } else if (instance % plan.checkpointInterval() == 0) {
+      final byte[] snapshot = state.save();
+      checker.snapshots().onSaved(node.id(), instance, state, snapshot);
+      if (plan.reloads(node.id(), instance)) {
+        state.reload(snapshot);
+        checker.snapshots().onReloaded(node.id(), instance, state);
+        checker.executions().onLoaded(node.id(), instance);
+      }
+    }
+    if (group.replica().status().isLeader() && plan.expiresEarly(instance)) {
+      // These entries must not end a session that is still active when they are applied.
+      group.applier().sessions().forEach(session -> group.proposer().expireSession(session.id()));
+    }
+  }
+
+  private void checkAnswer(
+      final long number, final boolean isAnswered, final DirectBuffer answer, final int length) {
+    if (isAnswered && group.isSnapshotInProgress()) {
+      throw new SimulationFailure("a query was answered during a snapshot: node=" + node.id());
+    }
+    if (!isAnswered
+        && !REJECTION.matcher(answer.getStringWithoutLengthAscii(0, length)).lookingAt()) {
+      throw new SimulationFailure(
+          "a query was rejected: "
+              + answer.getStringWithoutLengthAscii(0, length)
+              + ": node="
+              + node.id()
+              + " session="
+              + Subject.QUERY
+              + " sequence="
+              + number);
+    }
+  }
+
+  private final class Replies implements ReplySink {
+    private final ReplySink target;
+
+    Replies(final ReplySink target) {
+      this.target = target;
+    }
+
+    @Override
+    public void onReply(
+        final long sessionId,
+        final long sequence,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      final byte[] reply = Bytes.copy(buffer, offset, length);
+      if (machine.isExecuting()) {
+        checker
+            .executions()
+            .onExecuted(
+                node.id(),
+                new AppliedCommand(
+                    instance,
+                    position++,
+                    machine.lastTimeNs(),
+                    sessionId,
+                    sequence,
+                    machine.lastCommand()),
+                reply);
+      } else {
+        checker.executions().onRepeated(node.id(), sessionId, sequence, instance, reply);
+      }
+      target.onReply(sessionId, sequence, instance, buffer, offset, length);
+    }
+
+    @Override
+    public void onCommandRejected(
+        final long sessionId,
+        final long sequence,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      final String reason = buffer.getStringWithoutLengthAscii(offset, length);
+      if (instance == 0) {
+        replyCache.onEvicted(sessionId, sequence, true);
+      } else {
+        checker.executions().onRefused(node.id(), sessionId, sequence, instance, reason);
+      }
+      target.onCommandRejected(sessionId, sequence, instance, buffer, offset, length);
+    }
+
+    @Override
+    public void onReplyTooLong(final long sessionId, final long sequence, final int maxLength) {
+      throw new SimulationFailure(
+          "a reply is too long to check: session="
+              + sessionId
+              + " sequence="
+              + sequence
+              + " max.reply.length="
+              + maxLength);
+    }
+
+    @Override
+    public void onReplyEvicted(final long sessionId, final long sequence) {
+      replyCache.onEvicted(sessionId, sequence, false);
+      target.onReplyEvicted(sessionId, sequence);
+    }
+
+    @Override
+    public void onBatchApplied() {
+      target.onBatchApplied();
+    }
+  }
+}

@@ -1,0 +1,609 @@
+package io.synod.testkit;
+
+import io.synod.api.SessionCloseReason;
+import io.synod.api.StateMachine;
+import io.synod.api.StateMachineException;
+import io.synod.client.RejectedException;
+import io.synod.client.internal.ClientJvmFlags;
+import io.synod.net.protocol.ClientName;
+import io.synod.codec.frame.Bytes;
+import io.synod.codec.log.EntryKind;
+import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.ConfigurationCodec;
+import io.synod.server.NodeContext;
+import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.node.config.Setting;
+import io.synod.server.internal.observe.metrics.ApplicationMetrics;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.replica.rsm.BatchBuilder;
+import io.synod.server.internal.replica.rsm.ClientSession;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.DeterminismChecker;
+import io.synod.server.internal.replica.rsm.PushSink;
+import io.synod.server.internal.replica.rsm.QueryInvoker;
+import io.synod.server.internal.replica.rsm.ReplySink;
+import io.synod.server.internal.replica.rsm.SessionTable;
+import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.SupportedVersions;
+import io.synod.server.internal.replica.rsm.Timers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Drives one state machine on the calling thread, without a cluster, a network or files.
+ *
+ * <pre>{@code
+ * StateMachineHarness<Ledger> harness = StateMachineHarness.of(Ledger::new);
+ * long alice = harness.openSession("alice");
+ * DirectBuffer reply = harness.command(alice, deposit);
+ * harness.advanceTime(Duration.ofDays(1));
+ * harness.snapshotRoundTrip();
+ * }</pre>
+ *
+ * <p>The harness encodes each action as a log instance and applies it with the same code as a node,
+ * so timers, sessions and limits behave as they do in a cluster. Cluster time starts at {@link
+ * #START_TIME} and moves only when the test moves it. Sessions never expire by themselves.
+ *
+ * <p>If the state machine throws from a command, timer or session event, the method that caused the
+ * call throws {@link StateMachineException}. A node would stop, so every later action throws {@link
+ * IllegalStateException}.
+ *
+ * <p>Returned buffers are copies that span from index 0 to their capacity. This class is not
+ * thread-safe and holds nothing that must be closed.
+ *
+ * @param <M> the type of the state machine.
+ */
+public final class StateMachineHarness<M extends StateMachine> {
+  /** The cluster time at which every harness starts: 2030-01-01T00:00:00Z. */
+  public static final Instant START_TIME = Instant.parse("2030-01-01T00:00:00Z");
+
+  /** A node never passes a query at offset 0, so a state machine must not ignore the offset. */
+  private static final int QUERY_OFFSET = 24;
+
+  private static final long EPOCH = 1;
+
+  private final int maxCommandLength;
+  private final int maxReplyLength;
+  private final int sessionLimit;
+  private final long sessionTimeoutNs;
+  private final long determinismCheckInterval;
+  private final BatchBuilder batch;
+  private final Map<Long, List<DirectBuffer>> replies = new HashMap<>();
+  private final Map<Long, List<DirectBuffer>> pushes = new HashMap<>();
+  private final List<DirectBuffer> events = new ArrayList<>();
+
+  private Supplier<? extends M> machines;
+  private M machine;
+  private Metrics metrics;
+  private CommandApplier applier;
+  private QueryInvoker queries;
+  private long instance;
+  private long nowNs = toNanos(START_TIME);
+  private Throwable failure;
+
+  private StateMachineHarness(final Supplier<M> machines, final NodeContext settings) {
+    this.machines = machines;
+    maxCommandLength = Math.toIntExact(number(settings, NodeSettings.MAX_COMMAND_LENGTH));
+    maxReplyLength = Math.toIntExact(number(settings, NodeSettings.MAX_REPLY_LENGTH));
+    sessionLimit = Math.toIntExact(number(settings, NodeSettings.SESSION_LIMIT));
+    sessionTimeoutNs =
+        TimeUnit.MILLISECONDS.toNanos(number(settings, NodeSettings.SESSION_TIMEOUT_MS));
+    determinismCheckInterval = number(settings, NodeSettings.DETERMINISM_CHECK_INTERVAL);
+    batch = new BatchBuilder(0, maxCommandLength);
+    final M initial = newMachine(machines);
+    final int stated = Math.toIntExact(number(settings, NodeSettings.APPLICATION_VERSION));
+    final int version = stated == 0 ? initial.maxVersion() : stated;
+    checkSupported(initial, version);
+    attach(start(initial), version);
+  }
+
+  /**
+   * Creates a harness with a node's default settings. The state machine's newest version is active.
+   *
+   * @param machines returns a new state machine in its initial state on every call.
+   * @throws IllegalStateException if the JVM lacks a flag that Agrona needs.
+   */
+  public static <M extends StateMachine> StateMachineHarness<M> of(final Supplier<M> machines) {
+    ClientJvmFlags.check();
+    return of(machines, new NodeContext());
+  }
+
+  /**
+   * Creates a harness with the given settings.
+   *
+   * @param machines returns a new state machine in its initial state on every call.
+   * @param settings supplies {@code max.command.length}, {@code max.reply.length}, {@code
+   *     application.version}, {@code session.limit}, {@code session.timeout.ms} and {@code
+   *     determinism.check.interval}. Other settings are ignored, and none is required.
+   * @throws IllegalArgumentException if the state machine does not support {@code
+   *     application.version}.
+   * @throws IllegalStateException if the JVM lacks a flag that Agrona needs.
+   */
+  public static <M extends StateMachine> StateMachineHarness<M> of(
+      final Supplier<M> machines, final NodeContext settings) {
+    ClientJvmFlags.check();
+    return new StateMachineHarness<>(machines, settings);
+  }
+
+  /** Returns the current state machine. {@link #snapshotRoundTrip} replaces it. */
+  public M stateMachine() {
+    return machine;
+  }
+
+  /**
+   * Opens a session, which calls {@link StateMachine#onSessionOpened}.
+   *
+   * @param principal the client's authenticated name, or empty for an anonymous client.
+   * @return the session's id.
+   * @throws IllegalArgumentException if no client can have this name.
+   * @throws IllegalStateException if {@code session.limit} sessions are open.
+   */
+  public long openSession(final String principal) {
+    checkRunning();
+    final String refusal = ClientName.refusal(principal, null);
+    if (refusal != null) {
+      throw new IllegalArgumentException(refusal + ": principal=" + principal);
+    }
+    if (applier.sessions().size() >= sessionLimit) {
+      throw new IllegalStateException("too many open sessions: session.limit=" + sessionLimit);
+    }
+    final long sessionId = SessionTable.idOf(instance + 1, 0);
+    batch.appendOpen(sessionId, 0, sessionTimeoutNs, 1, sessionLimit, principal);
+    replies.put(sessionId, new ArrayList<>());
+    pushes.put(sessionId, new ArrayList<>());
+    apply();
+    return sessionId;
+  }
+
+  /** Returns true if a session has been opened and has not ended. */
+  public boolean isOpen(final long sessionId) {
+    return applier.sessions().find(sessionId) != null;
+  }
+
+  /**
+   * Ends a session with {@link SessionCloseReason#CLOSED}.
+   *
+   * @throws IllegalArgumentException if the session is not open.
+   */
+  public void closeSession(final long sessionId) {
+    batch.appendSessionEvent(EntryKind.SESSION_CLOSE, session(sessionId).id(), EPOCH);
+    apply();
+  }
+
+  /**
+   * Lets a session's client fall silent. This advances time by {@code session.timeout.ms}, firing
+   * the timers that are due, and then ends the session with {@link SessionCloseReason#EXPIRED}.
+   * Other sessions stay open.
+   *
+   * @throws IllegalArgumentException if the session is not open.
+   */
+  public void expireSession(final long sessionId) {
+    advanceTime(Duration.ofNanos(session(sessionId).timeoutNs()));
+    batch.appendSessionEvent(EntryKind.SESSION_EXPIRE, sessionId, 0);
+    apply();
+  }
+
+  /** Applies a command that fills an array. See {@link #command(long, DirectBuffer, int, int)}. */
+  public DirectBuffer command(final long sessionId, final byte[] command) {
+    return command(sessionId, new UnsafeBuffer(command), 0, command.length);
+  }
+
+  /**
+   * Applies a session's next command at the current cluster time.
+   *
+   * @return the reply, which is empty if the state machine did not reply.
+   * @throws IllegalArgumentException if the session is not open, or the command is longer than
+   *     {@code max.command.length}.
+   */
+  public DirectBuffer command(
+      final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
+    final long previous = session(sessionId).appliedThrough();
+    checkLength(length);
+    batch.append(sessionId, EPOCH, previous + 1, previous, buffer, offset, length);
+    apply();
+    final List<DirectBuffer> all = replies.get(sessionId);
+    return all.get(all.size() - 1);
+  }
+
+  /** Runs a query that fills an array. See {@link #query(long, DirectBuffer, int, int)}. */
+  public DirectBuffer query(final long sessionId, final byte[] query) {
+    return query(sessionId, new UnsafeBuffer(query), 0, query.length);
+  }
+
+  /**
+   * Runs a query with the principal of a session.
+   *
+   * @return the result, which is empty if the state machine did not reply.
+   * @throws AssertionError if the query changes {@link StateMachine#stateHash()}.
+   * @throws RejectedException if {@link StateMachine#onQuery} throws. The harness remains usable.
+   * @throws IllegalArgumentException if the session is not open, or the query is longer than {@code
+   *     max.command.length}.
+   */
+  public DirectBuffer query(
+      final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
+    final String principal = session(sessionId).principal();
+    checkLength(length);
+    final UnsafeBuffer query = new UnsafeBuffer(new byte[QUERY_OFFSET + length]);
+    query.putBytes(QUERY_OFFSET, buffer, offset, length);
+    final long hash = machine.stateHash();
+    queries.invoke(principal, instance, query, QUERY_OFFSET, length);
+    if (machine.stateHash() != hash) {
+      throw new AssertionError(
+          "the query changed the state hash; onQuery runs on one node only, so it must not change"
+              + " the state");
+    }
+    if (queries.isRejected()) {
+      throw new RejectedException(
+          "the state machine rejected the query: "
+              + queries.buffer().getStringWithoutLengthAscii(0, queries.length()));
+    }
+    return copy(queries.buffer(), 0, queries.length());
+  }
+
+  /** Returns cluster time, in nanoseconds since 1970-01-01T00:00:00Z. */
+  public long clusterTimeNs() {
+    return nowNs;
+  }
+
+  /**
+   * Advances cluster time as a running cluster does. Each timer that becomes due fires exactly at
+   * its deadline, and a repeating timer fires once for each period.
+   *
+   * @throws IllegalArgumentException if the duration is negative.
+   */
+  public void advanceTime(final Duration duration) {
+    final long endNs = after(duration);
+    while (timers().nextDeadlineNs() < endNs) {
+      moveTo(timers().nextDeadlineNs());
+    }
+    moveTo(endNs);
+  }
+
+  /**
+   * Advances cluster time to an instant, as {@link #advanceTime} does.
+   *
+   * @throws IllegalArgumentException if the instant is in the past.
+   */
+  public void advanceTimeTo(final Instant time) {
+    advanceTime(Duration.ofNanos(toNanos(time) - nowNs));
+  }
+
+  /**
+   * Advances cluster time in one step, as if the cluster had been down. Timers that have become due
+   * fire late, at the new time, and a repeating timer fires only once.
+   *
+   * @throws IllegalArgumentException if the duration is negative.
+   */
+  public void jumpTime(final Duration duration) {
+    moveTo(after(duration));
+  }
+
+  /**
+   * Advances cluster time to the earliest deadline, and fires every timer with that deadline.
+   *
+   * @throws IllegalStateException if no timer is set.
+   */
+  public void fireNextTimer() {
+    checkRunning();
+    if (timerCount() == 0) {
+      throw new IllegalStateException("no timer is set");
+    }
+    moveTo(timers().nextDeadlineNs());
+  }
+
+  /** Returns the number of timers that are set. */
+  public int timerCount() {
+    return timers().size();
+  }
+
+  /**
+   * Saves a snapshot, loads it into a new state machine, and continues with that one, as a
+   * restarted node does. Sessions, timers and the captured output are kept.
+   *
+   * <p>The default {@link StateMachine#stateHash()} covers only what the snapshot contains, so the
+   * comparison cannot see a field that is never saved. Such a field is reset here, so continue the
+   * test afterwards and assert on the behaviour.
+   *
+   * @return the bytes that {@link StateMachine#saveSnapshot} wrote.
+   * @throws AssertionError if the new state machine has a different hash or saves different bytes.
+   * @throws IllegalStateException if it leaves part of the snapshot unread, or the supplier did not
+   *     return a new instance.
+   */
+  public byte[] snapshotRoundTrip() {
+    return restartWith(machines);
+  }
+
+  /**
+   * Replaces the code of the state machine, as an upgrade or a rollback of a node does. This is a
+   * {@link #snapshotRoundTrip} that loads the snapshot into another release. The active version
+   * stays the same, so both releases must save the same bytes. Their hashes are compared only if
+   * they have the same {@link StateMachine#maxVersion()}.
+   *
+   * @param release returns a new state machine on every call. It replaces the harness's supplier.
+   * @return the bytes that the previous release wrote.
+   * @throws IllegalArgumentException if the release does not support the active version.
+   */
+  public byte[] restartWith(final Supplier<? extends M> release) {
+    checkRunning();
+    final int version = applicationVersion();
+    final long hash = machine.stateHash();
+    final byte[] snapshot = SnapshotBytes.save(machine, version);
+    final Started<M> started = load(release, version, snapshot);
+    final M restored = started.machine();
+    final int difference = Arrays.mismatch(snapshot, SnapshotBytes.save(restored, version));
+    if (difference >= 0) {
+      throw new AssertionError(
+          "the restored state machine saves a different snapshot; loadSnapshot must restore"
+              + " everything that saveSnapshot writes, in a deterministic order: offset="
+              + difference);
+    }
+    if (restored.stateHash() != hash && restored.maxVersion() == machine.maxVersion()) {
+      throw new AssertionError(
+          "the restored state machine has a different state hash; the snapshot must contain"
+              + " everything that stateHash covers: saved="
+              + hash
+              + " restored="
+              + restored.stateHash());
+    }
+    machines = release;
+    continueWith(started, version);
+    return snapshot;
+  }
+
+  /**
+   * Continues with a new state machine that has loaded a snapshot, such as one that an earlier
+   * release wrote and that the test keeps as a resource. Sessions, timers and the captured output
+   * are kept.
+   *
+   * @param version the application version of the snapshot, which is active afterwards.
+   * @param snapshot bytes that {@link #snapshotRoundTrip} has returned.
+   * @throws IllegalArgumentException if the state machine does not support the version or rejects
+   *     the bytes.
+   * @throws IllegalStateException if it leaves part of the snapshot unread.
+   */
+  public void loadSnapshot(final int version, final byte[] snapshot) {
+    checkRunning();
+    continueWith(load(machines, version, snapshot), version);
+  }
+
+  /** Returns the active application version. */
+  public int applicationVersion() {
+    return applier.applicationVersion();
+  }
+
+  /**
+   * Activates a later application version, which calls {@link StateMachine#onVersionActivated}.
+   *
+   * @throws IllegalArgumentException if the version is not above the active one, or the state
+   *     machine does not support it.
+   */
+  public void activateVersion(final int version) {
+    checkRunning();
+    if (version <= applicationVersion()) {
+      throw new IllegalArgumentException(
+          "only a later version can be activated: version="
+              + version
+              + " active="
+              + applicationVersion());
+    }
+    checkSupported(machine, version);
+    // A change has no timestamp, so an entry must first bring the cluster time into the log.
+    moveTo(nowNs);
+    final byte[] change = ConfigurationCodec.encode(configuration(version));
+    apply(new UnsafeBuffer(change), change.length);
+  }
+
+  /**
+   * Returns the replies to a session's commands so far, in order, even if the session has ended.
+   */
+  public List<DirectBuffer> replies(final long sessionId) {
+    return List.copyOf(replies.getOrDefault(sessionId, List.of()));
+  }
+
+  /**
+   * Returns the messages that were pushed to a session so far, in order. They include the messages
+   * that were pushed to all sessions while this one was open.
+   */
+  public List<DirectBuffer> pushes(final long sessionId) {
+    return List.copyOf(pushes.getOrDefault(sessionId, List.of()));
+  }
+
+  /** Returns the events that were published so far. The event with number n is at index n - 1. */
+  public List<DirectBuffer> events() {
+    return List.copyOf(events);
+  }
+
+  /**
+   * Returns the values of the metrics that the state machine has registered, by keys such as {@code
+   * orders_total} or {@code orders_total{side="buy"}}. As on a node that restarts, they start again
+   * at 0 when a snapshot is loaded into a new state machine.
+   */
+  public Map<String, Long> metrics() {
+    return metrics.values();
+  }
+
+  /** A state machine whose metrics are registered, and the wrapper through which it is called. */
+  private record Started<M>(M machine, StateMachine checked, Metrics metrics) {}
+
+  private Started<M> start(final M target) {
+    final StateMachine checked =
+        determinismCheckInterval > 0
+            ? new DeterminismChecker(target, determinismCheckInterval)
+            : target;
+    final Metrics registry = new Metrics();
+    ApplicationMetrics.of(checked).registerWith(registry);
+    return new Started<>(target, checked, registry);
+  }
+
+  private Started<M> load(
+      final Supplier<? extends M> release, final int version, final byte[] snapshot) {
+    final M restored = newMachine(release);
+    checkSupported(restored, version);
+    final Started<M> started = start(restored);
+    SnapshotBytes.load(restored, version, snapshot);
+    return started;
+  }
+
+  private void continueWith(final Started<M> restored, final int version) {
+    final byte[] systemState = SnapshotBytes.save(applier.systemState()::save);
+    final long timeNs = applier.clusterTimeNs();
+    attach(restored, version);
+    SnapshotBytes.load(applier.systemState()::load, systemState);
+    applier.restore(timeNs);
+  }
+
+  private static void checkSupported(final StateMachine target, final int version) {
+    final SupportedVersions versions = SupportedVersions.of(target);
+    if (!versions.contains(version)) {
+      throw new IllegalArgumentException(
+          "the state machine supports only " + versions + ", not version " + version);
+    }
+  }
+
+  private static Configuration configuration(final int version) {
+    return Configuration.servers(1).withTerms(ClusterTerms.DEFAULT.withApplicationVersion(version));
+  }
+
+  private M newMachine(final Supplier<? extends M> release) {
+    final M created = Objects.requireNonNull(release.get(), "the supplier returned null");
+    if (created == machine) {
+      throw new IllegalStateException("the supplier must return a new state machine on every call");
+    }
+    return created;
+  }
+
+  private void attach(final Started<M> target, final int version) {
+    machine = target.machine();
+    metrics = target.metrics();
+    final StateMachine checked = target.checked();
+    final Capture capture = new Capture();
+    applier =
+        new CommandApplier(
+            checked,
+            capture,
+            capture,
+            (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)),
+            maxReplyLength);
+    applier.restore(configuration(version));
+    // A node only warns of a message that is too long, but a test should not overlook it.
+    applier.warnings(
+        text -> {
+          throw new IllegalArgumentException(text);
+        });
+    queries = new QueryInvoker(checked, applier, maxReplyLength);
+  }
+
+  private void moveTo(final long timeNs) {
+    nowNs = timeNs;
+    batch.appendTime();
+    apply();
+  }
+
+  /** Applies the one entry in the batch as the next instance of the log. */
+  private void apply() {
+    batch.finish(nowNs);
+    apply(batch.buffer(), batch.length());
+  }
+
+  private void apply(final DirectBuffer value, final int length) {
+    try {
+      applier.apply(++instance, value, 0, length);
+    } catch (final RuntimeException | Error e) {
+      failure = e;
+      throw e;
+    } finally {
+      batch.clear();
+    }
+  }
+
+  private long after(final Duration duration) {
+    checkRunning();
+    if (duration.isNegative()) {
+      throw new IllegalArgumentException("cluster time cannot go back: duration=" + duration);
+    }
+    return Math.addExact(nowNs, duration.toNanos());
+  }
+
+  private ClientSession session(final long sessionId) {
+    checkRunning();
+    final ClientSession session = applier.sessions().find(sessionId);
+    if (session == null) {
+      throw new IllegalArgumentException("the session is not open: sessionId=" + sessionId);
+    }
+    return session;
+  }
+
+  private Timers timers() {
+    return applier.systemState().timers();
+  }
+
+  private void checkRunning() {
+    if (failure != null) {
+      throw new IllegalStateException(
+          "the state machine has failed, which stops a node; create another harness", failure);
+    }
+  }
+
+  private void checkLength(final int length) {
+    if (length > maxCommandLength) {
+      throw new IllegalArgumentException(
+          "the message is too long: length=" + length + " max.command.length=" + maxCommandLength);
+    }
+  }
+
+  private static long number(final NodeContext settings, final Setting<?> setting) {
+    return Long.parseLong(settings.get(setting.name()));
+  }
+
+  private static long toNanos(final Instant time) {
+    return Duration.between(Instant.EPOCH, time).toNanos();
+  }
+
+  private static DirectBuffer copy(final DirectBuffer buffer, final int offset, final int length) {
+    return new UnsafeBuffer(Bytes.copy(buffer, offset, length));
+  }
+
+  /** Records what a node would send to its clients. */
+  private final class Capture implements ReplySink, PushSink {
+    @Override
+    public void onReply(
+        final long sessionId,
+        final long sequence,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      replies.get(sessionId).add(copy(buffer, offset, length));
+    }
+
+    @Override
+    public void onBatchApplied() {}
+
+    @Override
+    public void onPush(
+        final ClientSession session,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      pushes.get(session.id()).add(copy(buffer, offset, length));
+    }
+
+    @Override
+    public void onPushToAll(
+        final long instance, final DirectBuffer buffer, final int offset, final int length) {
+      applier.sessions().forEach(session -> onPush(session, instance, buffer, offset, length));
+    }
+  }
+}

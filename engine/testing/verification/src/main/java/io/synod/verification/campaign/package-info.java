@@ -1,0 +1,2 @@
+/** Campaigns of randomized simulator runs. */
+package io.synod.verification.campaign;

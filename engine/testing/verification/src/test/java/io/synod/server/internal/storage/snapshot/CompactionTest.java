@@ -1,0 +1,432 @@
+package io.synod.server.internal.storage.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.paxos.Ballot;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
+import io.synod.paxos.Quorums;
+import io.synod.paxos.Replica;
+import io.synod.paxos.Role;
+import io.synod.server.internal.storage.journal.DiskQuota;
+import io.synod.server.internal.storage.journal.Journal;
+import io.synod.server.internal.storage.journal.TestSettings;
+import io.synod.server.internal.storage.journal.Truncation;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.node.runtime.ErrorLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Node 1 runs a real journal that its snapshots compact. The test runs the workers' tasks and plays
+ * the other nodes.
+ */
+@Timeout(120)
+class CompactionTest {
+  private static final long CLUSTER = 7;
+  private static final long BALLOT = Ballot.of(1, 2);
+  private static final int SEGMENT_LENGTH = 64 * 1024;
+  private static final int VALUE_LENGTH = 8 * 1024;
+  private static final int INTERVAL = 4 * SEGMENT_LENGTH;
+  private static final int INTERVALS = 40;
+  private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long LONG_NS = TimeUnit.SECONDS.toNanos(5);
+  private static final Configuration SERVERS = Configuration.servers(1, 2, 3);
+  private static final Configuration WITH_WITNESS =
+      new Configuration(
+          1,
+          List.of(new Member(1, EnumSet.of(Role.ACCEPTOR)), Member.server(2), Member.server(3)),
+          Quorums.majority(3));
+
+  @TempDir private Path temp;
+
+  private final UnsafeBuffer value = new UnsafeBuffer(new byte[VALUE_LENGTH]);
+  private final SnapshotManagerTest.Counter machine = new SnapshotManagerTest.Counter();
+  private final SnapshotManagerTest.Tasks ofState = new SnapshotManagerTest.Tasks();
+  private final SnapshotManagerTest.Tasks ofFiles = new SnapshotManagerTest.Tasks();
+  private final List<String> errors = new ArrayList<>();
+  private final Map<Integer, Long> retained = new HashMap<>();
+  private Journal journal;
+  private LongFunction<Truncation> truncations;
+  private Replica replica;
+  private SnapshotManager snapshots;
+  private CompletableFuture<Long> question;
+  private boolean isAsked;
+  private boolean isSegmentLate;
+  private long extraJournalBytes;
+  private long nowNs;
+
+  @AfterEach
+  void end() {
+    snapshots.close();
+    journal.close();
+  }
+
+  /** A witness only fetches snapshots, and does so when its journal has grown enough. */
+  @Test
+  @Tag("slow")
+  void shouldHoldNoMoreLogOnAWitnessTheLongerItRuns() throws IOException {
+    start(WITH_WITNESS, INTERVAL, 1, 0);
+    long most = 0;
+    for (long i = 1; i * VALUE_LENGTH < (long) INTERVALS * INTERVAL; i++) {
+      follow(i);
+      pass(RETRY_NS);
+      if (isAsked) {
+        give(replica.status().chosenThrough());
+      }
+      most = Math.max(most, journal.maxBytes());
+    }
+
+    final long intervals = most / INTERVAL;
+    assertTrue(intervals <= 2, () -> "intervals=" + intervals);
+  }
+
+  /** There is no leader in that state, and only a snapshot can free space. */
+  @Test
+  void shouldFreeSpaceOnASnapshotRequestIfAllNodesAreFull() {
+    start(SERVERS, 0, 2, 6);
+    final long last = fill();
+    pass(LONG_NS);
+    assertEquals(Replica.NO_LEADER, replica.status().leaderId());
+
+    assertEquals(last, take());
+    pass(RETRY_NS);
+    work(ofFiles);
+    awaitSpace();
+  }
+
+  /** The log must still reach back to the older snapshot, in case the newest is corrupt. */
+  @Test
+  void shouldNotFreeSpaceOnASnapshotRequestIfASegmentIsOnlyLate() throws IOException {
+    start(SERVERS, 0, 2, 6);
+    isSegmentLate = true;
+    final long last = fill();
+    final long before = files();
+
+    assertEquals(last, take());
+    pass(RETRY_NS);
+    work(ofFiles);
+
+    assertTrue(replica.prefix().compactedThrough() < last);
+    assertEquals(before, files());
+  }
+
+  /**
+   * The other nodes continue and compact their logs, so only a snapshot has the missing instances.
+   */
+  @Test
+  void shouldFetchASnapshotIfTheJournalIsOutOfSpace() throws IOException {
+    start(SERVERS, 0, 1, 6);
+    final long newer = fill() + 1_000;
+    isAsked = false;
+    pass(LONG_NS);
+    assertTrue(isAsked);
+
+    give(newer);
+    work(ofState);
+    assertEquals(newer, replica.status().appliedThrough());
+    pass(RETRY_NS);
+    work(ofFiles);
+    awaitSpace();
+  }
+
+  @Test
+  void shouldRetryAFailedDeletion() throws IOException {
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    final long before = files();
+    final Path obstacle = Files.createDirectory(temp.resolve("journal").resolve("truncated.new"));
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+    assertEquals(1, errors.size());
+    assertTrue(files() >= before);
+
+    Files.delete(obstacle);
+    pass(LONG_NS);
+    work(ofFiles);
+
+    // Only the active segment and the preallocated one remain.
+    assertTrue(files() <= 2, () -> before + " files before");
+    assertEquals(1, errors.size());
+  }
+
+  /** The journal releases nothing while an old segment may be the only evidence of corruption. */
+  @Test
+  void shouldCompactAfterTheBlockingCorruptionIsRepaired() throws IOException {
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    truncations = through -> journal.truncate(0);
+    take();
+    pass(LONG_NS);
+    assertTrue(journal.segments() > 2);
+
+    truncations = journal::truncate;
+    pass(LONG_NS);
+
+    assertEquals(1, journal.segments());
+  }
+
+  @Test
+  void shouldKeepTheLogThatAPeerNeedsUntilThePeerFallsSilent() {
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    snapshots.onRetainLog(3, 40);
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+    assertEquals(40, replica.prefix().compactedThrough());
+
+    pass(20 * RETRY_NS);
+    assertEquals(100, replica.prefix().compactedThrough());
+  }
+
+  @Test
+  void shouldNotKeepTheLogForAPeerIfTheJournalIsOutOfSpace() {
+    start(SERVERS, 0, 1, 6);
+    final long last = fill();
+    snapshots.onRetainLog(3, 1);
+    take();
+    pass(RETRY_NS);
+
+    assertEquals(last, replica.prefix().compactedThrough());
+  }
+
+  @Test
+  void shouldLimitTheLogThatItKeepsForAPeer() {
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    snapshots.onRetainLog(3, 40);
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+
+    extraJournalBytes = 2 * LogCompactor.MIN_RETAINED_BYTES;
+    pass(RETRY_NS);
+
+    assertEquals(100, replica.prefix().compactedThrough());
+  }
+
+  @Test
+  void shouldLimitTheLogThatItKeepsForAnArchiver() {
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    snapshots.retainAfter(40);
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+    assertEquals(40, replica.prefix().compactedThrough());
+
+    extraJournalBytes = 2 * LogCompactor.MIN_RETAINED_BYTES;
+    pass(RETRY_NS);
+
+    assertEquals(100, replica.prefix().compactedThrough());
+  }
+
+  @Test
+  void shouldNotKeepTheLogForAnArchiverIfTheJournalIsOutOfSpace() {
+    start(SERVERS, 0, 1, 6);
+    final long last = fill();
+    snapshots.retainAfter(1);
+    take();
+    pass(RETRY_NS);
+
+    assertEquals(last, replica.prefix().compactedThrough());
+  }
+
+  @Test
+  void shouldAskForTheLogAfterASnapshotUntilItHasCaughtUp() throws IOException {
+    start(SERVERS, 0, 1, 0);
+    replica.inbox().onHeartbeat(2, BALLOT, 1, 101, 101, 1, new long[0]);
+    give(100);
+    pass(RETRY_NS);
+    assertEquals(Map.of(2, 100L, 3, 100L), retained);
+
+    work(ofState);
+    retained.clear();
+    pass(RETRY_NS);
+    assertEquals(Map.of(2, 100L, 3, 100L), retained);
+
+    replica.inbox().onLearn(2, 101, BALLOT, value, 0, VALUE_LENGTH);
+    retained.clear();
+    pass(LONG_NS);
+    assertEquals(Map.of(), retained);
+  }
+
+  private void start(
+      final Configuration configuration,
+      final long intervalBytes,
+      final int kept,
+      final int maxSegments) {
+    journal =
+        new Journal(
+            new TestSettings(temp.resolve("journal"), CLUSTER, 1)
+                .withBootstrap(true)
+                .withSegmentLengthBytes(SEGMENT_LENGTH)
+                .withMaxValueLength(VALUE_LENGTH)
+                .withQuota(new DiskQuota(0, (long) maxSegments * SEGMENT_LENGTH, 0))
+                .build());
+    truncations = journal::truncate;
+    replica = SnapshotManagerTest.replica(configuration, journal);
+    final SnapshotDirectory directory = new SnapshotDirectory(temp.resolve("own"), CLUSTER, kept);
+    directory.findNewest(errors::add);
+    snapshots =
+        new SnapshotManager(
+            new SnapshotSettings(
+                CLUSTER, configuration, 1, intervalBytes, 0, 1 << 20, 1 << 20, RETRY_NS, 0, ""),
+            directory,
+            machine,
+            new CommandApplier(machine, new SnapshotManagerTest.NoReplies(), 1),
+            replica,
+            () -> journal.maxBytes() + extraJournalBytes,
+            () -> isSegmentLate ? "" : journal.outOfSpaceReason(),
+            through -> truncations.apply(through),
+            new Others(),
+            name -> name.contains("state") ? ofState : ofFiles,
+            () -> {
+              final CompletableFuture<Long> asked = question;
+              question = null;
+              return asked;
+            },
+            new Errors());
+    replica.start(nowNs, snapshots.restore(), null);
+    snapshots.start();
+  }
+
+  /** Votes for a proposal of node 2, which is chosen immediately. */
+  private void follow(final long instance) {
+    replica.inbox().onAccept(2, BALLOT, 1, instance, instance - 1, value, 0, VALUE_LENGTH);
+    replica.inbox().onHeartbeat(2, BALLOT, 1, instance, instance, instance, new long[0]);
+    replica.doWork(nowNs);
+    await(() -> journal.hasCapacity() || !journal.outOfSpaceReason().isEmpty(), "the next segment");
+  }
+
+  private void followThrough(final long last) {
+    for (long instance = 1; instance <= last; instance++) {
+      follow(instance);
+    }
+    assertEquals(last, replica.status().appliedThrough());
+  }
+
+  /** Votes until the journal reaches its size limit. */
+  private long fill() {
+    long instance = 0;
+    while (journal.hasCapacity()) {
+      follow(++instance);
+    }
+    assertEquals(instance, replica.status().appliedThrough());
+    return instance;
+  }
+
+  /** Advances the time without any message from a leader. */
+  private void pass(final long durationNs) {
+    final long endNs = nowNs + durationNs;
+    while (nowNs < endNs) {
+      nowNs += RETRY_NS / 10;
+      replica.doWork(nowNs);
+      snapshots.doWork(nowNs);
+      snapshots.doSlowWork(nowNs);
+    }
+  }
+
+  /** Requests a snapshot and advances the time until it is taken. */
+  private long take() {
+    final CompletableFuture<Long> asked = new CompletableFuture<>();
+    question = asked;
+    snapshots.doSlowWork(nowNs);
+    snapshots.doSlowWork(nowNs);
+    work(ofState);
+    work(ofFiles);
+    return asked.getNow(0L);
+  }
+
+  /** Serves a snapshot from another node. */
+  private void give(final long instance) throws IOException {
+    isAsked = false;
+    final SnapshotDirectory other = new SnapshotDirectory(temp.resolve("other"), CLUSTER, 1);
+    SnapshotManagerTest.save(other, instance);
+    final UnsafeBuffer bytes = new UnsafeBuffer(Files.readAllBytes(other.file(instance)));
+    snapshots.onSnapshotChunk(2, instance, 0, bytes.capacity(), bytes, 0, 0);
+    work(ofFiles);
+    snapshots.onSnapshotChunk(2, instance, 0, bytes.capacity(), bytes, 0, bytes.capacity());
+    work(ofFiles);
+  }
+
+  private void work(final SnapshotManagerTest.Tasks tasks) {
+    tasks.runAll();
+    do {
+      snapshots.doWork(nowNs);
+      snapshots.doWork(nowNs);
+    } while (tasks.runAll());
+  }
+
+  private void awaitSpace() {
+    assertFalse(journal.hasCapacity());
+    await(
+        () -> {
+          journal.doSlowWork(nowNs += LONG_NS);
+          return journal.hasCapacity();
+        },
+        "room");
+  }
+
+  private static void await(final BooleanSupplier condition, final String what) {
+    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() - deadlineNs < 0, () -> "timed out: " + what);
+      Thread.onSpinWait();
+    }
+  }
+
+  /** Reads only the names, because the preallocator renames files meanwhile. */
+  private long files() {
+    return temp.resolve("journal/segments")
+        .toFile()
+        .list((in, name) -> name.endsWith(".cq4"))
+        .length;
+  }
+
+  private final class Others extends SilentSnapshotSender {
+    @Override
+    public boolean fetchSnapshot(final int to, final long instance, final long position) {
+      isAsked = true;
+      return true;
+    }
+
+    @Override
+    public boolean retainLog(final int to, final long after) {
+      retained.put(to, after);
+      return true;
+    }
+  }
+
+  private final class Errors implements ErrorLog {
+    @Override
+    public void onWarning(final String words) {
+      throw new AssertionError(words);
+    }
+
+    @Override
+    public void onError(final String words, final Throwable cause) {
+      errors.add(words + ": " + cause);
+    }
+  }
+}

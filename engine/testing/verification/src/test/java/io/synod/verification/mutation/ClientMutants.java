@@ -1,0 +1,42 @@
+package io.synod.verification.mutation;
+
+import static io.synod.verification.mutation.Mutant.mutant;
+
+import java.util.List;
+
+/**
+ * Breaks the rules by which clients and nodes validate each other's messages and deliver replies.
+ */
+final class ClientMutants {
+  private static final String ADMISSION = "server.internal.clients.frontend.SessionAdmissionTest";
+  private static final String HOSTILE = "server.internal.clients.frontend.HostileConnectionTest";
+
+  static final List<Mutant> ALL =
+      List.of(
+          mutant("rest of a read dropped", "a frame may arrive in pieces")
+              .edit("FrameChannel", "if (at < end && !isClosed) {", "if (false) {"),
+          mutant("rest of a write dropped", "a stream may accept a part of a frame")
+              .edit("FrameChannel", "output.remove(written);", "output.remove(output.size());"),
+          mutant("back-pressured frame dropped", "a frame waits until the node accepts it")
+              .edit("FrameChannel", "at = isBackPressured ? start : at;", ""),
+          mutant("refused reply dropped", "a reply that the queue refuses is resent later")
+              .edit("ReplyBatcher", "connection.replies.resendFrom(firstNumber);", "")
+              .failsTest(HOSTILE, "shouldDeliverEveryReplyInOrderToAClientThatReadsLate"),
+          mutant("new leader stays silent", "a node tells its idle clients that it leads")
+              .edit("ControlPublisher", "connection.isLeaderDue = true;", "")
+              .failsTest(ADMISSION, "shouldTellIdleClientsWhenItLeadsAndAdmittedOnesWhenItStops"),
+          mutant("lower epoch admitted", "a replaced client is not admitted again")
+              .edit(
+                  "SessionAdmission",
+                  "if (connection.request.epoch() < session.epoch()) {",
+                  "if (false) {")
+              .failsTest(ADMISSION, "shouldFenceEveryConnectionWithALowerEpoch"),
+          mutant("unread replies ignored", "a client with a backlog is not read")
+              .edit(
+                  "IngressAdapter",
+                  "!connection.isLive() || !connection.replies.isCaughtUp()",
+                  "!connection.isLive()")
+              .failsTest(HOSTILE, "shouldStopReadingAndThenEvictAClientThatNeverReads"));
+
+  private ClientMutants() {}
+}

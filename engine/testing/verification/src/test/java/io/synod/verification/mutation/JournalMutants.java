@@ -1,0 +1,246 @@
+package io.synod.verification.mutation;
+
+import static io.synod.verification.mutation.Mutant.mutant;
+
+import io.synod.simulator.internal.plan.Fault;
+import java.util.List;
+
+/**
+ * Breaks the journal's rules about the order of fsyncs and the validation of records at recovery.
+ */
+final class JournalMutants {
+  private static final String JOURNAL = "server.internal.storage.journal.";
+
+  static final List<Mutant> ALL =
+      List.of(
+          mutant("record of a promise not synced", "a promise is on disk before it is sent")
+              .edit(
+                  "Journal",
+                  "appender.memory().buffer(), 0, 0);\n    persistPromise();\n    return position;",
+                  "appender.memory().buffer(), 0, 0);\n    return position;"),
+          mutant(
+                  "promise in the watermark file not synced",
+                  "a promise is on disk before it is sent")
+              .edit(
+                  "SlottedFile",
+                  "disk.sync(path, channel);",
+                  "if (!path.endsWith(SyncWatermark.FILE_NAME)) { disk.sync(path, channel); }"),
+          mutant(
+                  "promise of a vote not synced",
+                  "a vote that raises the promise is synced like one")
+              .edit("Journal", "if (isRaised) {", "if (false) {"),
+          mutant(
+                  "vote counted before its fsync",
+                  "at level DURABLE a vote counts once it is synced")
+              .edit("Journal", "? syncer.synced()", "? state.nextRecord - 1"),
+          mutant("fsync credited with later writes", "an fsync covers only earlier writes")
+              .edit("SegmentSyncer", "publish(through);", "publish(wanted.get());"),
+          mutant(
+                  "name of a segment not synced",
+                  "a segment's name is synced before its bytes count")
+              .edit("SegmentSyncer", "disk.sync(next.file.getParent());", "")
+              .edit("RedoLog", "disk.sync(segment.path.getParent());", ""),
+          mutant("ended segment not synced", "a segment that has ended is synced whole")
+              .edit(
+                  "SegmentSyncer",
+                  "disk.sync(newest.file, newest.channel);\n            newest.channel.close();",
+                  "newest.channel.close();"),
+          mutant("error of an fsync ignored", "no vote counts after a failed fsync")
+              .failsTest(
+                  JOURNAL + "FsyncFailureTest",
+                  "shouldNeverCountAVoteNorSyncAgainWhenASyncHasFailed")
+              .edit(
+                  "SegmentSyncer",
+                  "disk.sync(newest.file, newest.channel);\n          publish(through)",
+                  "try { disk.sync(newest.file, newest.channel); } catch (Exception ex) { }\n"
+                      + "          publish(through)"),
+          mutant("error of an fsync forgotten", "a failed fsync is remembered")
+              .failsTest(
+                  JOURNAL + "FsyncFailureTest", "shouldReportLostVotesAtTheStartAfterAFailedSync")
+              .edit(
+                  "Journal",
+                  "      directory.manifest(directory.manifest().withMayHaveLostVotes(true));\n"
+                      + "    } catch",
+                  "      directory.manifest();\n    } catch"),
+          mutant("first segment not synced", "the segment that the manifest names is on disk")
+              .failsTest(
+                  JOURNAL + "JournalBarrierTest", "shouldNotReuseAnIncarnationAfterAHostCrash")
+              .edit("Journal", "begin(first);\n    sync();", "begin(first);"),
+          mutant("old votes not synced", "recovered votes count only after an fsync")
+              .edit("Journal", "onDisk(earlier::sync);", ""),
+          mutant("end not synced at closing", "a clean shutdown syncs the journal first")
+              .edit(
+                  "Journal",
+                  "sync();\n        directory.manifest(directory.manifest().closed(",
+                  "directory.manifest(directory.manifest().closed("),
+          mutant("manifest not replaced atomically", "the manifest is replaced atomically")
+              .failsTest(
+                  JOURNAL + "FsyncFailureTest", "shouldKeepTheOldManifestIfTheNewOneCannotBeSynced")
+              .edit("Directories", "file.resolveSibling(file.getFileName() + \".new\")", "file"),
+          mutant("manifest renamed before its fsync", "a file is synced before it gets its name")
+              .edit("Directories", "disk.sync(fresh, channel);", ""),
+          mutant("name of the manifest not synced", "an earlier promise is not forgotten")
+              .edit("Directories", "disk.sync(file.getParent());", ""),
+          mutant("name of a directory not synced", "a directory's name is synced before its files")
+              .edit("Directories", "disk.sync(parent);", ""),
+          mutant("incarnation used again", "every start has an incarnation of its own")
+              .edit("NodeManifest", "incarnation + 1,", "Math.max(1, incarnation),"),
+          mutant("older copy accepted", "a manifest older than its segments is refused")
+              .needs(Fault.LOST_DISK)
+              .edit(
+                  "JournalDirectory",
+                  "if (DataDirectory.incarnationOf(incarnation) > previous.incarnation()) {",
+                  "if (false) {"),
+          mutant("blank disk accepted", "a node that lost its disk does not vote")
+              .needs(Fault.LOST_DISK)
+              .edit("JournalDirectory", "if (!settings.bootstrap()) {", "if (false) {")
+              .edit(
+                  "JournalDirectory",
+                  "    if (settings.bootstrap()) {\n      checkBootstrap(settings);",
+                  "    if (!Files.exists(settings.directory().resolve(NodeManifest.FILE_NAME))) {"),
+          mutant("crash of the host not noticed", "a node detects that it may have lost votes")
+              .needs(Fault.CRASH_HOST)
+              .edit(
+                  "JournalDirectory", "Host.mayHaveRebooted(previous.bootId(), bootId);", "false;"),
+          mutant("lost votes forgotten at a start", "the lost-votes flag survives a restart")
+              .failsTest(
+                  JOURNAL + "JournalDirectoryTest",
+                  "shouldReportLostVotesAfterAHostCrashUntilRecovered")
+              .edit(
+                  "JournalDirectory",
+                  "previous.mayHaveLostVotes()\n                || (hasHost",
+                  "(hasHost"),
+          mutant("torn tail not truncated", "nothing is appended after a torn tail")
+              .failsTest(
+                  JOURNAL + "TornTailTest", "shouldTruncateOnlyRecordsThatAreNotKnownToBeSynced")
+              .edit("PreviousSegments", "if (directory.mayEndInPieces()) {", "if (false) {"),
+          mutant("synced tail truncated", "synced records are never truncated")
+              .edit("TornTail", "synced = Math.max(synced, record.syncedThrough());", "synced = 0;")
+              .edit("TornTail", "if (!isNext && expected > synced) {", "if (!isNext || i > 0) {"),
+          mutant(
+                  "sync position recorded before the fsync",
+                  "a record holds the completed sync position")
+              .failsTest(
+                  JOURNAL + "TornTailTest", "shouldTruncateOnlyRecordsThatAreNotKnownToBeSynced")
+              .edit(
+                  "RecordAppender",
+                  ".syncedThrough(state.syncedThrough)",
+                  ".syncedThrough(state.nextRecord - 1)"),
+          mutant("corruption taken for no vote", "a corrupt record may have been a vote")
+              .needs(Fault.DISK_CORRUPTION)
+              .edit("JournalRecovery", "sink.onFaulty(first, last, ballot);", ""),
+          mutant("gap not noticed", "records that are missing may have been votes")
+              .needs(Fault.DISK_CORRUPTION)
+              .edit("JournalRecovery", "if (number > state.nextRecord) {", "if (false) {"),
+          mutant("recovery ends at corruption", "records after a corrupt one are recovered")
+              .needs(Fault.DISK_CORRUPTION)
+              .edit("JournalRecovery", "isAtEnd = !scanner.resync();", "isAtEnd = true;"),
+          mutant("corrupt value trusted", "a value must match its checksum")
+              .needs(Fault.DISK_CORRUPTION)
+              .edit(
+                  "JournalRecovery",
+                  "final boolean isBodyIntact = view.isBodyIntact();",
+                  "final boolean isBodyIntact = true;")
+              .edit("SegmentReader", "|| !record.isBodyIntact()", ""),
+          mutant("superseded vote returned", "only the newest record of an instance is read")
+              .failsTest(
+                  JOURNAL + "JournalCorruptionTest",
+                  "shouldNotReturnASupersededVoteIfTheNewerRecordIsLostWhileOpen")
+              .edit("SegmentReader", "add(found.previousInstance(), LOST);", ""),
+          mutant("value taken for a record", "the bytes of a value are never taken for a record")
+              .failsTest(
+                  JOURNAL + "HostileValueTest",
+                  "shouldIgnoreARecordInsideAValueIfKilledDuringItsAppend")
+              .edit("RecordView", "record.tag() != segment.tag(at)", "false"),
+          mutant("promise not recovered", "a promise is kept for ever")
+              .failsTest(
+                  JOURNAL + "JournalTest",
+                  "shouldRecoverThePromiseFromItsRecordIfTheWatermarkIsLost")
+              .edit(
+                  "JournalRecovery",
+                  "state.promised = Math.max(state.promised, record.promised());",
+                  ""),
+          mutant("segments deleted before the mark", "the truncation mark precedes the deletion")
+              .edit(
+                  "Truncation",
+                  "mark.write(disk, directory);\n      for (final Path file : files) {\n        if (",
+                  "for (final Path file : files) {\n        if (")
+              .edit(
+                  "Truncation",
+                  "deleteUnused(files);\n    } catch",
+                  "deleteUnused(files);\n      mark.write(disk, directory);\n    } catch"),
+          mutant("lost pages trusted", "pages are rewritten after a failed fsync")
+              .failsTest(
+                  JOURNAL + "FsyncFailureTest",
+                  "shouldRewriteSegmentsBeforeReadingThemAfterAFailedSync")
+              .edit("PreviousSegments", "SegmentRewriter.run(disk, segments, directory);", ""),
+          mutant("segment recycled without zeroing", "a recycled segment holds no old bytes")
+              .failsTest(
+                  JOURNAL + "SegmentReuseTest",
+                  "shouldNeverReadAnOldRecordWhenTheProcessIsKilledInASegmentThatIsUsedAgain")
+              .edit("SegmentPool", "if (disk.zero(spare, Files.size(spare))) {", "if (true) {"),
+          mutant("zeros not synced", "a file reads as zeros on disk before it is a segment again")
+              .failsTest(
+                  JOURNAL + "SegmentReuseTest",
+                  "shouldSyncThatAFileReadsAsZerosBeforeItIsASegmentAgain")
+              .edit("SegmentPool", "disk.sync(spare);", ""),
+          mutant("vote counted before its write", "a vote counts once the redo log has it")
+              .needs(Fault.SLOW_SYNC)
+              .edit("RedoLog", "      file.write(", "      logged = through;\n      file.write("),
+          mutant(
+                  "redo log overwritten too early",
+                  "overwritten records are synced in their segment")
+              .failsTest(
+                  JOURNAL + "RedoLogTest", "shouldNotOverwriteAVoteThatIsNotSyncedInItsSegment")
+              .edit("RedoLog", "- reusableBlocks <= file.capacity();", "> 0;"),
+          mutant("end of a segment not logged", "a segment that has ended is logged whole")
+              .failsTest(JOURNAL + "RedoLogTest", "shouldLogTheEndOfASegmentBeforeTheNextSegment")
+              .edit("RedoLog", "log(current, next.firstPosition - 1);", ""),
+          mutant(
+                  "vote counted before those skipped",
+                  "a vote counts only if all earlier records are durable")
+              .needs(Fault.SLOW_SYNC)
+              .edit("RedoLog", "inSegments < skipped ?", "false ?"),
+          mutant("name of the log not synced", "the redo log is there after a crash")
+              .needs(Fault.SLOW_SYNC)
+              .edit("RedoFile", "host.disk().sync(directory);", ""),
+          mutant("redo log not written back", "records in the redo log are recovered")
+              .needs(Fault.SLOW_SYNC)
+              .edit("RedoRecovery", "!previous.isCleanShutdown() && Files.exists(file)", "false"),
+          mutant(
+                  "log removed before segments are synced",
+                  "the redo log is deleted only after the segments are synced")
+              .failsTest(JOURNAL + "RedoLogTest", "shouldDeleteTheLogOnlyAfterTheSegmentsAreSynced")
+              .edit(
+                  "PreviousSegments",
+                  "    for (final Segment segment : segments) {",
+                  "    RedoRecovery.end(disk, home);\n    for (final Segment segment : segments) {")
+              .edit(
+                  "RedoRecovery",
+                  "disk.writeThrough(segment.file(), channel, bytes, offset);",
+                  "channel.write(bytes, offset);"),
+          mutant("log of an earlier start kept", "a redo log ends before anything new is appended")
+              .edit(
+                  "RedoRecovery",
+                  "Files.deleteIfExists(directory.resolve(RedoFile.FILE_NAME))",
+                  "false"),
+          mutant("aborted start not synced", "a deleted torn segment never comes back")
+              .failsTest(
+                  JOURNAL + "AbortedStartTest", "shouldSyncTheEmptyDirectoryOfAnAbortedStart")
+              .edit("PreviousSegments", "disk.sync(incarnation);", ""),
+          mutant("end mark hides corruption", "an end mark never replaces a complete frame header")
+              .failsTest(
+                  JOURNAL + "ChronicleCompatibilityTest",
+                  "shouldNeitherMarkNorShowASegmentWithACorruptFrame")
+              .edit("PreviousSegments", "FrameHeader.isComplete(header.getInt(0))", "false"),
+          mutant("mark renamed before its fsync", "a mark is synced before it gets its name")
+              .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
+              .edit("Directories", "disk.sync(fresh, channel);", ""),
+          mutant(
+                  "name of the mark not synced",
+                  "the truncation mark is durable before segments are deleted")
+              .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
+              .edit("Directories", "disk.sync(file.getParent());", ""));
+
+  private JournalMutants() {}
+}

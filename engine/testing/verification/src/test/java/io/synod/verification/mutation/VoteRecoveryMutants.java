@@ -1,0 +1,68 @@
+package io.synod.verification.mutation;
+
+import static io.synod.verification.mutation.Mutant.mutant;
+
+import io.synod.simulator.internal.plan.Fault;
+import java.util.List;
+
+/** Breaks the rules of acceptors that may have lost votes. */
+final class VoteRecoveryMutants {
+  static final List<Mutant> ALL =
+      List.of(
+          mutant(
+                  "lost votes forgotten at a restart",
+                  "a node that may have lost votes does not vote")
+              .edit(
+                  "VoteRecovery",
+                  "active = isAcceptor && log.mayHaveLostVotes();",
+                  "active = false;"),
+          mutant("recovering node promises", "a recovering node answers no Prepare")
+              .without("VOTES_RECOVERED")
+              .edit(
+                  "Acceptor",
+                  "if (voteRecovery.isActive() || !log.hasCapacity()) {",
+                  "if (!log.hasCapacity()) {"),
+          mutant("recovering node grants a pre-vote", "a recovering node grants no pre-vote")
+              .edit("Election", "!voteRecovery.isActive() && ", ""),
+          mutant("recovering node campaigns", "a recovering node does not campaign")
+              .edit(
+                  "Election", "!own.isProposer() || voteRecovery.isActive()", "!own.isProposer()"),
+          mutant("votes of a recovering node counted", "a recovering node reports no votes")
+              .edit("Follower", "voteRecovery.isActive()", "false"),
+          mutant("recovery ended by any heartbeat", "only a heartbeat for this incarnation counts")
+              .edit("VoteRecovery", "active && incarnation == log.incarnation() &&", "active &&"),
+          mutant(
+                  "recovery ended by a leader that still reproposes",
+                  "a leader reproposes before it ends a recovery")
+              .failsTest(
+                  "paxos.VoteRecoveryTest", "shouldListIncarnationsOnlyAfterReproposing")
+              .edit(
+                  "Leader",
+                  "isReproposing && !hasProposedChange() ? PeerSender.NO_INCARNATIONS"
+                      + " : progress.incarnations()",
+                  "progress.incarnations()"),
+          mutant(
+                  "recovery ends before the in-flight instances are voted",
+                  "a recovered node holds all in-flight instances")
+              .edit("VoteRecovery", "|| log.acceptedThrough(base, ballot) < lastInstance", ""),
+          mutant(
+                  "recovery ends before the chosen values are learned",
+                  "a recovered node holds all chosen values")
+              .needs(Fault.CRASH_HOST)
+              .caughtBy("without a value that it helped to choose")
+              .edit("VoteRecovery", "log.heldThrough() < chosenThrough\n          ||", ""),
+          mutant(
+                  "corruption above the tail not repaired",
+                  "a recovered node hides no vote from a candidate")
+              .edit("VoteRecovery", "|| awaitsNoOps()", "")
+              .edit("Leader", "wantedThrough = Math.max(wantedThrough,", "Math.max(wantedThrough,"),
+          mutant(
+                  "votes again before its recovery is durable",
+                  "recovered votes are durable before voting resumes")
+              .edit("VoteRecovery", "log.durablePosition() < position", "false"),
+          mutant("recovery never ends", "a node that has caught up votes again")
+              .edit(
+                  "VoteRecovery", "log.votesRecovered(); active = false; return 1;", "return 1;"));
+
+  private VoteRecoveryMutants() {}
+}

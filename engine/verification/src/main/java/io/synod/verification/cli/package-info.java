@@ -1,2 +1,0 @@
-/** The {@code synod simulate} and {@code synod trace} commands. */
-package io.synod.verification.cli;

@@ -1,2 +1,0 @@
-/** The conformance suite for clients in any language. */
-package io.synod.verification.conformance;

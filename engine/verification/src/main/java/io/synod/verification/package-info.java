@@ -1,2 +1,0 @@
-/** The commands that the verification module adds to {@code synod}. */
-package io.synod.verification;

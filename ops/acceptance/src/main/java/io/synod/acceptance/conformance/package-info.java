@@ -1,0 +1,2 @@
+/** The conformance suite for clients in any language. */
+package io.synod.acceptance.conformance;

@@ -1,0 +1,2 @@
+/** The {@code synod simulate} and {@code synod trace} commands. */
+package io.synod.acceptance.simulation;

@@ -1,0 +1,138 @@
+package io.synod.acceptance.chaos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.Durability;
+import io.synod.acceptance.chaos.Disruption.Link;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class ScheduleTest {
+  private static final Set<Fault> ALL = EnumSet.allOf(Fault.class);
+  private static final Set<Fault> OF_ALL_NODES =
+      EnumSet.of(Fault.KILL_ALL, Fault.PAUSE_ALL, Fault.STOP_ALL, Fault.POWER_LOSS_ALL);
+  private static final int SEEDS = 40;
+  private static final int LEADER = 2;
+
+  @Test
+  void shouldRepeatForOneSeedAndDifferForTheNext() {
+    assertEquals(round(7), round(7));
+    assertNotEquals(round(7), round(8));
+  }
+
+  @Test
+  void shouldKeepTheOrderWhenFaultsAreLeftOut() {
+    final Schedule schedule = new Schedule(Topology.FIVE, 7);
+    final Set<Fault> some = EnumSet.range(Fault.PARTITION, Fault.FULL_DISK);
+    assertEquals(
+        schedule.order(ALL).stream().filter(some::contains).toList(), schedule.order(some));
+  }
+
+  @Test
+  void shouldInjectEachFaultOnceIfItAppliesToTheTopology() {
+    for (final Topology topology : Topology.values()) {
+      final List<Fault> expected = new ArrayList<>(ALL);
+      if (topology.durability != Durability.DURABLE) {
+        expected.remove(Fault.POWER_LOSS_ALL);
+      }
+      if (topology.acceptors() != 3) {
+        expected.remove(Fault.MISSED_CHANGE);
+      }
+      assertEquals(expected, new Schedule(topology, 1).order(ALL).stream().sorted().toList());
+    }
+  }
+
+  @Test
+  void shouldExpectCommitsUnlessAllNodesFail() {
+    for (final Topology topology : Topology.values()) {
+      for (final Fault fault : ALL) {
+        for (final Disruption phase : phases(topology, fault)) {
+          assertEquals(
+              !OF_ALL_NODES.contains(fault), phase.leavesQuorum(topology), topology + " " + phase);
+          assertFalse(phase.hosts().isEmpty() && phase.links().isEmpty(), phase::toString);
+        }
+      }
+    }
+  }
+
+  @Test
+  void shouldLeaveEveryCommittedVoteOnSomeHostWithPower() {
+    for (final Topology topology : Topology.values()) {
+      for (final Fault fault : List.of(Fault.POWER_LOSS_NODE, Fault.POWER_LOSS_LEADER)) {
+        phases(topology, fault)
+            .forEach(phase -> assertTrue(phase.hosts().size() < topology.phase2));
+      }
+    }
+  }
+
+  @Test
+  void shouldTargetTheLeaderOnlyIfTheFaultSaysSo() {
+    phases(Topology.MIXED, Fault.KILL_LEADER).forEach(p -> assertTrue(p.hosts().contains(LEADER)));
+    phases(Topology.MIXED, Fault.KILL_NODE).forEach(p -> assertFalse(p.hosts().contains(LEADER)));
+    assertEquals(
+        List.of(1, 3, 4, 5, 6),
+        phases(Topology.MIXED, Fault.KILL_NODE).stream()
+            .map(phase -> phase.hosts().get(0))
+            .distinct()
+            .sorted()
+            .toList());
+  }
+
+  @Test
+  void shouldHangTheDiskOfTheLeaderOrOfAnyOtherNode() {
+    assertEquals(Set.of(1, 2, 3), targets(Topology.THREE, Fault.HUNG_DISK));
+  }
+
+  @Test
+  void shouldNarrowTheLinkOfAFollowerThatFetchesTheState() {
+    assertEquals(Set.of(1, 3, 6), targets(Topology.MIXED, Fault.NARROW_LINK));
+  }
+
+  @Test
+  void shouldHideTheChangeFromAVoterThatDoesNotLead() {
+    assertEquals(Set.of(1, 3), targets(Topology.OBSERVER, Fault.MISSED_CHANGE));
+    for (final Disruption phase : phases(Topology.OBSERVER, Fault.MISSED_CHANGE)) {
+      final int voter = phase.hosts().get(0);
+      final List<Integer> senders = new ArrayList<>(Topology.OBSERVER.nodes());
+      senders.addAll(Schedule.NEW_HOSTS);
+      senders.forEach(id -> assertEquals(id != voter, phase.links().contains(new Link(id, voter))));
+    }
+  }
+
+  @Test
+  void shouldNeverPartitionTheSecondWriter() {
+    for (final Fault fault : EnumSet.complementOf(EnumSet.of(Fault.PACKET_LOSS))) {
+      for (final Disruption phase : phases(Topology.FIVE, fault)) {
+        for (final Link link : phase.links()) {
+          assertFalse(link.from() == Schedule.SECOND_WRITER || link.to() == Schedule.SECOND_WRITER);
+        }
+      }
+    }
+  }
+
+  private static Set<Integer> targets(final Topology topology, final Fault fault) {
+    return phases(topology, fault).stream()
+        .flatMap(phase -> phase.hosts().stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static List<Disruption> round(final long seed) {
+    final Schedule schedule = new Schedule(Topology.FIVE, seed);
+    return schedule.order(ALL).stream().flatMap(f -> schedule.plan(f, LEADER).stream()).toList();
+  }
+
+  private static List<Disruption> phases(final Topology topology, final Fault fault) {
+    final List<Disruption> phases = new ArrayList<>();
+    for (int seed = 0; seed < SEEDS; seed++) {
+      phases.addAll(new Schedule(topology, seed).plan(fault, LEADER));
+    }
+    return phases;
+  }
+}

@@ -1,0 +1,418 @@
+package io.synod.acceptance.project;
+
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.verification.MainCode;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.security.Security;
+import java.text.Format;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The dependency rules of engine/docs/internals/architecture.md. Maven enforces the rules between
+ * modules, and these tests enforce the rules within them.
+ */
+class ArchitectureTest {
+  private static final int MAX_CYCLE_SIZE = 5;
+
+  private static final String[] LIBRARIES = {
+    "io.synod.api..",
+    "io.synod.codec..",
+    "io.synod.paxos..",
+    "io.synod.client..",
+    "io.synod.server..",
+    "io.synod.admin..",
+    "io.synod.net..",
+    "io.synod.testkit..",
+    "io.synod.simulator.."
+  };
+
+  /** A package may use the packages in its own layer and below. */
+  private static final List<String> SERVER_LAYERS =
+      List.of(
+          "host",
+          "startup",
+          "feed export admin transport",
+          "listener control",
+          "group",
+          "health",
+          "membership frontend snapshot journal",
+          "datadir",
+          "config",
+          "cipher pki rsm wire metrics latency runtime");
+
+  private static final JavaClasses CLASSES = MainCode.CLASSES;
+
+  @Test
+  void shouldSeeEveryDeterministicPackage() {
+    for (final String name : MainCode.DETERMINISTIC_PACKAGES) {
+      assertTrue(CLASSES.that(resideInAPackage(name)).size() > 0, name);
+    }
+  }
+
+  @Test
+  void shouldKeepThreadsFilesAndSocketsOutOfDeterministicCode() {
+    noClasses()
+        .that(MainCode.IS_DETERMINISTIC)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "java.net..", "java.nio.file..", "java.nio.channels..", "io.aeron..", "net.openhft..")
+        .orShould()
+        .accessClassesThat()
+        .areAssignableTo(Thread.class)
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldKeepClocksAndUnseededRandomnessOutOfDeterministicCode() {
+    noClasses()
+        .that(MainCode.IS_DETERMINISTIC)
+        .should()
+        .callMethod(System.class, "nanoTime")
+        .orShould()
+        .callMethod(System.class, "currentTimeMillis")
+        .orShould()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "the target is now()",
+                call ->
+                    call.getName().equals("now")
+                        && call.getTargetOwner().getPackageName().equals("java.time")))
+        .orShould()
+        .dependOnClassesThat()
+        .haveNameMatching("org[.]agrona[.]concurrent[.]System.*Clock")
+        .orShould()
+        .callConstructor(Random.class)
+        .orShould()
+        .callConstructor(SplittableRandom.class)
+        .orShould()
+        .dependOnClassesThat()
+        .belongToAnyOf(SecureRandom.class, ThreadLocalRandom.class)
+        .check(CLASSES);
+  }
+
+  /** SnapshotBytes is exempt, because it only copies a state machine to and from an array. */
+  @Test
+  void shouldCheckHistoriesWithoutTheEngine() {
+    classes()
+        .that()
+        .resideInAPackage("io.synod.simulator.internal.history..")
+        .should()
+        .onlyDependOnClassesThat(
+            resideInAnyPackage(
+                    "java..",
+                    "org.agrona..",
+                    "io.synod.api..",
+                    "io.synod.simulator.internal.history..")
+                .or(equivalentTo(SnapshotBytes.class)))
+        .check(CLASSES);
+  }
+
+  /** Every other package receives a record of its own settings from PackageSettings. */
+  @Test
+  void shouldShowTheWholeConfigurationOnlyToTheAssembly() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.server.internal..")
+        .and()
+        .resideOutsideOfPackages(
+            "..node.config", "..node.host", "..node.startup", "..observe.admin")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(NodeConfig.class)
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldLayerThePackagesOfTheServer() {
+    final List<String> above = new ArrayList<>();
+    for (final String layer : SERVER_LAYERS) {
+      final String[] packages =
+          Stream.of(layer.split(" "))
+              .map(name -> "io.synod.server.internal.*." + name + "..")
+              .toArray(String[]::new);
+      noClasses()
+          .that()
+          .resideInAnyPackage(packages)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(above.toArray(String[]::new))
+          .check(CLASSES);
+      above.addAll(List.of(packages));
+    }
+  }
+
+  @Test
+  void shouldUseChronicleOnlyInTheJournalAndTheFeed() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(LIBRARIES)
+        .and()
+        .resideOutsideOfPackages(
+            "io.synod.server.internal.storage.journal..", "io.synod.server.internal.clients.feed..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("net.openhft.chronicle..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldUseTheLibrariesOfTheAdminApiOnlyInItsModules() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(LIBRARIES)
+        .and()
+        .resideOutsideOfPackages("io.synod.admin..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("org.eclipse.jetty..", "com.google.gson..", "io.prometheus..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldUseTheLibrariesOfTheArchiveOnlyInItsModule() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.synod.archive..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("software.amazon..", "com.github.luben..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldUseAeronsDriverOnlyInTheTransport() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.synod.server.internal.peers.transport", "io.synod.bench..")
+        .should()
+        .dependOnClassesThat(resideInAPackage("io.aeron.driver.."))
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldKeepAeronOutOfTheClient() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.client..")
+        .should()
+        .dependOnClassesThat(resideInAPackage("io.aeron.."))
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldUseAeronClusterOnlyInTheBenchmarks() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.synod.bench..")
+        .should()
+        .dependOnClassesThat(resideInAnyPackage("io.aeron.cluster..", "io.aeron.archive.."))
+        .check(CLASSES);
+  }
+
+  /** The test scope is included, because the engine must build on its own. */
+  @Test
+  void shouldBuildTheEngineWithoutOpsAndBench() throws IOException {
+    final Path engine = MainCode.PROJECT.resolve("engine");
+    final Matcher module = Pattern.compile("<module>(?!bom)(.+)<").matcher(Files.readString(engine.resolve("pom.xml")));
+    final Pattern above = Pattern.compile(">synod-(acceptance|admin|archive|bench|cli|dist|kafka)<");
+    while (module.find()) {
+      final Path pom = engine.resolve(module.group(1)).resolve("pom.xml");
+      assertFalse(above.matcher(Files.readString(pom)).find(), pom.toString());
+    }
+  }
+
+  @Test
+  void shouldKeepTheNetworkOutOfTheProtocolCore() {
+    noClasses().that().resideInAPackage("io.synod.paxos..").should()
+        .dependOnClassesThat(resideInAPackage("io.synod.net..").and(DescribedPredicate.not(resideInAPackage("io.synod.net.loss"))))
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldKeepScenariosFreeOfLibrariesThatTheReleaseArchiveLacks() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.bench..")
+        .and()
+        .resideOutsideOfPackage("io.synod.bench.jmh..")
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("org.openjdk.jmh..", "io.synod.testkit..", "org.apache.commons.."))
+        .check(CLASSES);
+  }
+
+  @Test
+  void shouldLeaveTheGlobalStateOfTheJvmToTheApplication() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(LIBRARIES)
+        .should()
+        .callMethod(System.class, "setProperty", String.class, String.class)
+        .orShould()
+        .callMethod(Security.class, "setProperty", String.class, String.class)
+        .orShould()
+        .callMethod(Locale.class, "setDefault", Locale.class)
+        .orShould()
+        .callMethod(Locale.class, "setDefault", Locale.Category.class, Locale.class)
+        .orShould()
+        .callMethod(
+            Thread.class,
+            "setDefaultUncaughtExceptionHandler",
+            Thread.UncaughtExceptionHandler.class)
+        .check(CLASSES);
+  }
+
+  /**
+   * Other modules reach a node's internals through NodeInternals. The transport uses reflection
+   * only on Aeron's driver, and the FIX gateway only on QuickFIX/J's session. The verification
+   * module is not published.
+   */
+  @Test
+  void shouldNotReachIntoTheServerByReflection() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.synod.server.internal.peers.transport", "io.synod.verification..")
+        .and()
+        .doNotHaveFullyQualifiedName("io.synod.examples.exchange.fix.FixConnection")
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "the target overrides access checks",
+                call -> call.getName().matches("setAccessible|trySetAccessible|privateLookupIn")))
+        .check(CLASSES);
+  }
+
+  /** In Arabic and Persian locales, for example, %d prints other digits. */
+  @Test
+  void shouldNotDependOnTheDefaultLocale() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(LIBRARIES)
+        .should()
+        .callMethod(String.class, "format", String.class, Object[].class)
+        .orShould()
+        .callMethod(String.class, "formatted", Object[].class)
+        .orShould()
+        .callMethod(String.class, "toLowerCase")
+        .orShould()
+        .callMethod(String.class, "toUpperCase")
+        .orShould()
+        .callMethod(PrintStream.class, "printf", String.class, Object[].class)
+        .orShould()
+        .callMethod(PrintWriter.class, "printf", String.class, Object[].class)
+        .orShould()
+        .callMethod(DateTimeFormatter.class, "ofPattern", String.class)
+        .orShould()
+        .dependOnClassesThat()
+        .areAssignableTo(Format.class)
+        .because("they use the default locale; pass Locale.ROOT")
+        .check(CLASSES);
+  }
+
+  /** An application may keep every worker of the common pool busy. */
+  @Test
+  void shouldNotDependOnTheCommonPool() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(LIBRARIES)
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "the target needs the common pool", call -> needsCommonPool(call.getTarget())))
+        .check(CLASSES);
+  }
+
+  private static boolean needsCommonPool(final CodeUnitAccessTarget method) {
+    final boolean takesExecutor =
+        method.getRawParameterTypes().stream().anyMatch(t -> t.isEquivalentTo(Executor.class));
+    return method.getOwner().getPackageName().startsWith("java.")
+        && method.getName().matches(".*Async|commonPool|delayedExecutor|onExit")
+        && !takesExecutor;
+  }
+
+  /** A public package both uses its internal packages and declares types that they use. */
+  @Test
+  void shouldHaveNoCyclesBetweenInternalPackages() {
+    for (final String packages : List.of("server.internal.(*).(*)", "client.internal.(*)", "simulator.internal.(*)", "net.(*)", "cli.(*)", "bench.(*)", "verification.(*)", "acceptance.(*)")) {
+      slices().matching("io.synod." + packages + "..").should().beFreeOfCycles().check(CLASSES);
+    }
+  }
+
+  @Test
+  void shouldHaveOnlySmallCyclesBetweenClasses() {
+    final Map<String, Set<String>> uses = new HashMap<>();
+    for (final JavaClass type : CLASSES) {
+      type.getDirectDependenciesFromSelf().stream()
+          .map(dependency -> topLevelName(dependency.getTargetClass().getBaseComponentType()))
+          .filter(name -> name.startsWith("io.synod."))
+          .forEach(uses.computeIfAbsent(topLevelName(type), name -> new HashSet<>())::add);
+    }
+    final Map<String, Set<String>> reaches = new HashMap<>();
+    uses.keySet().forEach(name -> reaches.put(name, reachableFrom(name, uses)));
+    final Set<Set<String>> cycles = new HashSet<>();
+    reaches.forEach(
+        (name, reached) -> {
+          final Set<String> cycle = new TreeSet<>(reached);
+          cycle.removeIf(other -> !reaches.getOrDefault(other, Set.of()).contains(name));
+          if (cycle.size() > MAX_CYCLE_SIZE) {
+            cycles.add(cycle);
+          }
+        });
+    assertEquals(Set.of(), cycles);
+  }
+
+  private static String topLevelName(final JavaClass type) {
+    return type.getName().replaceFirst("[$].*", "");
+  }
+
+  private static Set<String> reachableFrom(
+      final String start, final Map<String, Set<String>> uses) {
+    final Set<String> reached = new HashSet<>();
+    final Deque<String> pending = new ArrayDeque<>(List.of(start));
+    while (!pending.isEmpty()) {
+      uses.getOrDefault(pending.pop(), Set.of()).stream()
+          .filter(reached::add)
+          .forEach(pending::push);
+    }
+    return reached;
+  }
+}

@@ -1,0 +1,149 @@
+package io.synod.acceptance.project;
+
+import io.synod.verification.MainCode;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The public API consists of the packages of six libraries that have no "internal" in their names. */
+class PublicApiTest {
+  private static final Path LISTING = MainCode.PROJECT.resolve("engine/docs/reference/api.txt");
+  private static final Pattern LIBRARY =
+      Pattern.compile(
+          "io[.]synod[.](admin|api|client|server|simulator|testkit)([.].*)?");
+  private static final String[] NOT_PUBLIC = {"io.synod..internal..", "io.synod.codec..", "io.synod.net..", "io.synod.paxos.."};
+  private static final int MAX_TOP_LEVEL_TYPES = 63;
+
+  private static final List<Class<?>> TYPES =
+      MainCode.CLASSES.stream()
+          .filter(type -> LIBRARY.matcher(type.getPackageName()).matches())
+          .filter(type -> !type.getPackageName().contains(".internal"))
+          .<Class<?>>map(JavaClass::reflect)
+          .filter(PublicApiTest::isAccessible)
+          .sorted(Comparator.comparing(Class::getName))
+          .toList();
+
+  @Test
+  void shouldMatchTheListing() throws IOException {
+    final String listing =
+        TYPES.stream().map(PublicApiTest::describe).collect(Collectors.joining("\n"));
+    final Path actual =
+        Files.createDirectories(Path.of("target")).resolve("api.txt").toAbsolutePath();
+    Files.writeString(actual, listing);
+    assertTrue(
+        Files.readString(LISTING).equals(listing),
+        "the public API has changed; if that is intended: cp " + actual + " " + LISTING);
+  }
+
+  @Test
+  void shouldNameNoInternalTypeInASignature() {
+    assertEquals(
+        List.of(),
+        TYPES.stream()
+            .flatMap(
+                type ->
+                    describe(type)
+                        .lines()
+                        .filter(line -> line.matches(".*[.](internal|synod[.](codec|net|paxos))[.].*"))
+                        .map(line -> type.getSimpleName() + ":" + line))
+            .toList());
+  }
+
+  @Test
+  void shouldStaySmall() {
+    final long count = TYPES.stream().filter(type -> type.getEnclosingClass() == null).count();
+    assertTrue(count > 0 && count <= MAX_TOP_LEVEL_TYPES, "types=" + count);
+  }
+
+  @Test
+  void shouldSufficeForTheExamples() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.examples..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(NOT_PUBLIC)
+        .check(MainCode.CLASSES);
+  }
+
+  /** The guides' samples are not shipped, so they are compiled with their tests. */
+  @Test
+  void shouldSufficeForTheSamplesOfTheGuides() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*Test([$].*)?")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(NOT_PUBLIC)
+        .check(
+            new ClassFileImporter()
+                .importPackages(
+                    "io.synod.examples.exchange.guide", "io.synod.examples.guide",
+                    "io.synod.examples.quickstart",
+                    "io.synod.examples.upgrade"));
+  }
+
+  private static boolean isAccessible(final Class<?> type) {
+    return type == null
+        || (isVisible(type.getModifiers()) && isAccessible(type.getEnclosingClass()));
+  }
+
+  private static boolean isVisible(final int modifiers) {
+    return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
+  }
+
+  private static String describe(final Class<?> type) {
+    final Stream<String> supertypes =
+        Stream.concat(
+                Stream.of(type.getGenericSuperclass()), Arrays.stream(type.getGenericInterfaces()))
+            .filter(Objects::nonNull)
+            .filter(supertype -> !supertype.equals(Object.class))
+            .map(Type::getTypeName)
+            .map(name -> "is a " + name);
+    final Stream<String> members =
+        Stream.<Member[]>of(
+                type.getDeclaredFields(), type.getDeclaredConstructors(), type.getDeclaredMethods())
+            .flatMap(Arrays::stream)
+            .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
+            .sorted(Comparator.comparing(Member::getName).thenComparing(PublicApiTest::signature))
+            .map(
+                member ->
+                    signature(member)
+                        .replace(type.getName() + "." + member.getName(), member.getName()));
+    // JDK 23 and later print "sealed" for a type, and earlier ones do not.
+    return type.toGenericString().replaceFirst("(non-)?sealed ", "")
+        + Stream.concat(supertypes, members)
+            .map(line -> "\n  " + line.replaceAll("\\bjava[.]lang[.](?=[A-Z])", ""))
+            .collect(Collectors.joining())
+        + "\n";
+  }
+
+  private static String signature(final Member member) {
+    if (member instanceof Method method) {
+      return method.toGenericString();
+    }
+    return member instanceof Field field
+        ? field.toGenericString()
+        : ((Constructor<?>) member).toGenericString();
+  }
+}

@@ -1,0 +1,249 @@
+package io.synod.acceptance.system;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.cli.AdminClient;
+import io.synod.cli.CommandRun;
+import io.synod.cli.process.ChildProcess;
+import io.synod.cli.process.ProcessCluster;
+import io.synod.cli.status.ClusterFinder;
+import io.synod.cli.status.ClusterView;
+import io.synod.net.protocol.Endpoint;
+import io.synod.server.common.Membership;
+import io.synod.server.internal.storage.datadir.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+
+/**
+ * The hosts on which {@link RunbookTest} executes commands. An address such as 10.0.0.1:9000 stands
+ * for a range of loopback ports, and /etc and /var for directories of the host. {@code synod node}
+ * starts a process in the background, and {@code systemctl} starts and stops that process. Other
+ * {@code synod} commands run in this JVM, and all remaining commands in a shell.
+ */
+final class RunbookHosts extends ProcessCluster {
+  /** The host that runs the blocks that name none. */
+  static final String OPERATOR = "operator";
+
+  private static final int FIRST_PORT = 29_000;
+  private static final int PORTS_PER_NODE = 16;
+
+  private static final int STATUS_ATTEMPTS = 300;
+  private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.[0-9]+\\.[0-9]+:[0-9]+");
+  private static final Pattern DIRECTORY = Pattern.compile("(?<=[ =])/(?=etc/|var/)");
+  private static final String SERVICE = "synod node /etc/synod/node.properties";
+  private static final List<String> JVM =
+      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
+  private static final String SETTINGS =
+      """
+      data.dir=/var/lib/synod
+      idle.strategy=back-off
+      election.timeout.ms=500
+      session.timeout.ms=60000
+      segment.length=8388608
+      term.length=1048576
+      """;
+
+  private final Path directory;
+  private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+  private final List<String> names = new ArrayList<>();
+  private final Set<String> started = new HashSet<>();
+  private int release = 1;
+
+  RunbookHosts(final Path directory) {
+    this.directory = directory;
+  }
+
+  /** Returns the commands that were run with their output, and the logs of the nodes. */
+  static String logs(final Path directory) throws IOException {
+    final StringBuilder text = new StringBuilder();
+    try (Stream<Path> files = Files.list(directory)) {
+      for (final Path log :
+          files.filter(file -> file.toString().endsWith(".log")).sorted().toList()) {
+        text.append("--- ").append(log.getFileName()).append('\n').append(Files.readString(log));
+      }
+    }
+    return text.toString();
+  }
+
+  void bootstrap() throws IOException, InterruptedException {
+    for (int id = 1; id <= 3; id++) {
+      final String host = "10.0.0." + id;
+      final String identity =
+          "cluster.id=1\nnode.id="
+              + id
+              + "\nmembers=1=10.0.0.1:9000,2=10.0.0.2:9000,3=10.0.0.3:9000\n";
+      Files.writeString(settings(host), translate(host, identity), StandardOpenOption.APPEND);
+      run(host, SERVICE + " --set bootstrap=true");
+    }
+    awaitMembers();
+  }
+
+  /** Runs one line of a runbook, which must succeed. */
+  void run(final String host, final String line) throws IOException, InterruptedException {
+    settings(host);
+    // Fail before the test's own timeout, which would not say what the command was waiting for.
+    final boolean waits = line.matches("synod members (wait|ok-to-stop|promote|replace) .*");
+    final String command = translate(host, waits ? line + " --timeout 3m" : line);
+    final List<String> words = List.of(command.split(" "));
+    record(host + "$ " + line + "\n");
+    if (line.startsWith("synod node ")) {
+      assertTrue(started.add(host), host + " already runs a node");
+      start(id(host), words.stream().skip(1).toArray(String[]::new));
+    } else if (line.matches("systemctl (start|stop|restart) synod")) {
+      if (!words.get(1).equals("start")) {
+        started.remove(host);
+        stop(id(host));
+      }
+      if (!words.get(1).equals("stop")) {
+        run(host, SERVICE + " --supervised");
+      }
+    } else if (words.get(0).equals("synod")) {
+      final Stream<String> more =
+          line.startsWith("synod restore") ? Stream.of(application()) : Stream.empty();
+      final String[] arguments = Stream.concat(words.stream().skip(1), more).toArray(String[]::new);
+      CommandRun result = CommandRun.of(arguments);
+      // A cluster is degraded until a node that has just started is ready.
+      for (int i = 0;
+          i < STATUS_ATTEMPTS && line.startsWith("synod status") && result.exitCode() != 0;
+          i++) {
+        Thread.sleep(100);
+        result = CommandRun.of(arguments);
+      }
+      record(result.out() + result.err());
+      assertEquals(0, result.exitCode(), line);
+    } else {
+      assertEquals(
+          0,
+          new ProcessBuilder("bash", "-ec", command)
+              .redirectErrorStream(true)
+              .redirectOutput(
+                  ProcessBuilder.Redirect.appendTo(directory.resolve("commands.log").toFile()))
+              .start()
+              .waitFor(),
+          line);
+    }
+  }
+
+  /** Starts a new node with the settings that {@code synod cert issue member} gives it. */
+  void join(final String host) throws IOException, InterruptedException {
+    final String seeds = String.join(",", started.stream().map(each -> each + ":9000").toList());
+    final String identity = "join=" + seeds + "\naddress=" + host + ":9000\n";
+    Files.writeString(settings(host), translate(host, identity), StandardOpenOption.APPEND);
+    run(host, "systemctl start synod");
+  }
+
+  /** Makes the nodes that start from now on run another release of the application. */
+  void install(final int version) {
+    release = version;
+  }
+
+  /** Copies a directory from one host to the same place on others. */
+  void copy(final String path, final String from, final List<String> hosts)
+      throws IOException, InterruptedException {
+    for (final String host : hosts) {
+      run(host, "mkdir -p " + path + " && cp -r " + directory.resolve(from + path) + "/. " + path);
+    }
+  }
+
+  /** Kills the nodes of the hosts, and deletes their data. */
+  void destroy(final List<String> hosts) {
+    hosts.forEach(host -> kill(id(host)));
+    started.removeAll(hosts);
+    hosts.forEach(
+        host ->
+            CloseHelper.close(
+                () -> Directories.delete(directory.resolve(host + "/var/lib/synod"))));
+  }
+
+  /** Waits for a removed node to end by itself and without an error. */
+  void awaitExit(final String host) throws InterruptedException {
+    awaitExit(id(host));
+    assertTrue(hasSucceeded(id(host)), host + " has failed");
+    started.remove(host);
+  }
+
+  void awaitMembers() throws IOException, InterruptedException {
+    final String seeds = String.join(",", endpoints.keySet());
+    run(OPERATOR, "synod members wait --nodes " + seeds);
+  }
+
+  /** Waits until every member has applied all that the leader has. Clients must have stopped. */
+  void awaitSameInstance() throws IOException, InterruptedException {
+    Membership membership;
+    do {
+      membership = ClusterView.probe(AdminClient.PLAIN, cluster().endpoint()).membership();
+    } while (membership.statuses().size() < membership.members().size()
+        || membership.statuses().values().stream()
+                .map(Membership.Status::appliedThrough)
+                .distinct()
+                .count()
+            > 1);
+  }
+
+  /** Returns the cluster that is running now. */
+  ClusterView cluster() throws InterruptedException {
+    return new ClusterFinder(
+            AdminClient.PLAIN, endpoints.values().stream().map(Endpoint::adminApi).toList())
+        .find();
+  }
+
+  @Override
+  protected ChildProcess launch(final int id, final List<String> words) {
+    final String host = names.get(id);
+    final List<String> arguments = new ArrayList<>(words);
+    arguments.add(application());
+    return ChildProcess.start(host, directory.resolve(host + ".log"), JVM, arguments);
+  }
+
+  private String application() {
+    return "--application=account=io.synod.examples.upgrade.AccountV" + release;
+  }
+
+  private int id(final String host) {
+    if (!names.contains(host)) {
+      names.add(host);
+    }
+    return names.indexOf(host);
+  }
+
+  /** Returns a host's settings file. It is created with the settings that all hosts share. */
+  private Path settings(final String host) throws IOException {
+    final Path file = directory.resolve(host + "/etc/synod/node.properties");
+    if (!Files.exists(file)) {
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, translate(host, SETTINGS));
+    }
+    return file;
+  }
+
+  private String translate(final String host, final String text) {
+    final String local =
+        ADDRESS.matcher(text).replaceAll(address -> endpoint(address.group()).toString());
+    return DIRECTORY.matcher(local).replaceAll(directory.resolve(host) + "/");
+  }
+
+  private Endpoint endpoint(final String address) {
+    final int port = FIRST_PORT + endpoints.size() * PORTS_PER_NODE;
+    return endpoints.computeIfAbsent(address, each -> new Endpoint("127.0.0.1", port));
+  }
+
+  private void record(final String text) throws IOException {
+    Files.writeString(
+        directory.resolve("commands.log"),
+        text,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+  }
+}

@@ -1,0 +1,250 @@
+package io.synod.admin.internal;
+
+import io.synod.admin.internal.console.ConsoleFiles;
+import io.synod.net.tls.TlsContext;
+import io.synod.server.internal.observe.admin.AdminService;
+import io.synod.server.internal.observe.admin.AdminSource;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLEngine;
+import org.agrona.CloseHelper;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+
+/**
+ * A node's HTTP server. It owns Jetty's threads and connectors, and passes each request to the
+ * {@link Dispatcher}. With TLS, the same port also accepts plain HTTP, and the first bytes of a
+ * connection tell the two apart.
+ *
+ * <p>An admin request may wait for its body, for the audit log or for the disk, so it runs in a
+ * separate thread pool, which is empty while unused. No other thread waits for a caller or for the
+ * node, so nobody can starve the probes or the event feed.
+ */
+public final class AdminServer implements AdminService {
+  private static final int MAX_THREADS = 6;
+  private static final int MAX_ADMIN_THREADS = 4;
+  private static final int ACCEPT_BACKLOG = 128;
+  private static final int SEND_BUFFER_BYTES = 256 * 1024;
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration STUCK_INTERVAL = Duration.ofMillis(200);
+
+  private final Routes routes = new Routes();
+  private final ConnectionBudget budget = new ConnectionBudget();
+  private final Set<Thread> busyThreads = ConcurrentHashMap.newKeySet();
+  private final TlsContext tls;
+  private final Dispatcher dispatcher;
+  private final HealthRoutes health = new HealthRoutes();
+  private final QueuedThreadPool adminThreads;
+  private final Server server;
+
+  /** Takes each engine from the node's context, and so follows its reloads and revocations. */
+  private static final class Engines extends SslContextFactory.Server {
+    private final TlsContext tls;
+
+    Engines(final TlsContext tls) {
+      this.tls = tls;
+      setSslContext(tls.sslContext());
+    }
+
+    @Override
+    public SSLEngine newSSLEngine() {
+      final SSLEngine engine = tls.newServerEngine();
+      // Browsers and Prometheus send a token instead of a certificate.
+      engine.setWantClientAuth(true);
+      return engine;
+    }
+
+    @Override
+    public SSLEngine newSSLEngine(final String host, final int port) {
+      return newSSLEngine();
+    }
+
+    @Override
+    public SSLEngine newSSLEngine(final InetSocketAddress address) {
+      return newSSLEngine();
+    }
+  }
+
+  /**
+   * Starts a server.
+   *
+   * @param audit receives a log line for each admin request that is served.
+   * @param warn receives warnings. Anybody can cause these, so the consumer must limit their rate.
+   * @throws IllegalStateException if the port is in use or an address is not local.
+   */
+  AdminServer(
+      final AdminSettings settings, final Consumer<String> audit, final Consumer<String> warn) {
+    tls = settings.tls();
+    new NodeRoutes().addTo(routes);
+    health.addTo(routes);
+    new Relay(tls, routes).addRoutes();
+    ConsoleFiles.addRoutes(routes);
+    final String name = "synod-http-" + settings.port();
+    adminThreads = newThreads(name + "-admin", 0, MAX_ADMIN_THREADS);
+    dispatcher =
+        new Dispatcher(
+            settings, routes, health::reasonWithoutNode, budget, adminThreads, audit, warn);
+    server =
+        new Server(
+            newThreads(name, 2, MAX_THREADS),
+            new ScheduledExecutorScheduler(name + "-timer", true),
+            null);
+    server.addBean(adminThreads);
+    server.setHandler(dispatcher);
+    server.setErrorHandler(Dispatcher::handleError);
+    try {
+      int port = settings.port();
+      for (final InetAddress address : settings.listeners()) {
+        port = listen(address, port);
+      }
+      server.start();
+    } catch (final Exception e) {
+      Arrays.stream(server.getConnectors()).forEach(each -> ((ServerConnector) each).close());
+      throw new IllegalStateException(
+          "the admin API cannot listen on TCP "
+              + settings.listeners().stream()
+                  .map(address -> address.getHostAddress() + ":" + settings.port())
+                  .collect(Collectors.joining(" and "))
+              + ": "
+              + (e.getCause() == null ? e : e.getCause()).getMessage()
+              + "; free the port, choose another http.port, or set http.port=off",
+          e);
+    }
+  }
+
+  /** Starts a server without tokens or TLS on a free loopback port. */
+  public static AdminServer onLoopback(final AdminSource node) {
+    final InetAddress loopback = InetAddress.getLoopbackAddress();
+    final AdminServer server =
+        new AdminServer(
+            new AdminSettings(loopback, loopback, 0, null, null, null, List.of()),
+            line -> {},
+            line -> {});
+    server.serve(node);
+    return server;
+  }
+
+  @Override
+  public void serve(final AdminSource node) {
+    dispatcher.serve(node);
+  }
+
+  @Override
+  public void notReady(final String reason) {
+    health.notReady(reason);
+  }
+
+  /** Returns the TCP port that the server listens on. */
+  public int port() {
+    return connector().getLocalPort();
+  }
+
+  ServerConnector connector() {
+    return (ServerConnector) server.getConnectors()[0];
+  }
+
+  Routes routes() {
+    return routes;
+  }
+
+  @Override
+  public void close() {
+    // Jetty cannot wait for its threads if the interrupt flag is set.
+    final boolean wasInterrupted = Thread.interrupted();
+    endStuckWaits();
+    CloseHelper.quietClose(server::stop);
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Jetty 12.1 can wait forever on a latch if it cancels a response whose write fails at the same
+   * time. That can happen once for each connection, so this repeats until the scheduler stops.
+   * Other waits must not be interrupted, because an interrupted selector never completes the stop.
+   */
+  private void endStuckWaits() {
+    final Runnable check =
+        () -> {
+          busyThreads.stream().filter(AdminServer::awaitsLatch).forEach(Thread::interrupt);
+          endStuckWaits();
+        };
+    server.getScheduler().schedule(check, STUCK_INTERVAL);
+  }
+
+  private static boolean awaitsLatch(final Thread thread) {
+    final Object blocker = LockSupport.getBlocker(thread);
+    return blocker != null && CountDownLatch.class.equals(blocker.getClass().getEnclosingClass());
+  }
+
+  private QueuedThreadPool newThreads(final String name, final int min, final int max) {
+    final QueuedThreadPool threads =
+        new QueuedThreadPool(max, min) {
+          @Override
+          protected void runJob(final Runnable job) {
+            busyThreads.add(Thread.currentThread());
+            try {
+              job.run();
+            } finally {
+              busyThreads.remove(Thread.currentThread());
+            }
+          }
+        };
+    threads.setName(name);
+    threads.setDaemon(true);
+    threads.setReservedThreads(0);
+    threads.setStopTimeout(STOP_TIMEOUT.toMillis());
+    return threads;
+  }
+
+  /** Opens a connector, and returns its port. */
+  private int listen(final InetAddress address, final int port) throws IOException {
+    final HttpConfiguration http = new HttpConfiguration();
+    http.setSendServerVersion(false);
+    http.setSendDateHeader(false);
+    final List<ConnectionFactory> protocols = new ArrayList<>();
+    if (tls != null) {
+      // The caller verifies the name in the certificate, so the server need not repeat that.
+      http.addCustomizer(new SecureRequestCustomizer(false));
+      protocols.add(
+          new DetectorConnectionFactory(
+              new SslConnectionFactory(new Engines(tls), HttpVersion.HTTP_1_1.asString())));
+    }
+    protocols.add(new HttpConnectionFactory(http));
+    // The selector thread also accepts, so connections cannot be opened faster than evicted.
+    final ServerConnector connector =
+        new ServerConnector(server, 0, 1, protocols.toArray(ConnectionFactory[]::new));
+    connector.setHost(address.getHostAddress());
+    connector.setPort(port);
+    connector.setAcceptQueueSize(ACCEPT_BACKLOG);
+    connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
+    connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
+    connector.addEventListener(budget);
+    server.addConnector(connector);
+    connector.open();
+    return connector.getLocalPort();
+  }
+}

@@ -1,0 +1,310 @@
+package io.synod.cli;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonSyntaxException;
+import io.synod.admin.internal.ChangeJson;
+import io.synod.net.socket.HostLookup;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.tls.Identity;
+import io.synod.net.tls.TlsContext;
+import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.replica.membership.ChangeRequest;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * The client of the admin API that every command uses. {@link AdminOptions} creates it from the
+ * command line. If a node refuses a request, the IOException has the node's reason as its message.
+ * This class is thread-safe.
+ *
+ * <p>Without TLS, a token is sent only to an address that has shown that it serves the admin API
+ * without TLS. A forgotten {@code --identity} or a mistyped port therefore does not disclose it.
+ */
+public final class AdminClient {
+  /** A client without TLS and tokens, for clusters that a tool has started itself. */
+  public static final AdminClient PLAIN = new AdminClient(null, null, null);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(12);
+  private static final Duration POST_TIMEOUT = Duration.ofSeconds(40);
+  private static final int OK = 200;
+  private static final int ACCEPTED = 202;
+
+  /** A state hash in hexadecimal, and the last instance that was applied to that state. */
+  public record Hash(long appliedThrough, String hash) {}
+
+  /** Each HttpClient has a thread, so clients without TLS share one, which is created on demand. */
+  private static final class Shared {
+    static final HttpClient HTTP = builder(Duration.ofSeconds(1)).build();
+  }
+
+  private final HttpClient tls;
+  private final Identity identity;
+  private final String readToken;
+  private final String adminToken;
+  private final Set<Endpoint> plainApis = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates a client.
+   *
+   * @param context null for plain HTTP.
+   * @param readToken is sent with requests that only read the status; may be null.
+   * @param adminToken is sent with all other requests; may be null.
+   */
+  public AdminClient(final TlsContext context, final String readToken, final String adminToken) {
+    // The connect timeout includes the handshake, and the first one of a JVM is slow.
+    tls =
+        context == null
+            ? null
+            : builder(Duration.ofSeconds(4)).sslContext(context.sslContext()).build();
+    identity = context == null ? null : context.own();
+    this.readToken = readToken;
+    this.adminToken = adminToken;
+  }
+
+  /** Returns the party that this client authenticates as, or null without TLS. */
+  public Identity identity() {
+    return identity;
+  }
+
+  /** Returns the identity in the certificate that a node presents now. This needs TLS. */
+  public Identity identityOf(final Endpoint node) throws IOException, InterruptedException {
+    final HttpRequest probe = request(node, "/health", null, TIMEOUT).timeout(TIMEOUT).build();
+    final SSLSession session = send(node, probe).sslSession().orElseThrow();
+    return Identity.of((X509Certificate) session.getPeerCertificates()[0]);
+  }
+
+  /** Returns the response of an operation that only reads, such as {@code /v1/status}. */
+  public JsonObject get(final Endpoint node, final String path)
+      throws IOException, InterruptedException {
+    return get(node, path, TIMEOUT);
+  }
+
+  /** Returns the response of an operation that only reads, within a timeout. */
+  public JsonObject get(final Endpoint node, final String path, final Duration timeout)
+      throws IOException, InterruptedException {
+    return call(node, request(node, path, readToken, timeout).timeout(timeout));
+  }
+
+  /** Asks a node for its state hash and the instance that the hash belongs to. */
+  public Hash stateHash(final Endpoint node) throws IOException, InterruptedException {
+    final JsonObject answer =
+        call(node, request(node, "/v1/state-hash", adminToken, TIMEOUT).timeout(TIMEOUT));
+    return new Hash(
+        answer.get("appliedThrough").getAsLong(), answer.get("stateHash").getAsString());
+  }
+
+  /**
+   * Makes a node take a snapshot and waits until it is on disk.
+   *
+   * @param err receives a progress line every few seconds.
+   * @return the snapshot's instance.
+   */
+  public long takeSnapshot(final Endpoint node, final PrintWriter err)
+      throws IOException, InterruptedException {
+    final long startNs = System.nanoTime();
+    while (true) {
+      final JsonObject answer = call(node, post(node, "/v1/snapshot", new JsonObject()));
+      if (answer.has("instance")) {
+        return answer.get("instance").getAsLong();
+      }
+      final long waitedS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
+      err.println(node + " is writing a snapshot: " + waitedS + " s");
+    }
+  }
+
+  /**
+   * Asks the leader to transfer leadership, and waits for the transfer.
+   *
+   * @param transferee the id of the server that should lead, or {@link AdminSource#ANY}.
+   * @return the new leader's id.
+   */
+  public int transferLeadership(final Endpoint leader, final int transferee)
+      throws IOException, InterruptedException {
+    final JsonObject body = new JsonObject();
+    if (transferee != AdminSource.ANY) {
+      body.addProperty("leader", transferee);
+    }
+    return call(leader, post(leader, "/v1/leader", body)).get("leader").getAsInt();
+  }
+
+  /** Requests a change, and returns the response, which has an error if it is a failure. */
+  public JsonObject changeMembers(final Endpoint leader, final ChangeRequest change)
+      throws IOException, InterruptedException {
+    final HttpRequest request = post(leader, "/v1/members", ChangeJson.format(change)).build();
+    return parse(leader, send(leader, request).body());
+  }
+
+  /**
+   * Passes on a request as a proxy does, and returns the response whatever its status is. The node
+   * then ignores this client's certificate.
+   *
+   * @param authorization the request's header of that name, or null.
+   */
+  public HttpResponse<String> forward(
+      final Endpoint node,
+      final String method,
+      final String path,
+      final String authorization,
+      final byte[] body)
+      throws IOException, InterruptedException {
+    final HttpRequest.Builder request =
+        request(node, path, null, TIMEOUT)
+            .timeout(POST_TIMEOUT)
+            .header("Via", "1.1 synod")
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
+    if (authorization != null) {
+      request.header("Authorization", authorization);
+    }
+    return send(node, request.build());
+  }
+
+  /** Returns a node's metrics in the text format of Prometheus. */
+  public String metrics(final Endpoint node) throws IOException, InterruptedException {
+    final HttpResponse<String> response =
+        send(node, request(node, "/metrics", readToken, TIMEOUT).timeout(TIMEOUT).build());
+    if (response.statusCode() != OK) {
+      throw refusal(node, response, response.body());
+    }
+    return response.body();
+  }
+
+  /** Describes why a request to a node failed. */
+  public static String describe(final IOException error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
+        return "unknown host";
+      }
+      if (cause instanceof SSLException) {
+        return describeTls(String.valueOf(cause.getMessage()));
+      }
+    }
+    if (error instanceof ConnectException) {
+      return "down";
+    }
+    return error.getMessage() == null ? error.getClass().getSimpleName() : error.getMessage();
+  }
+
+  private static String describeTls(final String reason) {
+    if (reason.contains("fatal alert")) {
+      return "it refuses this command's certificate: "
+          + (reason.contains("certificate") ? TlsContext.explainAlert(reason) : reason);
+    }
+    return reason.contains("certificate")
+        ? reason
+        : "TLS failed ("
+            + reason
+            + "): is this the admin port of a node with tls.certificate.file?";
+  }
+
+  private static HttpClient.Builder builder(final Duration connectTimeout) {
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(connectTimeout);
+  }
+
+  private HttpClient http() {
+    return tls == null ? Shared.HTTP : tls;
+  }
+
+  private HttpRequest.Builder request(
+      final Endpoint node, final String path, final String token, final Duration checkTimeout)
+      throws IOException, InterruptedException {
+    if (token != null && tls == null && !plainApis.contains(node)) {
+      checkPlainApi(node, checkTimeout);
+    }
+    final URI plain = HostLookup.httpUri(node, path);
+    final HttpRequest.Builder request =
+        HttpRequest.newBuilder(
+            tls == null ? plain : URI.create("https:" + plain.getRawSchemeSpecificPart()));
+    return token == null ? request : request.header("Authorization", "Bearer " + token);
+  }
+
+  /** The description needs no token, but a node refuses it if it requires TLS. */
+  private void checkPlainApi(final Endpoint node, final Duration timeout)
+      throws IOException, InterruptedException {
+    final HttpResponse<String> response =
+        send(node, request(node, "/v1/openapi.yaml", null, timeout).timeout(timeout).build());
+    if (response.statusCode() != OK) {
+      throw refusal(node, response, response.body());
+    }
+    if (!response.body().contains("title: Synod")) {
+      throw new IOException(node + " is not a Synod node: it does not describe the admin API");
+    }
+    plainApis.add(node);
+  }
+
+  /** Applies the request's timeout to the whole response. HttpClient stops it at the headers. */
+  private HttpResponse<String> send(final Endpoint node, final HttpRequest request)
+      throws IOException, InterruptedException {
+    final CompletableFuture<HttpResponse<String>> response =
+        http().sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    try {
+      return response.get(
+          request.timeout().map(Duration::toNanos).orElse(Long.MAX_VALUE), TimeUnit.NANOSECONDS);
+    } catch (final TimeoutException e) {
+      plainApis.remove(node);
+      throw new HttpTimeoutException("request timed out");
+    } catch (final ExecutionException e) {
+      // The node may come back with TLS.
+      plainApis.remove(node);
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    } finally {
+      response.cancel(true);
+    }
+  }
+
+  private HttpRequest.Builder post(final Endpoint node, final String path, final JsonObject body)
+      throws IOException, InterruptedException {
+    return request(node, path, adminToken, TIMEOUT)
+        .timeout(POST_TIMEOUT)
+        .header("Content-Type", "application/json")
+        .POST(HttpRequest.BodyPublishers.ofString(body.toString()));
+  }
+
+  private JsonObject call(final Endpoint node, final HttpRequest.Builder request)
+      throws IOException, InterruptedException {
+    final HttpResponse<String> response = send(node, request.build());
+    if (response.statusCode() != OK && response.statusCode() != ACCEPTED) {
+      throw refusal(node, response, response.body());
+    }
+    return parse(node, response.body());
+  }
+
+  private static IOException refusal(
+      final Endpoint node, final HttpResponse<?> response, final String body) {
+    try {
+      return new IOException(parse(node, body).get("error").getAsString());
+    } catch (final IOException | RuntimeException e) {
+      return new IOException(
+          node + " answers " + response.statusCode() + " to " + response.uri().getPath(), e);
+    }
+  }
+
+  private static JsonObject parse(final Endpoint node, final String body) throws IOException {
+    try {
+      return JsonParser.parseString(body).getAsJsonObject();
+    } catch (final JsonSyntaxException | IllegalStateException e) {
+      throw new IOException(node + " is not a Synod node: its response is not a JSON object", e);
+    }
+  }
+}

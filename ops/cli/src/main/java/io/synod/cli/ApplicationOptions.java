@@ -1,0 +1,39 @@
+package io.synod.cli;
+
+import picocli.CommandLine.Option;
+
+/** The options that select a user's application. */
+public final class ApplicationOptions {
+  @Option(
+      names = {"--class-path", "-cp"},
+      paramLabel = "PATH",
+      description =
+          "Jars and directories with the application's classes, in the syntax of java -cp.")
+  private String classPath = "";
+
+  @Option(
+      names = "--application",
+      paramLabel = "NAME|CLASS",
+      description =
+          "The name of an io.synod.api.Application that ServiceLoader finds, or a class that"
+              + " implements Application or StateMachine. NAME=CLASS gives the class another name.")
+  private String application;
+
+  /**
+   * Opens the class path, by default that of the installed node. The caller must close the result
+   * on the same thread.
+   */
+  public ApplicationLoader open() {
+    return open(classPath.isEmpty() ? SettingsSources.installedClassPath() : classPath);
+  }
+
+  /** Like {@link #open()}, without a default. */
+  public ApplicationLoader openGiven() {
+    return new ApplicationLoader(classPath, application);
+  }
+
+  /** Like {@link #open()}, with another class path for the same application. */
+  public ApplicationLoader open(final String otherClassPath) {
+    return new ApplicationLoader(otherClassPath, application);
+  }
+}

@@ -1,0 +1,37 @@
+package io.synod.cli;
+
+import io.synod.codec.frame.Bytes;
+import java.util.HexFormat;
+import org.agrona.DirectBuffer;
+
+/** Prints the bytes of an application's commands, replies and events. */
+public final class MessageText {
+  /** One method of an {@link io.synod.api.ApplicationFormatter}. */
+  @FunctionalInterface
+  public interface Format {
+    String apply(DirectBuffer buffer, int offset, int length);
+  }
+
+  private MessageText() {}
+
+  /** Returns the formatter's text on one line, or null if it does not recognise the message. */
+  public static String format(
+      final Format format, final DirectBuffer buffer, final int offset, final int length) {
+    try {
+      final String text = format.apply(buffer, offset, length);
+      return text == null ? null : text.replaceAll("\\p{Cntrl}", " ");
+    } catch (final RuntimeException e) {
+      // Clients can send any bytes, and one bad message must not end a dump or a feed.
+      return null;
+    }
+  }
+
+  public static String hex(final DirectBuffer buffer, final int offset, final int length) {
+    return HexFormat.of().formatHex(Bytes.copy(buffer, offset, length));
+  }
+
+  /** Returns the bytes as text, with a dot for each byte that is not printable. */
+  public static String ascii(final DirectBuffer buffer, final int offset, final int length) {
+    return buffer.getStringWithoutLengthAscii(offset, length).replaceAll("[^ -~]", ".");
+  }
+}

@@ -1,0 +1,86 @@
+package io.synod.cli;
+
+import io.synod.api.Application;
+import io.synod.api.StateMachine;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.SupportedVersions;
+import io.synod.server.internal.replica.rsm.SystemState;
+import io.synod.server.internal.replica.rsm.UnsupportedVersionException;
+import io.synod.server.internal.storage.snapshot.SnapshotException;
+import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.server.internal.storage.snapshot.SnapshotReader;
+import java.nio.file.Path;
+
+/** Verifies and loads snapshot files, with a progress bar. */
+public final class SnapshotVerifier {
+  private SnapshotVerifier() {}
+
+  /**
+   * Verifies all checksums of a snapshot.
+   *
+   * @throws SnapshotException if it is corrupt.
+   */
+  public static SnapshotMetadata verify(final Path file) {
+    try (TaskProgress progress = new TaskProgress("checking", file.toFile().length())) {
+      return SnapshotReader.verify(file, progress::to);
+    }
+  }
+
+  /**
+   * If the user has selected an application, checks that it can load a verified snapshot.
+   *
+   * @return whether the state hash was compared too.
+   */
+  public static boolean checkLoads(
+      final Path file, final SnapshotMetadata head, final ApplicationLoader applications) {
+    if (!applications.isSelected()) {
+      return false;
+    }
+    final Application application = applications.forData(head.application(), file);
+    return load(
+        file, head, application.name(), application.createStateMachine(), new SystemState());
+  }
+
+  /**
+   * Loads a verified snapshot and compares the state's hash with the recorded one.
+   *
+   * @return false if the hashes are not comparable, because code of another version took the
+   *     snapshot.
+   * @throws UserException if the snapshot belongs to another application, has an unsupported
+   *     version, or the hash differs.
+   */
+  public static boolean load(
+      final Path file,
+      final SnapshotMetadata head,
+      final String application,
+      final StateMachine machine,
+      final SystemState systemState) {
+    if (!head.isUsableBy(application)) {
+      throw new UserException(
+          String.format(
+              "%s belongs to application %s, not to %s: use a snapshot of %3$s",
+              file, head.application(), application));
+    }
+    try (SnapshotReader reader = SnapshotReader.open(file, head.clusterId())) {
+      SupportedVersions.of(machine).check(head.applicationVersion(), "the snapshot");
+      machine.loadSnapshot(reader);
+      reader.beginSessions();
+      systemState.load(reader);
+      reader.finish();
+    } catch (final IllegalArgumentException | SnapshotException | UnsupportedVersionException e) {
+      throw new UserException(application + " cannot load " + file + ": " + e.getMessage(), e);
+    }
+    if (head.hashVersion() != machine.maxVersion()) {
+      return false;
+    }
+    final long hash = CommandApplier.stateHash(machine.stateHash(), systemState.hash());
+    if (hash != head.stateHash()) {
+      throw new UserException(
+          String.format(
+              "the state loaded from %s has hash %016x instead of %016x: check that this version of"
+                  + " %s restores its whole state",
+              file, hash, head.stateHash(), application));
+    }
+    return true;
+  }
+}

@@ -1,0 +1,2 @@
+/** The commands that write and maintain archives and backups. */
+package io.synod.cli.archive;

@@ -1,0 +1,2 @@
+/** {@code synod feed}. */
+package io.synod.cli.feed;

@@ -1,0 +1,2 @@
+/** The command {@code synod init}, which generates the configuration of a new cluster. */
+package io.synod.cli.init;

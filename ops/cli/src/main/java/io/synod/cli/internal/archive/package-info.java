@@ -1,2 +1,0 @@
-/** The commands that write and maintain archives and backups. */
-package io.synod.cli.internal.archive;

@@ -1,2 +1,0 @@
-/** The {@code synod doctor} command, which checks a host for steady low latency. */
-package io.synod.cli.internal.doctor;

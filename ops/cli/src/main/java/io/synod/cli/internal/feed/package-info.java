@@ -1,2 +1,0 @@
-/** {@code synod feed}. */
-package io.synod.cli.internal.feed;

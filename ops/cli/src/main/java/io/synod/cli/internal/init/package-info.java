@@ -1,2 +1,0 @@
-/** The command {@code synod init}, which generates the configuration of a new cluster. */
-package io.synod.cli.internal.init;

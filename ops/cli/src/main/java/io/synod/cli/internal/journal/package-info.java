@@ -1,2 +1,0 @@
-/** The commands that print, verify and replay a node's journal. */
-package io.synod.cli.internal.journal;

@@ -1,2 +1,0 @@
-/** The {@code synod latency} command. */
-package io.synod.cli.internal.latency;

@@ -1,2 +1,0 @@
-/** The {@code synod leader} commands. */
-package io.synod.cli.internal.leader;

@@ -1,2 +1,0 @@
-/** The commands that list and change a cluster's members, versions and agreed settings. */
-package io.synod.cli.internal.members;

@@ -1,2 +1,0 @@
-/** The {@code synod node} command. */
-package io.synod.cli.internal.node;

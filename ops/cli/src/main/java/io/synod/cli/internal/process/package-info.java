@@ -1,2 +1,0 @@
-/** Starts real processes for the demo, the benchmarks, the fault campaign and the system tests. */
-package io.synod.cli.internal.process;

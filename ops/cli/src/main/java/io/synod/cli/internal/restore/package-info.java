@@ -1,2 +1,0 @@
-/** The command that makes a new cluster from the history of another. */
-package io.synod.cli.internal.restore;

@@ -1,2 +1,0 @@
-/** The {@code synod status} command, and the client of the admin API that other commands share. */
-package io.synod.cli.internal.status;

@@ -1,0 +1,312 @@
+package io.synod.cli.journal;
+
+import io.synod.api.ApplicationFormatter;
+import io.synod.cli.ApplicationLoader;
+import io.synod.cli.ApplicationOptions;
+import io.synod.cli.Arguments;
+import io.synod.cli.Choice;
+import io.synod.cli.Json;
+import io.synod.cli.MessageText;
+import io.synod.codec.log.EntryKind;
+import io.synod.paxos.Ballot;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
+import io.synod.server.internal.storage.journal.tools.JournalCorruption;
+import io.synod.server.internal.storage.journal.tools.JournalReader;
+import io.synod.server.internal.storage.journal.tools.JournalRecord;
+import io.synod.server.internal.storage.journal.tools.JournalVisitor;
+import io.synod.server.internal.replica.rsm.EntryHandler;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.agrona.DirectBuffer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code synod journal dump}: prints the records of a journal. */
+@Command(
+    name = "dump",
+    description = {
+      "Prints the records of a journal, one per line, each followed by its commands.",
+      "Commands are formatted by the application that the directory records, if it is"
+          + " on the class path."
+    },
+    exitCodeList = {
+      "0:the journal was read to its end, even if it is corrupt",
+      "1:the journal cannot be read, or belongs to another --application",
+      "2:invalid arguments"
+    })
+final class DumpCommand implements Callable<Integer>, JournalVisitor {
+  private static final int CHECK_MASK = (1 << 10) - 1;
+
+  @Spec private CommandSpec spec;
+  @Mixin private JournalFiles files;
+  @Mixin private RecordFilter filter;
+
+  @Option(names = "--json", description = "Print one JSON object per line.")
+  private boolean json;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "The maximum number of records (default: all).")
+  private long limit = Long.MAX_VALUE;
+
+  @Option(
+      names = "--payload",
+      paramLabel = "auto|none|hex|ascii",
+      defaultValue = "auto",
+      description =
+          "How to print the bytes of commands. The default, auto, prints hex unless the"
+              + " application's formatter recognises the command.")
+  private Payload payload;
+
+  @Mixin private ApplicationOptions applications;
+
+  private ApplicationFormatter formatter;
+  private final List<Map<String, Object>> commands = new ArrayList<>();
+  private final Commands reader = new Commands(new Entries(), this::onChange);
+  private PrintWriter out;
+  private long clusterTimeNs;
+  private long printed;
+
+  private enum Payload {
+    AUTO,
+    NONE,
+    HEX,
+    ASCII
+  }
+
+  @Override
+  public Integer call() {
+    Arguments.checkPositive(spec, "--limit", limit);
+    out = spec.commandLine().getOut();
+    try (JournalReader journal = files.open();
+        ApplicationLoader loader = applications.open()) {
+      formatter = loader.formatterFor(journal.application(), files.directory());
+      journal.read(this);
+    }
+    return 0;
+  }
+
+  @Override
+  public boolean onRecord(final JournalRecord record) {
+    if (!filter.isWanted(record)) {
+      return true;
+    }
+    commands.clear();
+    clusterTimeNs = 0;
+    String problem = null;
+    if (record.kind().hasValue() && record.isIntact()) {
+      problem = reader.read(record);
+      if (commands.isEmpty() && filter.isOfSession()) {
+        return true;
+      }
+    }
+    if (json) {
+      out.print(Json.line(fields(record, problem)) + '\n');
+    } else {
+      print(record, problem);
+    }
+    printed++;
+    // Stop if the reader has closed the pipe, as head does. The check flushes, so it is rare.
+    return printed < limit && ((printed & CHECK_MASK) != 0 || !out.checkError());
+  }
+
+  @Override
+  public void onCorruption(final JournalCorruption corruption) {
+    if (json) {
+      out.print(Json.line(CorruptionText.fields(corruption, files)) + '\n');
+    } else {
+      out.print(CorruptionText.line(corruption, files) + '\n');
+    }
+  }
+
+  private Map<String, Object> fields(final JournalRecord record, final String problem) {
+    final Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("record", record.number());
+    fields.put("kind", Choice.word(record.kind()));
+    fields.put("incarnation", record.incarnation());
+    if (record.instance() > 0) {
+      fields.put("instance", record.instance());
+    }
+    if (record.ballot() > 0) {
+      fields.put("ballot", Ballot.format(record.ballot()));
+    }
+    fields.put("promised", Ballot.format(record.promised()));
+    fields.put("chosenThrough", record.chosenThrough());
+    fields.put("file", files.name(record.file()));
+    fields.put("offset", record.fileOffset());
+    fields.put("bytes", record.length());
+    fields.put("intact", record.isIntact());
+    if (problem != null) {
+      fields.put("problem", problem);
+    }
+    if (!commands.isEmpty()) {
+      fields.put("clusterTimeNs", clusterTimeNs);
+      fields.put("commands", List.copyOf(commands));
+    }
+    return fields;
+  }
+
+  private void print(final JournalRecord record, final String problem) {
+    final StringBuilder line = new StringBuilder();
+    line.append(
+        String.format(Locale.ROOT, "%-9d %-8s", record.number(), Choice.word(record.kind())));
+    if (record.instance() > 0) {
+      line.append(" instance=").append(record.instance());
+    }
+    if (record.ballot() > 0) {
+      line.append(" ballot=").append(Ballot.format(record.ballot()));
+    }
+    line.append(" promised=").append(Ballot.format(record.promised()));
+    line.append(" chosenThrough=").append(record.chosenThrough());
+    if (record.kind().hasValue()) {
+      line.append(record.length() == 0 ? " no-op" : " bytes=" + record.length());
+    }
+    if (clusterTimeNs > 0) {
+      line.append(" time=").append(Instant.ofEpochSecond(0, clusterTimeNs));
+    }
+    line.append(" at ").append(files.name(record.file())).append(':').append(record.fileOffset());
+    line.append(record.isIntact() ? "" : " CORRUPT");
+    line.append(problem == null ? "\n" : " MALFORMED: " + problem + "\n");
+    for (final Map<String, Object> command : commands) {
+      line.append("         ");
+      command.forEach((name, value) -> line.append(' ').append(text(name, value)));
+      line.append('\n');
+    }
+    out.print(line);
+  }
+
+  private void onChange(final Configuration change) {
+    if (filter.isOfSession()) {
+      return;
+    }
+    final Map<String, Object> entry = new LinkedHashMap<>();
+    entry.put("entry", "change");
+    entry.put("configuration", change.number());
+    entry.put(
+        "members",
+        change.members().stream().map(DumpCommand::describe).collect(Collectors.joining(",")));
+    entry.put("phase1", change.quorums().phase1());
+    entry.put("phase2", change.quorums().phase2());
+    entry.put("applicationVersion", change.terms().applicationVersion());
+    entry.put("formatVersion", change.terms().formatVersion());
+    entry.put("durability", Choice.word(change.terms().durability()));
+    entry.put("maxCommandLength", change.terms().maxCommandLength());
+    entry.put("leaseNs", change.terms().lease().durationNs());
+    commands.add(entry);
+  }
+
+  private static String describe(final Member member) {
+    final String roles =
+        member.roles().stream().sorted().map(Choice::word).collect(Collectors.joining("+"));
+    return member.id()
+        + "="
+        + member.address()
+        + (member.isServer() ? "" : "/" + (roles.isEmpty() ? "none" : roles));
+  }
+
+  private static String text(final String name, final Object value) {
+    return name.equals("command") ? value.toString() : name + "=" + value;
+  }
+
+  /** Collects the entries of a value that pass the filter. */
+  private final class Entries implements EntryHandler {
+    @Override
+    public void onCommand(
+        final long instance,
+        final long batchTimeNs,
+        final long sessionId,
+        final long sequence,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      clusterTimeNs = batchTimeNs;
+      if (!filter.isWanted(sessionId)) {
+        return;
+      }
+      final Map<String, Object> command = new LinkedHashMap<>();
+      command.put("session", sessionId);
+      command.put("sequence", sequence);
+      command.put("bytes", length);
+      final String decoded = MessageText.format(formatter::formatCommand, buffer, offset, length);
+      if (decoded != null) {
+        command.put("command", decoded);
+      }
+      if (payload == Payload.ASCII) {
+        command.put("payload", MessageText.ascii(buffer, offset, length));
+      } else if (payload == Payload.HEX || (payload == Payload.AUTO && decoded == null)) {
+        command.put("payload", MessageText.hex(buffer, offset, length));
+      }
+      commands.add(command);
+    }
+
+    @Override
+    public void onSessionOpen(
+        final long batchTimeNs,
+        final long sessionId,
+        final long clientId,
+        final long nonce,
+        final long timeoutNs,
+        final int window,
+        final int limit,
+        final String principal) {
+      note(batchTimeNs, EntryKind.SESSION_OPEN, sessionId, "principal", principal);
+    }
+
+    @Override
+    public void onRejectedCommand(
+        final long instance,
+        final long batchTimeNs,
+        final long sessionId,
+        final long sequence,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      final String reason = buffer.getStringWithoutLengthAscii(offset, length);
+      note(batchTimeNs, EntryKind.REJECTED_COMMAND, sessionId, "reason", reason);
+    }
+
+    @Override
+    public void onSessionEvent(
+        final long batchTimeNs, final EntryKind kind, final long sessionId, final long epoch) {
+      note(batchTimeNs, kind, sessionId, "", "");
+    }
+
+    @Override
+    public void onTime(final long batchTimeNs) {
+      clusterTimeNs = batchTimeNs;
+      if (!filter.isOfSession()) {
+        commands.add(Map.of("entry", "time"));
+      }
+    }
+
+    private void note(
+        final long batchTimeNs,
+        final EntryKind kind,
+        final long sessionId,
+        final String name,
+        final String text) {
+      clusterTimeNs = batchTimeNs;
+      if (filter.isWanted(sessionId)) {
+        final Map<String, Object> entry = new LinkedHashMap<>();
+        entry.put("session", sessionId);
+        entry.put("entry", kind.name().toLowerCase(Locale.ROOT));
+        if (!text.isEmpty()) {
+          entry.put(name, text);
+        }
+        commands.add(entry);
+      }
+    }
+  }
+}

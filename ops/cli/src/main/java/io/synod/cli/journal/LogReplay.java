@@ -1,0 +1,136 @@
+package io.synod.cli.journal;
+
+import io.synod.api.Application;
+import io.synod.api.StateMachine;
+import io.synod.archive.ValueVisitor;
+import io.synod.cli.SnapshotVerifier;
+import io.synod.cli.UserException;
+import io.synod.paxos.Configuration;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.replica.rsm.MalformedBatchException;
+import io.synod.server.internal.replica.rsm.PushSink;
+import io.synod.server.internal.replica.rsm.ReplySink;
+import io.synod.server.internal.replica.rsm.UnsupportedVersionException;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.server.internal.storage.snapshot.SnapshotSchedule;
+import java.nio.file.Path;
+import org.agrona.DirectBuffer;
+
+/** A state machine to which a history is applied, exactly as a node would apply it. */
+public final class LogReplay implements ValueVisitor {
+  private static final int MAX_REPLY_LENGTH = 16 * 1024 * 1024;
+
+  private static final ReplySink NO_REPLIES =
+      new ReplySink() {
+        @Override
+        public void onReply(
+            final long sessionId,
+            final long sequence,
+            final long instance,
+            final DirectBuffer buffer,
+            final int offset,
+            final int length) {}
+
+        @Override
+        public void onBatchApplied() {}
+      };
+
+  private final long clusterId;
+  private final String application;
+  private final StateMachine machine;
+  private final CommandApplier applier;
+  private long appliedThrough;
+  private long logBytes;
+
+  /** Loads the start into a new state machine, whose replies and events are discarded. */
+  public LogReplay(
+      final ClusterHistory history, final ReplayStart start, final Application application) {
+    this(
+        history,
+        start,
+        application.name(),
+        application.createStateMachine(),
+        NO_REPLIES,
+        PushSink.NONE,
+        EventSink.NONE);
+  }
+
+  LogReplay(
+      final ClusterHistory history,
+      final ReplayStart start,
+      final String application,
+      final StateMachine machine,
+      final ReplySink replies,
+      final PushSink pushes,
+      final EventSink events) {
+    this.application = application;
+    this.machine = machine;
+    clusterId = history.clusterId();
+    applier = new CommandApplier(machine, replies, pushes, events, MAX_REPLY_LENGTH);
+    final SnapshotMetadata head = start.head();
+    if (head != null) {
+      SnapshotVerifier.load(start.file(), head, application, machine, applier.systemState());
+      applier.restore(head.clusterTimeNs());
+      applier.restore(head.configuration(applier.configuration()));
+      appliedThrough = head.instance();
+      logBytes = head.logBytes();
+    } else if (history.origin() != null) {
+      applier.restore(history.origin());
+    } else if (machine.maxVersion() > 1) {
+      throw new UserException(
+          "the manifest is unreadable, so the first application version is unknown: replay from a snapshot");
+    }
+  }
+
+  @Override
+  public boolean onValue(
+      final long instance, final DirectBuffer buffer, final int offset, final int length) {
+    try {
+      applier.apply(instance, buffer, offset, length);
+    } catch (final MalformedBatchException e) {
+      throw new UserException(Commands.describe(e), e);
+    } catch (final UnsupportedVersionException e) {
+      throw new UserException(e.getMessage(), e);
+    }
+    appliedThrough = instance;
+    logBytes += SnapshotSchedule.INSTANCE_OVERHEAD + length;
+    return true;
+  }
+
+  public long appliedThrough() {
+    return appliedThrough;
+  }
+
+  StateMachine machine() {
+    return machine;
+  }
+
+  CommandApplier applier() {
+    return applier;
+  }
+
+  /** Describes the state that has been reached. */
+  SnapshotMetadata head() {
+    final Configuration applied = applier.configuration();
+    return new SnapshotMetadata(
+        clusterId,
+        applied.instance() == 0 ? null : applied,
+        appliedThrough,
+        applier.clusterTimeNs(),
+        logBytes,
+        applier.stateHash(),
+        machine.maxVersion(),
+        application,
+        applier.applicationVersion(),
+        applied.terms().formatVersion());
+  }
+
+  /** Writes the snapshot that a node would take now into a new directory, and returns its file. */
+  public Path save(final Path directory) {
+    final SnapshotDirectory snapshots = new SnapshotDirectory(directory, clusterId, 1);
+    snapshots.save(head(), machine::saveSnapshot, applier.systemState()::save);
+    return snapshots.file(appliedThrough);
+  }
+}

@@ -1,0 +1,83 @@
+package io.synod.cli.journal;
+
+import io.synod.api.Application;
+import io.synod.api.ApplicationFormatter;
+import io.synod.cli.ApplicationLoader;
+import io.synod.cli.ApplicationOptions;
+import io.synod.cli.Json;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code synod journal print}: prints what the state machine received and sent in a period. */
+@Command(
+    name = "print",
+    description = {
+      "Prints the commands, timers and sessions of a period, each with its reply, events and pushes.",
+      "It replays the log with the application, so a command that was resent appears once. By default, the period is all that the source holds."
+    },
+    exitCodeList = {
+      "0:the whole period was printed",
+      "1:the source does not hold the whole period; the reason is printed",
+      "2:invalid arguments"
+    })
+final class PrintCommand implements Callable<Integer> {
+  private static final int CHECK_MASK = (1 << 10) - 1;
+
+  @Spec private CommandSpec spec;
+
+  @Mixin private PeriodOptions period;
+
+  @Mixin private ApplicationOptions applications;
+
+  @Option(names = "--json", description = "Print one JSON object per line.")
+  private boolean json;
+
+  @Override
+  public Integer call() {
+    final PrintWriter out = spec.commandLine().getOut();
+    try (ClusterHistory history = period.open();
+        ApplicationLoader loader = applications.open()) {
+      final Application application = period.application(loader, history);
+      final ApplicationFormatter formatter = application.formatter();
+      final ReplayStart start = period.start(history, true);
+      final Transcript transcript = new Transcript(history, start, application);
+      start.play(
+          history,
+          period.to(),
+          (instance, buffer, offset, length) -> {
+            for (final Transcript.Step step : transcript.apply(instance, buffer, offset, length)) {
+              if (!period.isBefore(step.instance, step.timeNs)) {
+                out.print(json ? json(step, formatter) : text(step, formatter));
+              }
+            }
+            // Stop if the reader has closed the pipe. The check flushes, so it is rare.
+            return (instance & CHECK_MASK) != 0 || !out.checkError();
+          });
+    } finally {
+      out.flush();
+    }
+    return 0;
+  }
+
+  private static String text(final Transcript.Step step, final ApplicationFormatter formatter) {
+    final StringBuilder text = new StringBuilder(step.heading(formatter)).append('\n');
+    step.outputs.forEach(each -> text.append("  ").append(each.line(formatter)).append('\n'));
+    return text.toString();
+  }
+
+  private static String json(final Transcript.Step step, final ApplicationFormatter formatter) {
+    final Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("instance", step.instance);
+    fields.put("clusterTimeNs", step.timeNs);
+    fields.putAll(step.input.fields(formatter));
+    fields.put("outputs", step.outputs.stream().map(each -> each.fields(formatter)).toList());
+    return Json.line(fields) + '\n';
+  }
+}

@@ -1,0 +1,139 @@
+package io.synod.cli.journal;
+
+import io.synod.api.Application;
+import io.synod.codec.frame.Bytes;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+
+/**
+ * Applies a history to two releases of an application in step, and finds the first call after which
+ * their messages or their states differ.
+ *
+ * <p>A state hash may cost as much as a snapshot, so the first pass compares the states rarely.
+ * After a difference, each further pass compares them more often, from the last call at which they
+ * were equal. A difference in state that disappears again between two samples is not found.
+ */
+final class ReleaseComparison {
+  private static final int FIRST_STRIDE = 1 << 18;
+  private static final int NARROWING = 64;
+
+  private final ClusterHistory history;
+  private final ReplayStart start;
+  private final Moment to;
+  private final Application first;
+  private final Application second;
+  private long equalThrough;
+  private long calls;
+  private String difference;
+
+  ReleaseComparison(
+      final ClusterHistory history,
+      final ReplayStart start,
+      final Moment to,
+      final Application first,
+      final Application second) {
+    this.history = history;
+    this.start = start;
+    this.to = to;
+    this.first = first;
+    this.second = second;
+  }
+
+  /** Describes the first difference, or returns null if there is none. */
+  String run() {
+    for (int stride = FIRST_STRIDE; stride >= 1; stride /= NARROWING) {
+      pass(stride);
+      if (difference == null) {
+        break;
+      }
+    }
+    return difference;
+  }
+
+  /** Returns the number of calls that the last pass has compared. */
+  long calls() {
+    return calls;
+  }
+
+  private void pass(final int stride) {
+    final Transcript one = new Transcript(history, start, first);
+    final Transcript other = new Transcript(history, start, second);
+    final boolean isSameHash =
+        one.replay().machine().maxVersion() == other.replay().machine().maxVersion();
+    for (final Transcript each : List.of(one, other)) {
+      each.afterCall(
+          step -> {
+            if (step.number > equalThrough && step.number % stride == 0) {
+              step.state = state(each.replay(), isSameHash);
+            }
+          });
+    }
+    final boolean[] isEqual = {true};
+    start.play(
+        history,
+        to,
+        (instance, buffer, offset, length) -> {
+          isEqual[0] =
+              compare(
+                  one.apply(instance, buffer, offset, length),
+                  other.apply(instance, buffer, offset, length));
+          return isEqual[0];
+        });
+    if (isEqual[0] && state(one.replay(), isSameHash) != state(other.replay(), isSameHash)) {
+      difference = "the final states differ";
+    }
+  }
+
+  /** Both lists have the same calls up to the first difference in state, which includes timers. */
+  private boolean compare(final List<Transcript.Step> ones, final List<Transcript.Step> others) {
+    for (int i = 0; i < Math.min(ones.size(), others.size()); i++) {
+      final Transcript.Step one = ones.get(i);
+      final Transcript.Step other = others.get(i);
+      final boolean isSameOutput =
+          one.input.equals(other.input) && one.outputs.equals(other.outputs);
+      if (!isSameOutput || !Objects.equals(one.state, other.state)) {
+        difference =
+            String.format(
+                "the %s first differ at%n%s%n%s%s",
+                isSameOutput ? "states" : "messages",
+                one.heading(first.formatter()),
+                outputs("- ", one, first),
+                outputs("+ ", other, second));
+        return false;
+      }
+      calls = one.number;
+      equalThrough = one.state == null ? equalThrough : one.number;
+    }
+    if (ones.size() != others.size()) {
+      difference = "the numbers of calls differ after call " + calls;
+    }
+    return ones.size() == others.size();
+  }
+
+  private static String outputs(
+      final String prefix, final Transcript.Step step, final Application application) {
+    return step.outputs.stream()
+        .map(each -> prefix + each.line(application.formatter()) + System.lineSeparator())
+        .collect(Collectors.joining());
+  }
+
+  /** Code of another version may hash differently, but must save the active version's format. */
+  private static long state(final LogReplay replay, final boolean isSameHash) {
+    final long timers = replay.applier().systemState().timers().hash();
+    if (isSameHash) {
+      return CommandApplier.stateHash(replay.machine().stateHash(), timers);
+    }
+    final CRC32C crc = new CRC32C();
+    replay
+        .machine()
+        .saveSnapshot(
+            SnapshotBytes.versioned(
+                (buffer, offset, length) -> crc.update(Bytes.copy(buffer, offset, length)),
+                replay.applier().applicationVersion()));
+    return CommandApplier.stateHash(crc.getValue(), timers);
+  }
+}

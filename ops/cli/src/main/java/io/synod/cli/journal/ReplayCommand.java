@@ -1,0 +1,157 @@
+package io.synod.cli.journal;
+
+import io.synod.api.Application;
+import io.synod.cli.ApplicationLoader;
+import io.synod.cli.ApplicationOptions;
+import io.synod.cli.Arguments;
+import io.synod.cli.Json;
+import io.synod.cli.UserException;
+import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code synod journal replay}: applies a log to a new state machine, or to two. */
+@Command(
+    name = "replay",
+    description = {
+      "Applies the chosen log to a new state machine, and prints the state and its hash, which is the same on every node at the same instance.",
+      "It uses the application that the source records, and starts from the newest intact snapshot before --from, or else at or before --to."
+    },
+    exitCodeList = {
+      "0:all requested instances were replayed",
+      "1:the replay stopped early or found a difference; the reason is printed",
+      "2:invalid arguments"
+    })
+final class ReplayCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Mixin private PeriodOptions period;
+
+  @Option(names = "--from-snapshot", paramLabel = "FILE", description = "Start from this snapshot.")
+  private Path snapshot;
+
+  @Mixin private ApplicationOptions applications;
+
+  @Option(
+      names = "--compare-with",
+      paramLabel = "PATH",
+      description =
+          "The class path of another release of the application. Runs both, by default over all that the source holds, and prints the first command after which their replies, events or states differ.")
+  private String otherClassPath;
+
+  @Option(
+      names = "--show",
+      paramLabel = "KEY=VALUE",
+      description =
+          "An option for the application's formatter, which prints the final state. May be repeated.")
+  private Map<String, String> stateOptions = new LinkedHashMap<>();
+
+  @Option(names = "--json", description = "Print one JSON object.")
+  private boolean json;
+
+  @Override
+  public Integer call() {
+    final boolean compares = otherClassPath != null;
+    Arguments.check(spec, !json || !compares, "--compare-with cannot be used with --json");
+    try (ClusterHistory history = period.open();
+        ApplicationLoader loader = applications.open()) {
+      final Application application = period.application(loader, history);
+      final ReplayStart start =
+          snapshot == null ? period.start(history, compares) : period.start(history, snapshot);
+      if (compares) {
+        return compare(history, start, application);
+      }
+      final LogReplay replay = new LogReplay(history, start, application);
+      // Finds invalid options before a long replay.
+      formatState(application, replay);
+      try {
+        start.play(history, period.to(), replay);
+      } catch (final UserException e) {
+        print(application, start, replay);
+        throw new UserException("replay stopped: " + e.getMessage(), e);
+      }
+      print(application, start, replay);
+    }
+    return 0;
+  }
+
+  private int compare(
+      final ClusterHistory history, final ReplayStart start, final Application first) {
+    try (ApplicationLoader loader = applications.open(otherClassPath)) {
+      final Application second = period.application(loader, history);
+      final Class<?> type = first.createStateMachine().getClass();
+      if (type.equals(second.createStateMachine().getClass())) {
+        throw new UserException(
+            type.getName()
+                + " is on Synod's own class path, which hides the one of --compare-with: remove it there, and pass it with --class-path");
+      }
+      final ReleaseComparison comparison =
+          new ReleaseComparison(history, start, period.to(), first, second);
+      final String difference = comparison.run();
+      spec.commandLine()
+          .getOut()
+          .println(
+              difference == null
+                  ? "no difference in "
+                      + comparison.calls()
+                      + " calls after instance "
+                      + start.instance()
+                  : difference.strip());
+      return difference == null ? 0 : 1;
+    }
+  }
+
+  private String formatState(final Application application, final LogReplay replay) {
+    try {
+      return application.formatter().formatState(replay.machine(), stateOptions);
+    } catch (final IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--show: " + e.getMessage(), e);
+    }
+  }
+
+  private void print(
+      final Application application, final ReplayStart start, final LogReplay replay) {
+    final PrintWriter out = spec.commandLine().getOut();
+    final SnapshotMetadata head = replay.head();
+    final String state = formatState(application, replay);
+    final String hash = String.format(Locale.ROOT, "%016x", head.stateHash());
+    if (json) {
+      final Map<String, Object> fields = new LinkedHashMap<>();
+      fields.put("application", head.application());
+      fields.put("applicationVersion", head.applicationVersion());
+      fields.put("instance", head.instance());
+      fields.put("snapshot", start.instance());
+      fields.put("commands", replay.applier().commands());
+      fields.put("stateHash", hash);
+      fields.put("clusterTimeNs", head.clusterTimeNs());
+      fields.put("state", state);
+      out.print(Json.text(fields));
+    } else {
+      out.println("application   " + head.application());
+      out.println("version       " + head.applicationVersion());
+      out.println("instance      " + head.instance());
+      out.println(
+          "from          "
+              + (start.head() == null
+                  ? "instance 1"
+                  : "the snapshot of instance " + start.instance()));
+      out.println("commands      " + replay.applier().commands());
+      out.println("state hash    " + hash);
+      out.println("cluster time  " + Moment.time(head.clusterTimeNs()));
+      if (state != null) {
+        state.lines().forEach(out::println);
+      }
+    }
+    out.flush();
+  }
+}

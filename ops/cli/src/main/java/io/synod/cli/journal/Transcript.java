@@ -1,0 +1,243 @@
+package io.synod.cli.journal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.synod.api.Application;
+import io.synod.api.ApplicationFormatter;
+import io.synod.api.CommandContext;
+import io.synod.api.EventContext;
+import io.synod.api.StateMachine;
+import io.synod.cli.MessageText;
+import io.synod.codec.frame.Bytes;
+import io.synod.server.internal.replica.rsm.ClientSession;
+import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.replica.rsm.PushSink;
+import io.synod.server.internal.replica.rsm.ReplySink;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A {@link LogReplay} that records each call of the state machine with the messages that it sends.
+ */
+final class Transcript implements ReplySink, PushSink, EventSink {
+  /** A command, reply, push or event, or the occasion of another call. */
+  record Message(Kind kind, long id, long sequence, DirectBuffer payload) {
+    Map<String, Object> fields(final ApplicationFormatter formatter) {
+      final Map<String, Object> fields = new LinkedHashMap<>();
+      fields.put("entry", kind.name().toLowerCase(Locale.ROOT));
+      fields.put(kind.idName, id);
+      if (sequence > 0) {
+        fields.put("sequence", sequence);
+      }
+      final MessageText.Format format =
+          switch (kind) {
+            case COMMAND -> formatter::formatCommand;
+            case REPLY, PUSH -> formatter::formatReply;
+            case EVENT -> formatter::formatEvent;
+            default ->
+                (buffer, offset, length) -> buffer.getStringWithoutLengthUtf8(offset, length);
+          };
+      final String text = MessageText.format(format, payload, 0, payload.capacity());
+      if (text == null) {
+        fields.put("payload", MessageText.hex(payload, 0, payload.capacity()));
+      } else if (!text.isEmpty()) {
+        fields.put("text", text);
+      }
+      return fields;
+    }
+
+    String line(final ApplicationFormatter formatter) {
+      return fields(formatter).entrySet().stream()
+          .map(
+              each ->
+                  (each.getKey().matches("entry|text") ? "" : each.getKey() + "=")
+                      + each.getValue())
+          .collect(Collectors.joining(" "));
+    }
+  }
+
+  enum Kind {
+    COMMAND("session"),
+    TIMER("id"),
+    SESSION_OPEN("session"),
+    SESSION_CLOSE("session"),
+    VERSION("number"),
+    REPLY("session"),
+    PUSH("session"),
+    EVENT("number");
+
+    private final String idName;
+
+    Kind(final String idName) {
+      this.idName = idName;
+    }
+  }
+
+  /** One call. Its reply comes last, whenever the state machine has given it. */
+  static final class Step {
+    final long number;
+    final long instance;
+    final long timeNs;
+    final Message input;
+    final List<Message> outputs = new ArrayList<>();
+
+    /** The state's hash after the call, or null if it was not sampled. */
+    Long state;
+
+    Step(final long number, final EventContext context, final Message input) {
+      this.number = number;
+      this.input = input;
+      instance = context.instance();
+      timeNs = context.clusterTimeNs();
+    }
+
+    String heading(final ApplicationFormatter formatter) {
+      return "instance=" + instance + " time=" + Moment.time(timeNs) + " " + input.line(formatter);
+    }
+  }
+
+  private final StateMachine machine;
+  private final LogReplay replay;
+  private final List<Step> steps = new ArrayList<>();
+  private Consumer<Step> afterCall = step -> {};
+  private long count;
+  private Step current;
+
+  Transcript(final ClusterHistory history, final ReplayStart start, final Application application) {
+    machine = application.createStateMachine();
+    final Object recorder =
+        Proxy.newProxyInstance(
+            StateMachine.class.getClassLoader(),
+            new Class<?>[] {StateMachine.class},
+            (proxy, method, arguments) -> invoke(method, arguments));
+    replay =
+        new LogReplay(
+            history, start, application.name(), (StateMachine) recorder, this, this, this);
+  }
+
+  LogReplay replay() {
+    return replay;
+  }
+
+  /** Sets a task that runs between the calls, and may therefore read the state. */
+  void afterCall(final Consumer<Step> task) {
+    afterCall = task;
+  }
+
+  /** Applies a value, and returns its steps. They are valid until the next value. */
+  List<Step> apply(
+      final long instance, final DirectBuffer buffer, final int offset, final int length) {
+    steps.clear();
+    replay.onValue(instance, buffer, offset, length);
+    return steps;
+  }
+
+  private Object invoke(final Method method, final Object[] arguments) throws Throwable {
+    try {
+      if (arguments == null || !(arguments[0] instanceof EventContext context)) {
+        return method.invoke(machine, arguments);
+      }
+      current = new Step(++count, context, input(method.getName(), arguments));
+      steps.add(current);
+      method.invoke(machine, arguments);
+      afterCall.accept(current);
+      return null;
+    } catch (final InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  private static Message input(final String method, final Object[] arguments) {
+    if (arguments[1] instanceof DirectBuffer buffer) {
+      final CommandContext context = (CommandContext) arguments[0];
+      return new Message(
+          Kind.COMMAND,
+          context.sessionId(),
+          context.sequence(),
+          copy(buffer, (int) arguments[2], (int) arguments[3]));
+    }
+    final Kind kind =
+        switch (method) {
+          case "onTimer" -> Kind.TIMER;
+          case "onSessionOpened" -> Kind.SESSION_OPEN;
+          case "onSessionClosed" -> Kind.SESSION_CLOSE;
+          case "onVersionActivated" -> Kind.VERSION;
+          default -> throw new IllegalStateException("an unknown call: " + method);
+        };
+    final String detail = arguments.length > 2 ? arguments[2].toString() : "";
+    return new Message(
+        kind, ((Number) arguments[1]).longValue(), 0, new UnsafeBuffer(detail.getBytes(UTF_8)));
+  }
+
+  @Override
+  public void onReply(
+      final long sessionId,
+      final long sequence,
+      final long instance,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    // A retry is answered from the cache, without a call.
+    if (current != null
+        && current.input.id() == sessionId
+        && current.input.sequence() == sequence
+        && !hasReply()) {
+      current.outputs.add(
+          new Message(Kind.REPLY, sessionId, sequence, copy(buffer, offset, length)));
+    }
+  }
+
+  @Override
+  public void onBatchApplied() {
+    current = null;
+  }
+
+  @Override
+  public void onPush(
+      final ClientSession session,
+      final long instance,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    add(new Message(Kind.PUSH, session.id(), 0, copy(buffer, offset, length)));
+  }
+
+  @Override
+  public void onPushToAll(
+      final long instance, final DirectBuffer buffer, final int offset, final int length) {
+    add(new Message(Kind.PUSH, EventContext.ALL_SESSIONS, 0, copy(buffer, offset, length)));
+  }
+
+  @Override
+  public void onEvent(
+      final long number,
+      final long clusterTimeNs,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    add(new Message(Kind.EVENT, number, 0, copy(buffer, offset, length)));
+  }
+
+  private void add(final Message message) {
+    current.outputs.add(current.outputs.size() - (hasReply() ? 1 : 0), message);
+  }
+
+  private boolean hasReply() {
+    final List<Message> outputs = current.outputs;
+    return !outputs.isEmpty() && outputs.get(outputs.size() - 1).kind() == Kind.REPLY;
+  }
+
+  private static DirectBuffer copy(final DirectBuffer buffer, final int offset, final int length) {
+    return new UnsafeBuffer(Bytes.copy(buffer, offset, length));
+  }
+}

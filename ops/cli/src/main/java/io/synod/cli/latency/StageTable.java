@@ -1,0 +1,181 @@
+package io.synod.cli.latency;
+
+import io.synod.cli.Durations;
+import io.synod.server.internal.observe.latency.LatencyEvent;
+import io.synod.server.internal.observe.latency.Stage;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.HdrHistogram.Histogram;
+
+/** Formats a run as one table per node, followed by the latency events. */
+final class StageTable {
+  private static final int BAR = 20;
+  private static final int MAX_OF_A_KIND = 4;
+  private static final String FULL = "█";
+  private static final String FORMAT = "  %-20s%11s%11s%11s%11s%11s  %s%n";
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private StageTable() {}
+
+  static String of(final LatencyRun run) {
+    final StringBuilder text = new StringBuilder();
+    run.byNode()
+        .forEach(
+            (node, stages) -> {
+              final int before = text.length();
+              for (final Stage.Side side : List.of(Stage.Side.LEADER, Stage.Side.FOLLOWER)) {
+                if (stages.containsKey(Stage.whole(side))) {
+                  text.append(head(node, side, stages, run)).append(rows(side, stages));
+                }
+              }
+              if (text.length() > before && stages.containsKey(Stage.MACHINE_PAUSE)) {
+                text.append(rows(Stage.Side.MACHINE, stages));
+              }
+            });
+    if (text.isEmpty()) {
+      text.append(String.format("nothing was committed%n"));
+    }
+    return text.append(slowest(run)).append(events(run)).toString();
+  }
+
+  /** Lists the intervals with the slowest commits, and their likely causes. */
+  private static String slowest(final LatencyRun run) {
+    final StringBuilder text = new StringBuilder();
+    run.samples().stream()
+        .sorted(Comparator.comparingDouble((LatencyRun.Sample each) -> -each.maxUs()))
+        .limit(MAX_OF_A_KIND)
+        .sorted(Comparator.comparingDouble(LatencyRun.Sample::second))
+        .forEach(
+            sample ->
+                text.append(
+                    String.format(
+                        Locale.ROOT,
+                        "  from %s%11s  %s%n",
+                        TIME.format(Instant.ofEpochMilli(run.startMsOf(sample))),
+                        Durations.format(sample.maxUs()),
+                        run.causeOf(sample)
+                            .map(StageTable::nameOf)
+                            .orElse("no event took half as long"))));
+    return text.isEmpty()
+        ? ""
+        : String.format("intervals with the slowest commits (UTC), and the likely cause:%n") + text;
+  }
+
+  private static String nameOf(final LatencyRun.NodeEvent nodeEvent) {
+    return String.format(
+        "%s of node %d, %s",
+        nodeEvent.event().kind().label(),
+        nodeEvent.node(),
+        Durations.format((double) nodeEvent.event().durationUs()));
+  }
+
+  private static String head(
+      final int node,
+      final Stage.Side side,
+      final Map<Stage, Histogram> stages,
+      final LatencyRun run) {
+    final long count = stages.get(Stage.whole(side)).getTotalCount();
+    final String missed =
+        run.missed(node) == 0
+            ? ""
+            : String.format(Locale.ROOT, ", %,d not timed", run.missed(node));
+    return String.format(
+        Locale.ROOT,
+        "node %d %s: %,d instances in %.1f s, %,.0f/s%s%n" + FORMAT,
+        node,
+        side == Stage.Side.LEADER ? "leads" : "follows",
+        count,
+        run.seconds(node, side),
+        count / Math.max(1e-3, run.seconds(node, side)),
+        missed,
+        "",
+        "mean",
+        "p50",
+        "p99",
+        "p99.9",
+        "max",
+        "share of the total");
+  }
+
+  private static String rows(final Stage.Side side, final Map<Stage, Histogram> stages) {
+    final double whole = Math.max(1, stages.get(Stage.whole(side)).getMean());
+    final StringBuilder rows = new StringBuilder();
+    for (final Stage stage : Stage.of(side)) {
+      final Histogram histogram = stages.get(stage);
+      if (histogram != null) {
+        rows.append(
+            String.format(
+                Locale.ROOT,
+                FORMAT,
+                (stage.kind() == Stage.Kind.WHOLE ? "" : "  ") + stage.label(),
+                Durations.format(histogram.getMean() / 1e3),
+                percentile(histogram, 50),
+                percentile(histogram, 99),
+                percentile(histogram, 99.9),
+                percentile(histogram, 100),
+                stage.kind() == Stage.Kind.BESIDE
+                    ? "concurrent"
+                    : bar(histogram.getMean() / whole)));
+      }
+    }
+    return rows.toString();
+  }
+
+  private static String percentile(final Histogram histogram, final double percentile) {
+    return Durations.format(histogram.getValueAtPercentile(percentile) / 1e3);
+  }
+
+  private static String bar(final double share) {
+    return String.format(
+        Locale.ROOT, "%3.0f%% %s", share * 100, FULL.repeat((int) Math.round(share * BAR)));
+  }
+
+  /** Counts the events of each kind, and lists the longest. */
+  private static String events(final LatencyRun run) {
+    if (run.events().isEmpty()) {
+      return "";
+    }
+    final Map<LatencyEvent.Kind, Integer> counts = new TreeMap<>();
+    run.events().forEach(h -> counts.merge(h.event().kind(), 1, Integer::sum));
+    final StringBuilder text = new StringBuilder("events:");
+    String separator = " ";
+    for (final Map.Entry<LatencyEvent.Kind, Integer> count : counts.entrySet()) {
+      text.append(separator).append(count.getValue()).append(" × ").append(count.getKey().label());
+      separator = ", ";
+    }
+    text.append(run.forgotten() == 0 ? "" : ", and others that were dropped");
+    text.append(String.format("; the longest of each kind (UTC):%n"));
+    final List<LatencyRun.NodeEvent> longest = new ArrayList<>();
+    for (final LatencyEvent.Kind kind : counts.keySet()) {
+      run.events().stream()
+          .filter(h -> h.event().kind() == kind)
+          .sorted(Comparator.comparingLong(h -> -h.event().durationUs()))
+          .limit(MAX_OF_A_KIND)
+          .forEach(longest::add);
+    }
+    longest.sort(Comparator.comparingLong(h -> h.event().startUs()));
+    longest.forEach(h -> text.append("  ").append(describe(h)).append(System.lineSeparator()));
+    return text.toString();
+  }
+
+  static String describe(final LatencyRun.NodeEvent nodeEvent) {
+    final LatencyEvent event = nodeEvent.event();
+    return String.format(
+            Locale.ROOT,
+            "%s  node %d  %-20s%11s  %s",
+            TIME.format(Instant.ofEpochMilli(event.startUs() / 1000)),
+            nodeEvent.node(),
+            event.kind().label(),
+            event.durationUs() == 0 ? "" : Durations.format((double) event.durationUs()),
+            event.describe())
+        .stripTrailing();
+  }
+}

@@ -1,0 +1,2 @@
+/** The {@code synod latency} command. */
+package io.synod.cli.latency;

@@ -1,0 +1,2 @@
+/** The {@code synod leader} commands. */
+package io.synod.cli.leader;

@@ -1,0 +1,201 @@
+package io.synod.cli.node;
+
+import io.synod.api.Application;
+import io.synod.cli.ApplicationLoader;
+import io.synod.cli.ApplicationOptions;
+import io.synod.cli.JvmSetup;
+import io.synod.cli.LogOptions;
+import io.synod.cli.Termination;
+import io.synod.cli.UserException;
+import io.synod.server.NodeApplication;
+import io.synod.server.SynodNode;
+import io.synod.server.common.NodeRemovedException;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.observe.health.Liveness;
+import io.synod.server.internal.node.host.NodeRunner;
+import io.synod.server.internal.node.host.Standby;
+import io.synod.server.internal.node.runtime.NativeLibraries;
+import io.synod.server.internal.node.runtime.NodeEvent;
+import io.synod.server.internal.peers.transport.TransportException;
+import java.io.PrintWriter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code synod node}: runs one node as a process. Its log goes to standard error. */
+@Command(
+    name = "node",
+    description = {
+      "Runs one node until SIGTERM or Ctrl-C, or until the cluster has removed it.",
+      "A new node of a running cluster needs no CONFIG, but --join, --address and --data-dir."
+          + " The same command line restarts it.",
+      "Without --application, it runs the application that application.name names, or"
+          + " the only one on --class-path. A source checkout defaults to the exchange.",
+      "conf/node.properties in the release archive (ops/node.properties in a checkout) describes"
+          + " every setting."
+    })
+public class NodeCommand implements Callable<Integer> {
+  private static final int FAILED = 1;
+
+  @Spec private CommandSpec spec;
+
+  @Mixin private SettingsOptions settings;
+
+  @Mixin private ApplicationOptions applications;
+
+  @Mixin private LogOptions logs;
+
+  @Option(
+      names = "--join",
+      paramLabel = "SEED[,SEED]",
+      description =
+          "Joins the cluster of these members (HOST:PORT), after synod members add or replace"
+              + " has listed --address.")
+  private String seeds;
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST:PORT",
+      description = "This node's advertised host and first port.")
+  private String address;
+
+  @Option(names = "--data-dir", paramLabel = "DIR", description = "This node's data directory.")
+  private String dataDirectory;
+
+  @Option(
+      names = "--supervised",
+      description =
+          "For systemd and containers, whose command line never changes. A node without data waits"
+              + " for synod bootstrap, or for synod members replace or add if the cluster exists.")
+  private boolean isSupervised;
+
+  @Option(
+      names = "--stay-if-removed",
+      description =
+          "Keeps the process of a removed node alive and not ready, for a supervisor that would"
+              + " restart it.")
+  private boolean staysIfRemoved;
+
+  @Override
+  public Integer call() throws Exception {
+    logs.apply(System.getenv());
+    return logs.reportingErrors(this::start);
+  }
+
+  private int start() throws Exception {
+    final Map<String, String> options = new HashMap<>();
+    options.put(NodeSettings.JOIN.name(), seeds);
+    options.put(NodeSettings.ADDRESS.name(), address);
+    options.put(NodeSettings.DATA_DIR.name(), dataDirectory);
+    options.values().removeIf(Objects::isNull);
+    final NodeConfig.Builder builder = settings.builder(options);
+    try (ApplicationLoader loader = applications.openGiven()) {
+      final Application application =
+          application(loader, builder.get(NodeSettings.APPLICATION_NAME.name()));
+      builder.set(NodeSettings.APPLICATION_NAME, application.name());
+      application.warmUpWorkload().ifPresent(builder::warmUpWorkload);
+      final Optional<NodeApplication> part = ApplicationLoader.nodePartOf(application);
+      part.flatMap(NodeApplication::authoriser).ifPresent(builder::authoriser);
+      final SupervisedSettings supervised = isSupervised ? new SupervisedSettings(builder) : null;
+      final NodeConfig config =
+          isSupervised ? supervised.preliminary() : SettingsOptions.build(builder);
+      try {
+        JvmSetup.allowNativeLibrariesIn(config.dataDirectory());
+        NativeLibraries.load();
+      } catch (final IllegalArgumentException | IllegalStateException e) {
+        throw new UserException(e.getMessage(), e);
+      }
+      if (config.tls() != null) {
+        SynodNode.installKeyUpdateLimit();
+      }
+      return Termination.guard(
+          () -> run(isSupervised ? supervised.await(application) : config, application));
+    }
+  }
+
+  /** Returns the application that the node runs. */
+  protected Application application(final ApplicationLoader loader, final String configuredName) {
+    return loader.forNode(configuredName);
+  }
+
+  private int run(final NodeConfig config, final Application application) {
+    final int result = runUntilEnd(config, application);
+    // Apart from a signal, only a removal ends a node successfully.
+    if (result == 0 && staysIfRemoved && !Termination.isInProgress()) {
+      Standby.stayRemoved(config);
+    }
+    return result;
+  }
+
+  private int runUntilEnd(final NodeConfig config, final Application application) {
+    final PrintWriter out = spec.commandLine().getOut();
+    try (NodeRunner node = launch(config, application)) {
+      return awaitEnd(node);
+    } catch (final NodeRemovedException e) {
+      // A supervisor that restarts the node only after a failure then leaves it alone.
+      out.println(e.getMessage());
+      return 0;
+    }
+  }
+
+  private static NodeRunner launch(final NodeConfig config, final Application application) {
+    try {
+      return NodeRunner.launch(config, application.createStateMachine());
+    } catch (final NodeRemovedException e) {
+      throw e;
+    } catch (final RuntimeException e) {
+      throw new UserException(e.getMessage(), e);
+    }
+  }
+
+  /** Waits until the node ends or this thread is interrupted, and returns the exit code. */
+  private static int awaitEnd(final NodeRunner node) {
+    try {
+      node.terminationFuture().get();
+      return 0;
+    } catch (final InterruptedException e) {
+      return 0;
+    } catch (final ExecutionException | CompletionException e) {
+      if (Liveness.needsOperator(e.getCause())) {
+        reportFailureUntilStopped(node);
+      }
+      if (e.getCause() instanceof TransportException) {
+        // The node has already logged the reason.
+        return FAILED;
+      }
+      throw new UserException(
+          "node " + node.config().nodeId() + " has failed: " + e.getCause().getMessage(), e);
+    }
+  }
+
+  /**
+   * Keeps the process alive until this thread is interrupted, so that the admin API reports the
+   * failure. If the process exited, a supervisor would restart it on a failed disk or with a wrong
+   * state.
+   */
+  private static void reportFailureUntilStopped(final NodeRunner node) {
+    node.log()
+        .onEvent(
+            NodeEvent.Level.ERROR,
+            NodeEvent.Kind.WARNING,
+            "has failed and no longer votes: {}; the admin API reports this until the process is"
+                + " stopped",
+            node.failure());
+    try {
+      new CountDownLatch(1).await();
+    } catch (final InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The {@code synod node} command. */
+package io.synod.cli.node;

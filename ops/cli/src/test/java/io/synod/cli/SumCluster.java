@@ -1,0 +1,36 @@
+package io.synod.cli;
+
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.host.InProcessCluster;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+
+/** Nodes that run a {@link SumMachine} on threads of their own, for commands to work on. */
+public final class SumCluster extends InProcessCluster {
+  public static final int PORTS_PER_NODE = 100;
+
+  /** Configures the first servers, but starts none. */
+  public SumCluster(final long clusterId, final Path directory, final int port, final int size) {
+    super(
+        Mode.OWN_THREADS,
+        clusterId,
+        directory,
+        port,
+        PORTS_PER_NODE,
+        Collections.nCopies(size, "server"));
+  }
+
+  /** Starts a node with its {@link #settings} or {@link #joinSettings}, and further ones. */
+  public void start(
+      final int id, final Map<String, String> required, final Map<String, String> further) {
+    final NodeConfig.Builder builder =
+        NodeConfig.builder()
+            .set("idle.strategy", "back-off")
+            .set("segment.length", "8MiB")
+            .set("term.length", "1MiB");
+    required.forEach(builder::set);
+    further.forEach(builder::set);
+    launch(id, builder.build(), new SumMachine());
+  }
+}

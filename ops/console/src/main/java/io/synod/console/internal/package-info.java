@@ -1,2 +1,0 @@
-/** Serves the files of the web console. */
-package io.synod.console.internal;

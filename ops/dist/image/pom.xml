@@ -1,0 +1,128 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.synod</groupId>
+    <artifactId>synod-ops</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <!-- This is a module of its own, because Jib skips synod-dist, whose packaging is pom. -->
+  <artifactId>synod-image</artifactId>
+  <name>Synod container image</name>
+  <description>Builds target/jib-image.tar from the release archive, without a container daemon.</description>
+
+  <properties>
+    <synod.unpublished>true</synod.unpublished>
+    <maven.install.skip>true</maven.install.skip>
+    <jib.disableUpdateChecks>true</jib.disableUpdateChecks>
+    <image.root>${project.build.directory}/root</image.root>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <!-- Only orders the build. The jars come from the unpacked archive. -->
+      <groupId>io.synod</groupId>
+      <artifactId>synod-dist</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>generate-flyweights</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>make-root</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>../src/image/make-root.sh</argument>
+                <argument>${java.home}</argument>
+                <argument>../target/synod-${project.version}</argument>
+                <argument>${image.root}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.google.cloud.tools</groupId>
+        <artifactId>jib-maven-plugin</artifactId>
+        <version>3.5.2</version>
+        <configuration>
+          <from>
+            <image>scratch</image>
+          </from>
+          <to>
+            <image>synod:${project.version}</image>
+          </to>
+          <!-- The module has no classes, and this mode accepts its empty jar instead. -->
+          <containerizingMode>packaged</containerizingMode>
+          <container>
+            <entrypoint>/opt/synod/bin/synod</entrypoint>
+            <args>
+              <arg>node</arg>
+              <arg>--supervised</arg>
+              <arg>--stay-if-removed</arg>
+            </args>
+            <user>10001:10001</user>
+            <environment>
+              <PATH>/opt/synod/bin:/opt/java/bin:/bin</PATH>
+              <JAVA_HOME>/opt/java</JAVA_HOME>
+              <SYNOD_CLASS_PATH>/opt/app/*</SYNOD_CLASS_PATH>
+              <SYNOD_DATA_DIR>/var/lib/synod/data</SYNOD_DATA_DIR>
+            </environment>
+            <ports>
+              <port>9000-9001/tcp</port>
+              <port>9000/udp</port>
+            </ports>
+          </container>
+          <extraDirectories>
+            <paths>
+              <path>${image.root}/runtime</path>
+              <path>${image.root}/synod</path>
+            </paths>
+            <permissions>
+              <permission>
+                <file>{/bin/sh,/opt/*/bin/*,/opt/java/lib/jspawnhelper,**/ld-*}</file>
+                <mode>755</mode>
+              </permission>
+              <permission>
+                <!-- Jib gives all files to root. The node creates a private directory in this one. -->
+                <file>{/tmp,/var/lib/synod}</file>
+                <mode>777</mode>
+              </permission>
+            </permissions>
+          </extraDirectories>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>buildTar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

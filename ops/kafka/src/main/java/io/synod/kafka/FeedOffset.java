@@ -1,0 +1,59 @@
+package io.synod.kafka;
+
+import java.util.Map;
+import org.apache.kafka.connect.errors.ConnectException;
+
+/**
+ * The source offset that Connect stores.
+ *
+ * @param event the number of the last event that was written to the topic, or 0 if none was.
+ */
+public record FeedOffset(long clusterId, long event) {
+  /**
+   * The only source partition. It does not name the cluster, because the task must find the offset
+   * of another cluster in order to refuse it.
+   */
+  public static final Map<String, String> PARTITION = Map.of("synod", "feed");
+
+  private static final String CLUSTER = "cluster";
+  static final String EVENT = "event";
+
+  /** Reads an offset that the task or an operator has stored. */
+  public static FeedOffset parse(final Map<String, ?> offset) {
+    final long event = number(offset, EVENT);
+    if (event < 0 || event == Long.MAX_VALUE) {
+      throw invalid(offset);
+    }
+    return new FeedOffset(number(offset, CLUSTER), event);
+  }
+
+  /** The id is a string, because many JSON tools round large numbers. */
+  Map<String, ?> toMap() {
+    return Map.of(CLUSTER, Long.toString(clusterId), EVENT, event);
+  }
+
+  /** Returns the requests to Connect's REST API that store an offset. */
+  static String howToStore(final String connector, final long clusterId, final String event) {
+    return """
+        PUT /connectors/%1$s/stop, then PATCH /connectors/%1$s/offsets with \
+        {"offsets":[{"partition":{"synod":"feed"},"offset":{"cluster":"%2$s","event":%3$s}}]}, \
+        then PUT /connectors/%1$s/resume"""
+        .formatted(connector, clusterId, event);
+  }
+
+  private static long number(final Map<String, ?> offset, final String key) {
+    try {
+      return Long.parseLong(String.valueOf(offset.get(key)));
+    } catch (final NumberFormatException e) {
+      throw invalid(offset);
+    }
+  }
+
+  private static ConnectException invalid(final Map<String, ?> offset) {
+    return new ConnectException(
+        "the offset "
+            + offset
+            + " is invalid: it needs \"cluster\", the cluster's id, and \"event\", the number of"
+            + " the last event that is not to be copied, from 0");
+  }
+}

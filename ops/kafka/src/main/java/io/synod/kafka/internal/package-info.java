@@ -1,2 +1,0 @@
-/** The connector's task, settings and source offset. */
-package io.synod.kafka.internal;
