@@ -8,7 +8,7 @@
                    id="7008"
                    version="0"
                    semanticVersion="0.1"
-                   description="Messages of the log service"
+                   description="Messages of the export service"
                    byteOrder="littleEndian">
   <types>
     <composite name="messageHeader" description="Template and version of the message that follows">

@@ -27,7 +27,7 @@ final class AgentServer implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final byte[] authorization;
   private final Path data;
-  private final Consumer<String> log;
+  private final Consumer<String> logger;
   private AgentNode node;
   private String owner;
   private long renewedNs;
@@ -43,10 +43,10 @@ final class AgentServer implements AutoCloseable {
       final InetSocketAddress address,
       final String token,
       final Path data,
-      final Consumer<String> log) {
+      final Consumer<String> logger) {
     authorization = ("Bearer " + token).getBytes(StandardCharsets.UTF_8);
     this.data = data;
-    this.log = log;
+    this.logger = logger;
     try {
       server = HttpServer.create(address, 0);
     } catch (final IOException e) {
@@ -67,7 +67,7 @@ final class AgentServer implements AutoCloseable {
   /** Stops the node if its controller has been silent for too long. Call this periodically. */
   synchronized void expireLease(final long nowNs) {
     if (node != null && nowNs - renewedNs > TimeUnit.MILLISECONDS.toNanos(AgentApi.LEASE_MS)) {
-      log.accept("the controller is silent; stopping the node and deleting its data");
+      logger.accept("the controller is silent; stopping the node and deleting its data");
       stopNode();
     }
   }
@@ -86,7 +86,7 @@ final class AgentServer implements AutoCloseable {
     try (exchange) {
       final String given = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
       if (!MessageDigest.isEqual(given.getBytes(StandardCharsets.UTF_8), authorization)) {
-        log.accept("refused a request without the token from " + caller(exchange));
+        logger.accept("refused a request without the token from " + caller(exchange));
         respond(
             exchange,
             HttpURLConnection.HTTP_FORBIDDEN,
@@ -99,7 +99,7 @@ final class AgentServer implements AutoCloseable {
         respond(exchange, HttpURLConnection.HTTP_OK, answer);
       } catch (final IOException | InterruptedException | RuntimeException e) {
         final String reason = e instanceof UserException ? e.getMessage() : e.toString();
-        log.accept(reason);
+        logger.accept(reason);
         respond(exchange, HttpURLConnection.HTTP_CONFLICT, reason);
       }
     }
@@ -168,7 +168,7 @@ final class AgentServer implements AutoCloseable {
       throw new UserException("the agent is shutting down");
     }
     if (node == null) {
-      log.accept(
+      logger.accept(
           "node %d of %s: %s".formatted(start.id(), deployment.system(), deployment.setup()));
       node = new AgentNode(start, data);
       owner = trial;

@@ -321,7 +321,7 @@ public final class CompareCommand implements Callable<Integer> {
         systems.stream().distinct().sorted().toList(),
         setups(),
         loads,
-        new Workload(
+        new TrialSizes(
             warmUp.toMillis(),
             orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(5)).toMillis(),
             rate == null ? 0 : rate,

@@ -8,12 +8,12 @@ import io.synod.bench.load.Connection;
 import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.PauseMeter;
-import io.synod.bench.run.WarmUp;
+import io.synod.bench.run.WarmUpDetector;
 import io.synod.cli.UserException;
 import io.synod.cli.process.LoopbackCluster;
 import io.synod.cli.status.NodeStatus;
-import io.synod.server.internal.observe.admin.AdminSource;
 import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.observe.admin.AdminSource;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 import java.util.List;
@@ -84,7 +84,7 @@ final class FailoverTrial extends SituationTrial {
     try (LoadRun run =
         LoadRun.start(connection, trial.source(), Pacing.closed(1), trial.tuning().otherIdle())) {
       load = run;
-      WarmUp.ofOwnProcesses().await(workload.warmUpMs());
+      WarmUpDetector.ofOwnProcesses().await(workload.warmUpMs());
       if (trial.system().isSynod()) {
         // A JVM that has just started keeps the host busy, so the events without a restart go
         // first.

@@ -19,7 +19,7 @@ record Plan(
     List<SystemUnderTest> systems,
     List<Setup> setups,
     List<Integer> loads,
-    Workload workload,
+    TrialSizes workload,
     int port,
     Tuning tuning,
     Path data,

@@ -1,7 +1,7 @@
 package io.synod.bench.compare;
 
 import io.aeron.exceptions.AeronException;
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.run.Measurement;
@@ -17,7 +17,7 @@ abstract class SituationTrial {
   static final long TIMEOUT_S = 60;
 
   final Trial trial;
-  final Workload workload;
+  final TrialSizes workload;
   final Outcome outcome;
 
   /** The system under test, while {@link #measure} runs. */
@@ -75,7 +75,7 @@ abstract class SituationTrial {
   /** Warms up for at most a time, and then measures a load, with a meter's reading at each end. */
   final <T> Measurement.Result<T> measure(
       final Connection connection,
-      final CommandSource source,
+      final CommandSupplier source,
       final Pacing pacing,
       final long warmUpMs,
       final long measuredMs,

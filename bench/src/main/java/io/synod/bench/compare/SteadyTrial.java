@@ -1,6 +1,6 @@
 package io.synod.bench.compare;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.run.Measurement;
 import io.synod.cli.process.LoopbackCluster;
@@ -36,7 +36,7 @@ final class SteadyTrial extends SituationTrial {
 
   private void measureLoads(final Setup setup, final long ratePerSecond)
       throws IOException, InterruptedException {
-    final CommandSource source = trial.system().source(setup.length());
+    final CommandSupplier source = trial.system().source(setup.length());
     measure(
         system.connection(),
         source,
@@ -95,7 +95,7 @@ final class SteadyTrial extends SituationTrial {
   }
 
   private LoadResult measureLoad(
-      final Setup setup, final CommandSource source, final int load, final Pacing pacing)
+      final Setup setup, final CommandSupplier source, final int load, final Pacing pacing)
       throws InterruptedException {
     final long settleMs =
         Math.min(pacing.isOpen() ? OPEN_LOOP_SETTLE_MS : SETTLE_MS, workload.warmUpMs());

@@ -2,7 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.flow.FlowProfile;
 import io.synod.bench.flow.GeneratedFlow;
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 
 /**
  * The systems that a comparison can measure. The first one that takes part determines the rate of
@@ -14,7 +14,7 @@ enum SystemUnderTest {
   /** Synod with an echo service. */
   SYNOD("Synod"),
 
-  /** {@link #SYNOD} with TLS and sealed datagrams. It runs only on loopback. */
+  /** {@link #SYNOD} with TLS and encrypted datagrams. It runs only on loopback. */
   SYNOD_TLS("Synod with TLS"),
   /**
    * The messages of a commit over plain Aeron, without a protocol. It has no log, except that at
@@ -49,10 +49,10 @@ enum SystemUnderTest {
   }
 
   /** Returns a new source of commands for this system. */
-  CommandSource source(final int length) {
+  CommandSupplier source(final int length) {
     return this == ORDER_BOOK
         ? new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1).withDefinitions()
-        : CommandSource.echo(length);
+        : CommandSupplier.echo(length);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.synod.bench.compare;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.cli.Choice;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -22,7 +22,7 @@ record Trial(
     Setup setup,
     List<Payload> payloads,
     List<Integer> loads,
-    Workload workload,
+    TrialSizes workload,
     int port,
     Tuning tuning,
     Agents agents) {
@@ -53,7 +53,7 @@ record Trial(
   }
 
   /** Returns a new source of commands for the system. */
-  CommandSource source() {
+  CommandSupplier source() {
     return system.source(setup.length());
   }
 

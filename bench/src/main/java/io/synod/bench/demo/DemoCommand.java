@@ -1,6 +1,6 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.LatencyReport;
@@ -117,7 +117,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
     options.pacing();
     options.defaultDuration(DURATION);
-    final CommandSource source = options.source();
+    final CommandSupplier source = options.source();
     return Termination.guard(
         () -> {
           if (data != null) {
@@ -136,7 +136,7 @@ public final class DemoCommand implements Callable<Integer> {
         });
   }
 
-  private int run(final CommandSource source, final Path directory, final Path plots)
+  private int run(final CommandSupplier source, final Path directory, final Path plots)
       throws IOException, InterruptedException {
     final PrintWriter out = spec.commandLine().getOut();
     out.println("Host: " + HostInfo.summary());
@@ -187,7 +187,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   /** The load comes last, because a node that restarts after a kill disturbs what follows. */
   private List<LatencyReport> measure(
-      final CommandSource source,
+      final CommandSupplier source,
       final LoopbackCluster cluster,
       final FlowRun flow,
       final LeaderKill kill)

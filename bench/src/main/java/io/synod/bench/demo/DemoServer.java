@@ -2,11 +2,11 @@ package io.synod.bench.demo;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.synod.admin.internal.console.ConsoleFiles;
 import io.synod.cli.AdminClient;
 import io.synod.cli.Json;
 import io.synod.cli.UserException;
 import io.synod.net.protocol.Endpoint;
-import io.synod.admin.internal.console.ConsoleFiles;
 import io.synod.server.internal.observe.admin.AdminResponse;
 import java.io.IOException;
 import java.net.HttpURLConnection;

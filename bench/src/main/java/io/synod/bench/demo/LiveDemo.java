@@ -1,6 +1,6 @@
 package io.synod.bench.demo;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadRun;
 import io.synod.bench.run.FlowRun;
@@ -56,7 +56,7 @@ final class LiveDemo {
   }
 
   /** Returns after a signal has stopped the demo. */
-  void run(final CommandSource source, final Path directory, final int port)
+  void run(final CommandSupplier source, final Path directory, final int port)
       throws IOException, InterruptedException {
     final String token = DemoAccounts.newSecret();
     final Map<String, String> settings = new HashMap<>();

@@ -1,6 +1,6 @@
 package io.synod.bench.flow;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.TimeInForce;
@@ -16,7 +16,7 @@ import org.agrona.MutableDirectBuffer;
  * whose orders trade with them. One account may play both. The flow reads no execution reports, so
  * it acknowledges them periodically for each role.
  */
-public abstract class OrderFlow implements CommandSource {
+public abstract class OrderFlow implements CommandSupplier {
   /** The report limit of a flow's account, which is ample for the commands between two acks. */
   static final int MAX_REPORTS = 4096;
 
@@ -70,10 +70,10 @@ public abstract class OrderFlow implements CommandSource {
    * then continues with this flow. It suits a single session of a new cluster without
    * authentication.
    */
-  public final CommandSource withDefinitions() {
+  public final CommandSupplier withDefinitions() {
     final List<InstrumentSpec> instruments = instruments();
     final AccountLimits limits = limits();
-    return new CommandSource() {
+    return new CommandSupplier() {
       private int defined;
 
       @Override

@@ -3,7 +3,7 @@ package io.synod.bench.jmh;
 import io.synod.bench.flow.FlowProfile;
 import io.synod.bench.flow.GeneratedFlow;
 import io.synod.bench.flow.NoOpCommandContext;
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +40,7 @@ public class ExchangeBenchmark extends ForkedBenchmark {
   @Param({"ITCH", "MARKET_MAKER"})
   private FlowProfile profile;
 
-  private CommandSource flow;
+  private CommandSupplier flow;
   private ExchangeMachine machine;
   private long applied;
 

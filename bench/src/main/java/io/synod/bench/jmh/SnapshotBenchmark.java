@@ -2,7 +2,7 @@ package io.synod.bench.jmh;
 
 import io.synod.bench.flow.NoOpCommandContext;
 import io.synod.bench.flow.RestingOrders;
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
 public class SnapshotBenchmark extends ForkedBenchmark {
-  private final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandSource.MAX_LENGTH]);
+  private final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandSupplier.MAX_LENGTH]);
   private final ExpandableArrayBuffer saved = new ExpandableArrayBuffer();
   private final ExchangeMachine machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
   private final ExchangeMachine other = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
@@ -39,7 +39,7 @@ public class SnapshotBenchmark extends ForkedBenchmark {
   @Setup
   public void open() {
     final NoOpCommandContext context = new NoOpCommandContext();
-    final CommandSource source = RestingOrders.fill(orders).withDefinitions();
+    final CommandSupplier source = RestingOrders.fill(orders).withDefinitions();
     for (int length = source.next(command, 0); length > 0; length = source.next(command, 0)) {
       machine.onCommand(context, command, 0, length);
     }

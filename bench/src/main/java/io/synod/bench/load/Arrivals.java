@@ -24,9 +24,9 @@ public enum Arrivals {
    *
    * @param seed the seed of the random gaps.
    */
-  public CommandSource of(final CommandSource source, final long seed) {
+  public CommandSupplier of(final CommandSupplier source, final long seed) {
     final SplittableRandom random = new SplittableRandom(seed);
-    return new CommandSource() {
+    return new CommandSupplier() {
       private int burstLength;
 
       @Override

@@ -22,10 +22,10 @@ public final class LoadGenerator implements Agent {
   private static final long LATE_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final Connection connection;
-  private final CommandSource source;
+  private final CommandSupplier source;
   private final Pacing pacing;
   private final Connection.ReplyHandler replyHandler = this::onReply;
-  private final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandSource.MAX_LENGTH]);
+  private final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandSupplier.MAX_LENGTH]);
   private final AtomicReference<Histogram> empty = new AtomicReference<>();
   private final AtomicReference<Histogram> full = new AtomicReference<>();
   private final int mask;
@@ -56,7 +56,7 @@ public final class LoadGenerator implements Agent {
 
   /** Creates a generator, which both sends on the connection and polls it. */
   public LoadGenerator(
-      final Connection connection, final CommandSource source, final Pacing pacing) {
+      final Connection connection, final CommandSupplier source, final Pacing pacing) {
     this.connection = connection;
     this.source = source;
     this.pacing = pacing;

@@ -35,7 +35,7 @@ public final class LoadRun implements AutoCloseable {
 
   private LoadRun(
       final Connection connection,
-      final CommandSource source,
+      final CommandSupplier source,
       final Pacing pacing,
       final Idle idle) {
     this.pacing = pacing;
@@ -50,7 +50,7 @@ public final class LoadRun implements AutoCloseable {
   /** Starts a load. No other thread may use the connection until {@link #close}. */
   public static LoadRun start(
       final Connection connection,
-      final CommandSource source,
+      final CommandSupplier source,
       final Pacing pacing,
       final Idle idle) {
     final LoadRun run = new LoadRun(connection, source, pacing, idle);

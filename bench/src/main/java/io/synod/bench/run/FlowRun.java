@@ -1,6 +1,6 @@
 package io.synod.bench.run;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadGenerator;
@@ -86,7 +86,7 @@ public final class FlowRun implements AutoCloseable {
                 Stream.generate(clients).limit(count), Stream.ofNullable(taker).map(Supplier::get))
             .iterator();
     sessions = new SessionPool(taker == null ? count : count + 1, window, contexts::next);
-    combined = options.hasBooks() ? new Rejections(sessions.combined()) : sessions.combined();
+    combined = options.hasBooks() ? new ResultCounts(sessions.combined()) : sessions.combined();
     traders.put(taker == null ? "position" : "maker position", connection().client());
     if (taker != null) {
       traders.put("taker position", sessions.connections().get(count).client());
@@ -107,7 +107,7 @@ public final class FlowRun implements AutoCloseable {
   }
 
   /** Starts the flow without measuring it. It runs until the caller closes the result. */
-  public LoadRun start(final CommandSource source, final Idle idle) {
+  public LoadRun start(final CommandSupplier source, final Idle idle) {
     return LoadRun.start(combined, source, options.pacing(), idle);
   }
 
@@ -162,7 +162,7 @@ public final class FlowRun implements AutoCloseable {
    *
    * @param hook is called on this thread while the flow runs.
    */
-  public LatencyReport run(final CommandSource source, final String name, final FaultHook hook)
+  public LatencyReport run(final CommandSupplier source, final String name, final FaultHook hook)
       throws InterruptedException {
     final LatencyReport report = run(source, options.pacing(), name, hook);
     reportMissedRate(report);
@@ -173,14 +173,14 @@ public final class FlowRun implements AutoCloseable {
    * Warms up the nodes that this JVM has started. Unless the options give a duration, the warm-up
    * ends as soon as the JIT compilers of all processes are idle.
    */
-  public void warmUpPhase(final CommandSource source, final FaultHook hook)
+  public void warmUpPhase(final CommandSupplier source, final FaultHook hook)
       throws InterruptedException {
     final long maxMs = options.warmUp().orElse(MAX_DEMO_WARM_UP).toMillis();
     if (maxMs == 0) {
       return;
     }
     final LongPredicate isOver =
-        options.warmUp().isEmpty() ? WarmUp.ofOwnProcesses()::isOver : ms -> false;
+        options.warmUp().isEmpty() ? WarmUpDetector.ofOwnProcesses()::isOver : ms -> false;
     try (LoadRun run = LoadRun.start(combined, source, options.pacing(), Idle.YIELD);
         ProgressLine line = phaseLine("warming up the JIT", maxMs)) {
       warmUpMs = send(run, line, maxMs, isOver, false, hook);
@@ -193,15 +193,15 @@ public final class FlowRun implements AutoCloseable {
    * measurement starts after the compilers have adapted to this load, or after three seconds.
    */
   public LatencyReport measurePhase(
-      final CommandSource source, final Pacing pacing, final String name, final FaultHook hook)
+      final CommandSupplier source, final Pacing pacing, final String name, final FaultHook hook)
       throws InterruptedException {
     final long totalMs = options.duration().toMillis();
     final LatencyReport report;
     try (LoadRun run = LoadRun.start(combined, source, pacing, Idle.YIELD);
         ProgressLine line = phaseLine("measuring " + name, totalMs)) {
       line.show(0, "starting", new Histogram(3));
-      WarmUp.ofOwnProcesses().await(Math.min(MAX_SETTLE_MS, warmUpMs));
-      final WarmUp compilers = WarmUp.ofOwnProcesses();
+      WarmUpDetector.ofOwnProcesses().await(Math.min(MAX_SETTLE_MS, warmUpMs));
+      final WarmUpDetector compilers = WarmUpDetector.ofOwnProcesses();
       run.restartMeasurement();
       send(run, line, totalMs, ms -> false, true, hook);
       compilerShare = Math.max(compilerShare, compilers.busyShare(totalMs));
@@ -238,7 +238,7 @@ public final class FlowRun implements AutoCloseable {
 
   /** Measures the flow with the given pacing. The caller must report a missed rate. */
   LatencyReport run(
-      final CommandSource source, final Pacing pacing, final String name, final FaultHook hook)
+      final CommandSupplier source, final Pacing pacing, final String name, final FaultHook hook)
       throws InterruptedException {
     try (LoadRun run = LoadRun.start(combined, source, pacing, Idle.YIELD)) {
       if (!isWarm) {
@@ -288,7 +288,7 @@ public final class FlowRun implements AutoCloseable {
     results.put("progress", progress);
     results.put("machine", HostInfo.describe());
     out.println(System.lineSeparator() + latencies);
-    if (combined instanceof Rejections rejections) {
+    if (combined instanceof ResultCounts rejections) {
       out.print(new Market(options.flow()).summarize(traders, results));
       out.println(rejections.summarize(results) + System.lineSeparator());
     }

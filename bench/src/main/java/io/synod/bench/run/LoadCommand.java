@@ -1,6 +1,6 @@
 package io.synod.bench.run;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.report.PercentilePlot;
@@ -105,7 +105,7 @@ public final class LoadCommand implements Callable<Integer> {
     } catch (final IllegalArgumentException e) {
       throw new UserException(e.getMessage(), e);
     }
-    final CommandSource source = options.source();
+    final CommandSupplier source = options.source();
     return Termination.guard(() -> run(source));
   }
 
@@ -118,7 +118,7 @@ public final class LoadCommand implements Callable<Integer> {
     return identity.secure(client, cluster.config());
   }
 
-  private int run(final CommandSource source) throws InterruptedException, IOException {
+  private int run(final CommandSupplier source) throws InterruptedException, IOException {
     final PrintWriter out = spec.commandLine().getOut();
     final String description = isRamp ? options.describe("rising loads") : options.describe();
     try (FlowRun run =
@@ -157,7 +157,7 @@ public final class LoadCommand implements Callable<Integer> {
     }
   }
 
-  private void measure(final FlowRun run, final CommandSource source, final PrintWriter out)
+  private void measure(final FlowRun run, final CommandSupplier source, final PrintWriter out)
       throws InterruptedException, IOException {
     final ReadLoad readLoad = reads == 0 ? null : readLoad();
     final LatencyReport report;
@@ -192,7 +192,7 @@ public final class LoadCommand implements Callable<Integer> {
         reads);
   }
 
-  private void ramp(final FlowRun run, final CommandSource source, final PrintWriter out)
+  private void ramp(final FlowRun run, final CommandSupplier source, final PrintWriter out)
       throws InterruptedException, IOException {
     final Ramp ramp = new Ramp(run, out);
     ramp.run(source);

@@ -5,7 +5,7 @@ import io.synod.bench.flow.GeneratedFlow;
 import io.synod.bench.flow.LobsterFlow;
 import io.synod.bench.flow.OrderFlow;
 import io.synod.bench.load.Arrivals;
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Pacing;
 import io.synod.cli.Arguments;
 import io.synod.cli.Choice;
@@ -229,7 +229,7 @@ public final class LoadOptions {
    *
    * @throws UserException if a file cannot be used.
    */
-  public CommandSource source() {
+  public CommandSupplier source() {
     Arguments.checkRange(spec, "--sessions", sessions, 1, MAX_SESSIONS);
     if (json != null) {
       FileProblem.checkWritable("--json", json);
@@ -239,14 +239,14 @@ public final class LoadOptions {
   }
 
   /** Creates the source of echo commands for {@code --payload}. */
-  CommandSource echo() {
+  CommandSupplier echo() {
     if (orders != null || profile != null) {
       throw new ParameterException(
           spec.commandLine(), "--payload sends no orders: leave out --orders and --profile");
     }
     payload.forEach(
-        each -> Arguments.checkRange(spec, "--payload", each, 1, CommandSource.MAX_LENGTH));
-    return CommandSource.echo(payload.stream().mapToInt(Integer::intValue).toArray(), seed());
+        each -> Arguments.checkRange(spec, "--payload", each, 1, CommandSupplier.MAX_LENGTH));
+    return CommandSupplier.echo(payload.stream().mapToInt(Integer::intValue).toArray(), seed());
   }
 
   private OrderFlow orders() {

@@ -1,6 +1,6 @@
 package io.synod.bench.run;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadRun;
@@ -40,14 +40,14 @@ public record Measurement(
   /** Measures any load, and reads the meter at the start and at the end of the measurement. */
   public <T> Result<T> run(
       final Connection connection,
-      final CommandSource source,
+      final CommandSupplier source,
       final Pacing pacing,
       final Supplier<T> meter)
       throws InterruptedException {
     try (LoadRun run = LoadRun.start(connection, source, pacing, idle);
         PauseMeter pauseMeter = PauseMeter.start()) {
       run.awaitFirstReply();
-      WarmUp.ofOwnProcesses().plus(remoteCompilingNs).await(warmUpMs);
+      WarmUpDetector.ofOwnProcesses().plus(remoteCompilingNs).await(warmUpMs);
       final StealTime steal = StealTime.now();
       run.restartMeasurement();
       pauseMeter.take();

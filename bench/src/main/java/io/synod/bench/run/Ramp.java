@@ -1,6 +1,6 @@
 package io.synod.bench.run;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.report.Plot;
@@ -48,7 +48,7 @@ final class Ramp {
   }
 
   /** Runs each load for the duration that the options give, and prints the results. */
-  void run(final CommandSource source) throws InterruptedException {
+  void run(final CommandSupplier source) throws InterruptedException {
     out.println("maximum throughput:");
     saturated = flow.run(source, Pacing.closed(SATURATING_WINDOW), "saturated", FaultHook.NONE);
     int sustained = 0;
@@ -88,7 +88,8 @@ final class Ramp {
    * Measures a percentage of the maximum throughput. Returns true if the cluster kept up with a
    * tolerable p99.
    */
-  private boolean measure(final CommandSource source, final int share) throws InterruptedException {
+  private boolean measure(final CommandSupplier source, final int share)
+      throws InterruptedException {
     final Pacing pacing = Pacing.open(Math.max(1, Math.round(saturated.perSecond() * share / 100)));
     out.println(String.format(Locale.ROOT, "%d%%: %,d/s:", share, pacing.ratePerSecond()));
     final LatencyReport report = flow.run(source, pacing, share + "%", FaultHook.NONE);

@@ -1,7 +1,7 @@
 package io.synod.bench.run;
 
 import io.synod.api.ReadConsistency;
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadGenerator;
 import io.synod.bench.load.LoadRun;
@@ -32,11 +32,11 @@ final class ReadLoad implements FaultHook, AutoCloseable {
    * @param source supplies the queries.
    * @param inFlight the number of reads in flight, at least 1.
    */
-  ReadLoad(final ClientContext client, final CommandSource source, final int inFlight) {
+  ReadLoad(final ClientContext client, final CommandSupplier source, final int inFlight) {
     connection =
         new SynodConnection(
             client
-                .maxCommandLength(CommandSource.MAX_LENGTH)
+                .maxCommandLength(CommandSupplier.MAX_LENGTH)
                 .maxInFlightBytes(MAX_IN_FLIGHT_BYTES)
                 .maxInFlightCommands(BitUtil.findNextPositivePowerOfTwo(inFlight)));
     run =
@@ -48,9 +48,9 @@ final class ReadLoad implements FaultHook, AutoCloseable {
   }
 
   /** Returns a source that queries the best prices of each book in turn. */
-  static CommandSource bestPrices(final List<InstrumentSpec> instruments) {
+  static CommandSupplier bestPrices(final List<InstrumentSpec> instruments) {
     final ExchangeCommands commands = new ExchangeCommands();
-    return new CommandSource() {
+    return new CommandSupplier() {
       private int symbol;
 
       @Override

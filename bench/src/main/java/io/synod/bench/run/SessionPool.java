@@ -1,6 +1,6 @@
 package io.synod.bench.run;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.RoundRobinConnection;
 import io.synod.bench.load.SynodConnection;
@@ -50,7 +50,7 @@ public final class SessionPool implements AutoCloseable {
                         overrides.apply(
                             clients
                                 .get()
-                                .maxCommandLength(CommandSource.MAX_LENGTH)
+                                .maxCommandLength(CommandSupplier.MAX_LENGTH)
                                 .maxInFlightCommands(share)
                                 .maxInFlightBytes(
                                     Math.max(

@@ -8,7 +8,7 @@ import java.util.List;
 /** Trials for the tests that do not run them. */
 final class Trials {
   static final Setup SETUP = new Setup(false, 64);
-  static final Workload WORKLOAD = new Workload(1, 1, 0, 20, 1);
+  static final TrialSizes WORKLOAD = new TrialSizes(1, 1, 0, 20, 1);
   static final Tuning TUNING =
       new Tuning(
           Idle.YIELD, Idle.YIELD, Idle.YIELD, Threads.SHARED, Idle.YIELD, LoopbackCluster.MTU);

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.synod.cli.Synod;
 import io.synod.cli.CommandRun;
 import io.synod.cli.JvmFlags;
+import io.synod.cli.Synod;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.synod.bench.flow;
 
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
@@ -28,7 +28,7 @@ final class FlowDriver extends NoOpCommandContext {
 
   FlowDriver(final OrderFlow flow) {
     this.flow = flow;
-    final CommandSource definitions = flow.withDefinitions();
+    final CommandSupplier definitions = flow.withDefinitions();
     for (int i = 0; i <= flow.instruments().size(); i++) {
       apply(command, definitions.next(command, 0));
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.synod.bench.load.CommandSource;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.engine.Book;
@@ -92,7 +92,7 @@ class GeneratedFlowTest {
 
   @Test
   void shouldHaveBurstsAndAMeanGapOfOne() {
-    final CommandSource flow =
+    final CommandSupplier flow =
         new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 4);
     final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
     double sum = 0;

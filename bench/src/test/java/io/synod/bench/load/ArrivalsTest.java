@@ -12,7 +12,7 @@ class ArrivalsTest {
   @ParameterizedTest
   @EnumSource
   void shouldKeepTheMeanRate(final Arrivals arrivals) {
-    final CommandSource source = arrivals.of(CommandSource.echo(8), 1);
+    final CommandSupplier source = arrivals.of(CommandSupplier.echo(8), 1);
     double sum = 0;
     for (int i = 0; i < COUNT; i++) {
       sum += source.gap();
@@ -27,7 +27,7 @@ class ArrivalsTest {
   @Test
   void shouldKeepTheRateOfAShortRunOfBursts() {
     for (int seed = 1; seed <= 20; seed++) {
-      final CommandSource source = Arrivals.BURSTS.of(CommandSource.echo(8), seed);
+      final CommandSupplier source = Arrivals.BURSTS.of(CommandSupplier.echo(8), seed);
       double sum = 0;
       for (int i = 0; i < COUNT / 100; i++) {
         sum += source.gap();

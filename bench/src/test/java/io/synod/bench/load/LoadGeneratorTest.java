@@ -19,7 +19,7 @@ class LoadGeneratorTest {
 
   @Test
   void shouldKeepTheWindowFullWhenTheLoopIsClosed() {
-    final LoadGenerator load = generator(CommandSource.echo(LENGTH), Pacing.closed(5));
+    final LoadGenerator load = generator(CommandSupplier.echo(LENGTH), Pacing.closed(5));
     load.doWork();
     load.doWork();
     assertEquals(5, load.sent());
@@ -33,7 +33,7 @@ class LoadGeneratorTest {
   @Test
   void shouldNeverLoseAConcurrentStop() throws InterruptedException {
     for (int i = 0; i < 500; i++) {
-      final LoadGenerator load = generator(CommandSource.echo(LENGTH), Pacing.closed(1));
+      final LoadGenerator load = generator(CommandSupplier.echo(LENGTH), Pacing.closed(1));
       connection.isStalled = true;
       final Thread worker =
           new Thread(
@@ -55,7 +55,7 @@ class LoadGeneratorTest {
 
   @Test
   void shouldCountOnceWhenAReplyComesTwice() {
-    final LoadGenerator load = generator(CommandSource.echo(LENGTH), Pacing.closed(1));
+    final LoadGenerator load = generator(CommandSupplier.echo(LENGTH), Pacing.closed(1));
     load.doWork();
     connection.repeats = true;
     connection.reply(1);
@@ -67,7 +67,7 @@ class LoadGeneratorTest {
   @Test
   void shouldCountFromWhenCommandsWereDueWhenTheClusterStalls() {
     final long ratePerSecond = 1_000;
-    final LoadGenerator load = generator(CommandSource.echo(LENGTH), Pacing.open(ratePerSecond));
+    final LoadGenerator load = generator(CommandSupplier.echo(LENGTH), Pacing.open(ratePerSecond));
     connection.isStalled = true;
     final long startNs = System.nanoTime();
     final long stallNs = TimeUnit.MILLISECONDS.toNanos(20);
@@ -88,7 +88,7 @@ class LoadGeneratorTest {
 
   @Test
   void shouldSendOverdueCommandsWhenTheClusterStallsAtTheEnd() {
-    final LoadGenerator load = generator(CommandSource.echo(LENGTH), Pacing.open(1_000));
+    final LoadGenerator load = generator(CommandSupplier.echo(LENGTH), Pacing.open(1_000));
     connection.isStalled = true;
     final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(20);
     while (System.nanoTime() < endNs) {
@@ -122,7 +122,7 @@ class LoadGeneratorTest {
 
   @Test
   void shouldFindTheLongestGapWhenRepliesStop() {
-    final LoadGenerator load = generator(CommandSource.echo(LENGTH), Pacing.closed(1));
+    final LoadGenerator load = generator(CommandSupplier.echo(LENGTH), Pacing.closed(1));
     load.doWork();
     connection.reply(1);
     load.doWork();
@@ -138,13 +138,13 @@ class LoadGeneratorTest {
     assertTrue(load.longestGapNs() >= gapNs);
   }
 
-  private LoadGenerator generator(final CommandSource source, final Pacing pacing) {
+  private LoadGenerator generator(final CommandSupplier source, final Pacing pacing) {
     final LoadGenerator load = new LoadGenerator(connection, source, pacing);
     load.onStart();
     return load;
   }
 
-  private static final class CountingSource implements CommandSource {
+  private static final class CountingSource implements CommandSupplier {
     private int left;
 
     CountingSource(final int count) {

@@ -3,12 +3,12 @@ package io.synod.bench.load;
 import org.agrona.MutableDirectBuffer;
 
 /** A finite source of echo commands. */
-public final class SomeCommands implements CommandSource {
-  private final CommandSource source;
+public final class SomeCommands implements CommandSupplier {
+  private final CommandSupplier source;
   private int left;
 
   public SomeCommands(final int length, final int count) {
-    source = CommandSource.echo(length);
+    source = CommandSupplier.echo(length);
     left = count;
   }
 

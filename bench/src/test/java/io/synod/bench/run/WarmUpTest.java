@@ -18,7 +18,7 @@ class WarmUpTest {
   @Test
   void shouldReportTheShareOfACoreThatTheCompilersDemanded() {
     final long[] compilingNs = {7_000_000_000L};
-    final WarmUp compilers = new WarmUp(() -> compilingNs[0]);
+    final WarmUpDetector compilers = new WarmUpDetector(() -> compilingNs[0]);
     compilingNs[0] += 750_000_000;
     assertEquals(0.25, compilers.busyShare(3_000), 1e-9);
   }
@@ -53,8 +53,8 @@ class WarmUpTest {
   }
 
   private long end(final LongUnaryOperator compilingMs) {
-    final WarmUp warmUp =
-        new WarmUp(() -> TimeUnit.MILLISECONDS.toNanos(compilingMs.applyAsLong(nowMs)));
+    final WarmUpDetector warmUp =
+        new WarmUpDetector(() -> TimeUnit.MILLISECONDS.toNanos(compilingMs.applyAsLong(nowMs)));
     while (nowMs < NEVER && !warmUp.isOver(nowMs)) {
       nowMs += 100;
     }

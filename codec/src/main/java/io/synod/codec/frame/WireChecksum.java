@@ -23,7 +23,7 @@ public final class WireChecksum {
    * Writes the checksum of a message, which may be split between two buffers. {@code rest} may be
    * null if {@code message} holds all of it.
    */
-  public void seal(
+  public void write(
       final MutableDirectBuffer message,
       final int offset,
       final int length,

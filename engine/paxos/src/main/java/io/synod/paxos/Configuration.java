@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param retired the hash codes of the lower-case addresses that former members had and no member
  *     has, the newest last. A member's certificate names its address, and outlasts its membership.
  * @param quorums the quorum sizes, which count only the acceptors.
- * @param terms the settings on which all members must agree.
+ * @param agreed the settings on which all members must agree.
  * @param highestId the highest id that any member has ever had.
  * @param requestId identifies the request that caused the change; 0 for none. In the first
  *     configuration of a restored cluster, it identifies the backup.
@@ -39,7 +39,7 @@ public record Configuration(
     List<Member> removed,
     List<Integer> retired,
     Quorums quorums,
-    ClusterTerms terms,
+    AgreedSettings agreed,
     int highestId,
     long requestId) {
   /** The maximum number of members in a cluster, including those that were just removed. */
@@ -75,7 +75,7 @@ public record Configuration(
     checkRoles(members, quorums);
   }
 
-  /** Creates a configuration with the default terms, whose slots are the members' indexes. */
+  /** Creates a configuration with the default settings, whose slots are the members' indexes. */
   public Configuration(final int number, final List<Member> members, final Quorums quorums) {
     this(
         number,
@@ -84,7 +84,7 @@ public record Configuration(
         List.of(),
         List.of(),
         quorums,
-        ClusterTerms.DEFAULT,
+        AgreedSettings.DEFAULT,
         members.stream().mapToInt(Member::id).max().orElse(0),
         0);
   }
@@ -95,8 +95,10 @@ public record Configuration(
     return new Configuration(1, members, Quorums.majority(ids.length));
   }
 
-  /** Returns this configuration with other terms. Use {@link #next} to change a running cluster. */
-  public Configuration withTerms(final ClusterTerms value) {
+  /**
+   * Returns this configuration with other settings. Use {@link #next} to change a running cluster.
+   */
+  public Configuration withAgreedSettings(final AgreedSettings value) {
     return new Configuration(
         number, instance, members, removed, retired, quorums, value, highestId, requestId);
   }
@@ -104,7 +106,7 @@ public record Configuration(
   /** Returns this first configuration for a cluster that starts from the identified backup. */
   public Configuration restoredFrom(final long backupId) {
     return new Configuration(
-        number, instance, members, removed, retired, quorums, terms, highestId, backupId);
+        number, instance, members, removed, retired, quorums, agreed, highestId, backupId);
   }
 
   /**
@@ -120,15 +122,15 @@ public record Configuration(
       final long at,
       final List<Member> nextMembers,
       final Quorums nextQuorums,
-      final ClusterTerms nextTerms,
+      final AgreedSettings nextSettings,
       final long nextRequestId) {
     nextMembers.forEach(this::checkSuccessor);
-    if (nextTerms.applicationVersion() < terms.applicationVersion()) {
+    if (nextSettings.applicationVersion() < agreed.applicationVersion()) {
       throw new IllegalArgumentException(
           "application version "
-              + terms.applicationVersion()
+              + agreed.applicationVersion()
               + " is active, and an activation cannot be undone: version="
-              + nextTerms.applicationVersion());
+              + nextSettings.applicationVersion());
     }
     final List<Member> sorted =
         nextMembers.stream().sorted(Comparator.comparingInt(Member::id)).toList();
@@ -142,7 +144,7 @@ public record Configuration(
             .filter(hash -> hashes(sorted).noneMatch(hash::equals))
             .toList(),
         nextQuorums,
-        nextTerms,
+        nextSettings,
         sorted.stream().mapToInt(Member::id).reduce(highestId, Math::max),
         nextRequestId);
   }

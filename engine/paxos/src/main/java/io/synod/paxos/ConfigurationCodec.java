@@ -42,23 +42,23 @@ public final class ConfigurationCodec {
   /** Encodes a configuration. Equal configurations have equal bytes. */
   public static byte[] encode(final Configuration configuration) {
     final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-    final ClusterTerms terms = configuration.terms();
+    final AgreedSettings agreed = configuration.agreed();
     final ChangeEncoder change =
         new ChangeEncoder()
             .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
             .instance(configuration.instance())
             .requestId(configuration.requestId())
-            .leaseNs(terms.lease().durationNs())
+            .leaseNs(agreed.lease().durationNs())
             .number(configuration.number())
-            .maxCommandLength(terms.maxCommandLength())
-            .maxValueLength(terms.maxValueLength())
-            .applicationVersion(terms.applicationVersion())
-            .formatVersion(terms.formatVersion())
+            .maxCommandLength(agreed.maxCommandLength())
+            .maxValueLength(agreed.maxValueLength())
+            .applicationVersion(agreed.applicationVersion())
+            .formatVersion(agreed.formatVersion())
             .highestId(configuration.highestId())
             .phase1((short) configuration.quorums().phase1())
             .phase2((short) configuration.quorums().phase2())
-            .leaseDriftPercent((short) terms.lease().driftPercent())
-            .durability(terms.durability().value());
+            .leaseDriftPercent((short) agreed.lease().driftPercent())
+            .durability(agreed.durability().value());
     final List<Member> peers = configuration.peers();
     final ChangeEncoder.NodesEncoder nodes = change.nodesCount(peers.size());
     for (int i = 0; i < peers.size(); i++) {
@@ -74,8 +74,8 @@ public final class ConfigurationCodec {
           .pendingRoles(bits(member.predecessor().pendingRoles()))
           .address(member.address());
     }
-    final ChangeEncoder.RevokedEncoder revoked = change.revokedCount(terms.revoked().size());
-    terms.revoked().forEach(certificate -> revoked.next().certificate(certificate));
+    final ChangeEncoder.RevokedEncoder revoked = change.revokedCount(agreed.revoked().size());
+    agreed.revoked().forEach(certificate -> revoked.next().certificate(certificate));
     final ChangeEncoder.RetiredEncoder retired =
         change.retiredCount(configuration.retired().size());
     configuration.retired().forEach(hash -> retired.next().addressHash(hash));
@@ -133,8 +133,8 @@ public final class ConfigurationCodec {
         removed,
         readRetired(change),
         new Quorums(acceptors, change.phase1(), change.phase2()),
-        new ClusterTerms(
-            new LeaseTerms(change.leaseNs(), change.leaseDriftPercent()),
+        new AgreedSettings(
+            new LeaseSettings(change.leaseNs(), change.leaseDriftPercent()),
             durability(change.durability()),
             change.maxCommandLength(),
             change.maxValueLength(),

@@ -9,14 +9,14 @@ package io.synod.paxos;
  * its {@link LeaseGrant} from its acknowledgement, which is later.
  */
 final class Lease {
-  private final LeaseTerms terms;
+  private final LeaseSettings settings;
   private long measured;
   private long measuredNs;
   private long fromNs;
   private boolean isGranted;
 
-  Lease(final LeaseTerms terms) {
-    this.terms = terms;
+  Lease(final LeaseSettings settings) {
+    this.settings = settings;
   }
 
   void reset() {
@@ -29,7 +29,7 @@ final class Lease {
    * time.
    */
   void onSent(final long sequence, final long nowNs) {
-    if (measured == 0 && terms.isOn()) {
+    if (measured == 0 && settings.isOn()) {
       measured = sequence;
       measuredNs = nowNs;
     }
@@ -44,6 +44,6 @@ final class Lease {
   }
 
   boolean holds(final long nowNs) {
-    return isGranted && nowNs - fromNs < terms.leaderNs();
+    return isGranted && nowNs - fromNs < settings.leaderNs();
   }
 }

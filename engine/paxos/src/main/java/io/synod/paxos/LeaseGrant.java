@@ -6,25 +6,25 @@ package io.synod.paxos;
  * so after a restart it waits a full duration.
  */
 final class LeaseGrant {
-  private LeaseTerms terms;
+  private LeaseSettings settings;
   private boolean isAnswered;
   private boolean isGranted;
   private long fromNs;
   private boolean mayHavePreviousGrant;
   private long startedNs;
 
-  LeaseGrant(final LeaseTerms terms) {
-    this.terms = terms;
+  LeaseGrant(final LeaseSettings settings) {
+    this.settings = settings;
   }
 
-  /** Adopts the terms of a new configuration. A lease never outlasts its configuration. */
-  void enter(final LeaseTerms next) {
-    terms = next;
+  /** Adopts the settings of a new configuration. A lease never outlasts its configuration. */
+  void enter(final LeaseSettings next) {
+    settings = next;
     release();
   }
 
   void start(final long nowNs) {
-    isGranted = terms.isOn();
+    isGranted = settings.isOn();
     fromNs = nowNs;
     mayHavePreviousGrant = isGranted;
     startedNs = nowNs;
@@ -35,7 +35,7 @@ final class LeaseGrant {
    * may be long past.
    */
   void onHeartbeatAcknowledged() {
-    isAnswered = terms.isOn();
+    isAnswered = settings.isOn();
   }
 
   /**
@@ -49,12 +49,12 @@ final class LeaseGrant {
 
   /** Starts or expires the grant, given a new clock reading. */
   void doWork(final long nowNs) {
-    mayHavePreviousGrant &= nowNs - startedNs < terms.durationNs();
+    mayHavePreviousGrant &= nowNs - startedNs < settings.durationNs();
     if (isAnswered) {
       isAnswered = false;
       isGranted = true;
       fromNs = nowNs;
-    } else if (isGranted && nowNs - fromNs >= terms.durationNs()) {
+    } else if (isGranted && nowNs - fromNs >= settings.durationNs()) {
       isGranted = false;
     }
   }

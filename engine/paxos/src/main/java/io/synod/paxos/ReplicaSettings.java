@@ -91,14 +91,14 @@ public record ReplicaSettings(
         applyLimit);
   }
 
-  /** Returns these settings with other lease terms in the configuration. */
-  public ReplicaSettings withLease(final LeaseTerms value) {
-    return with(configuration.withTerms(configuration.terms().withLease(value)));
+  /** Returns these settings with other lease settings in the configuration. */
+  public ReplicaSettings withLease(final LeaseSettings value) {
+    return with(configuration.withAgreedSettings(configuration.agreed().withLease(value)));
   }
 
-  /** Returns the lease terms of the configuration. */
-  public LeaseTerms lease() {
-    return configuration.terms().lease();
+  /** Returns the lease settings of the configuration. */
+  public LeaseSettings lease() {
+    return configuration.agreed().lease();
   }
 
   /**

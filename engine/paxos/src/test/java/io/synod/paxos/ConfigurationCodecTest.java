@@ -31,8 +31,14 @@ class ConfigurationCodecTest {
                   new Member(65_535, Set.of(Role.LEARNER), 31, "c.example:9000", 9)
                       .withPredecessor(new Predecessor(2, Set.of(Role.ACCEPTOR)))),
               new Quorums(2, 1, 2),
-              new ClusterTerms(
-                  new LeaseTerms(5_000, 3), Durability.DURABLE, 100, 200, 4, 5, List.of(9L, -3L)),
+              new AgreedSettings(
+                  new LeaseSettings(5_000, 3),
+                  Durability.DURABLE,
+                  100,
+                  200,
+                  4,
+                  5,
+                  List.of(9L, -3L)),
               Long.MIN_VALUE);
 
   private final byte[] bytes = ConfigurationCodec.encode(CHANGE);

@@ -103,7 +103,7 @@ class ConfigurationTest {
   private static Configuration next(final Configuration now, final Member... members) {
     final int acceptors = (int) Stream.of(members).filter(Member::isAcceptor).count();
     return now.next(
-        now.instance() + 2, List.of(members), Quorums.majority(acceptors), now.terms(), 0);
+        now.instance() + 2, List.of(members), Quorums.majority(acceptors), now.agreed(), 0);
   }
 
   private static void refused(final int number, final List<Member> members, final Quorums quorums) {
@@ -116,12 +116,13 @@ class ConfigurationTest {
     Configuration each = new Configuration(1, List.of(first), Quorums.majority(1));
     for (int port = 2; port <= Configuration.MAX_RETIRED + 2; port++) {
       each =
-          each.next(port, List.of(first.withAddress("a:" + port)), each.quorums(), each.terms(), 0);
+          each.next(
+              port, List.of(first.withAddress("a:" + port)), each.quorums(), each.agreed(), 0);
     }
     assertFalse(each.hasRetired("a:1"));
     assertTrue(each.hasRetired("A:2"));
 
-    each = each.next(999, List.of(first.withAddress("a:9")), each.quorums(), each.terms(), 0);
+    each = each.next(999, List.of(first.withAddress("a:9")), each.quorums(), each.agreed(), 0);
     assertFalse(each.hasRetired("a:9"));
     assertTrue(each.hasRetired("a:3"));
   }

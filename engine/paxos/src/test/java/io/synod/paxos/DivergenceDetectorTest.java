@@ -504,7 +504,7 @@ class DivergenceDetectorTest {
   private static Configuration successor(final Configuration first, final int... ids) {
     final List<Member> members =
         Arrays.stream(ids).mapToObj(id -> Member.server(id).withSlot(id - 1)).toList();
-    return first.next(15, members, Quorums.majority(ids.length), first.terms(), 0);
+    return first.next(15, members, Quorums.majority(ids.length), first.agreed(), 0);
   }
 
   private void outwait() {

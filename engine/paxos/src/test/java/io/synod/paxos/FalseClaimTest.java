@@ -23,7 +23,7 @@ class FalseClaimTest {
           List.of(),
           List.of(),
           Quorums.majority(1),
-          ClusterTerms.DEFAULT,
+          AgreedSettings.DEFAULT,
           3,
           0);
 

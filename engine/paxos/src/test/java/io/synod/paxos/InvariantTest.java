@@ -93,7 +93,7 @@ class InvariantTest {
     lead();
     final Configuration first = state.configuration();
     state.leader.proposeChange(
-        first.next(1, first.members(), first.quorums(), first.terms(), 0), 1);
+        first.next(1, first.members(), first.quorums(), first.agreed(), 0), 1);
     assertViolates("the last proposal", () -> propose());
   }
 

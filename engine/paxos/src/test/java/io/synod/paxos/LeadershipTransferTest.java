@@ -171,7 +171,7 @@ class LeadershipTransferTest {
                 ReplicaFixture.TIMEOUT_NS,
                 ReplicaFixture.RETRY_NS,
                 64)
-            .withLease(new LeaseTerms(LEASE_NS, 20));
+            .withLease(new LeaseSettings(LEASE_NS, 20));
     return new ReplicaFixture(settings, new MemoryVoteStore(false), 10 * LEASE_NS);
   }
 

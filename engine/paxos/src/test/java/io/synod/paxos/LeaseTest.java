@@ -122,8 +122,8 @@ class LeaseTest {
 
   @Test
   void shouldRefuseTermsThatAreOutOfBounds() {
-    assertThrows(IllegalArgumentException.class, () -> new LeaseTerms(-1, 0));
-    assertThrows(IllegalArgumentException.class, () -> new LeaseTerms(1, 51));
+    assertThrows(IllegalArgumentException.class, () -> new LeaseSettings(-1, 0));
+    assertThrows(IllegalArgumentException.class, () -> new LeaseSettings(1, 51));
   }
 
   private long promises() {
@@ -131,10 +131,10 @@ class LeaseTest {
   }
 
   private static ReplicaSettings settings(final int id) {
-    return settings(id, new LeaseTerms(LEASE_NS, DRIFT_PERCENT));
+    return settings(id, new LeaseSettings(LEASE_NS, DRIFT_PERCENT));
   }
 
-  private static ReplicaSettings settings(final int id, final LeaseTerms terms) {
+  private static ReplicaSettings settings(final int id, final LeaseSettings agreed) {
     return new ReplicaSettings(
             id,
             Configuration.servers(1, 2, 3),
@@ -144,6 +144,6 @@ class LeaseTest {
             ReplicaFixture.TIMEOUT_NS,
             ReplicaFixture.RETRY_NS,
             64)
-        .withLease(terms);
+        .withLease(agreed);
   }
 }

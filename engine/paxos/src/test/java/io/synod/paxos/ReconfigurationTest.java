@@ -60,7 +60,7 @@ class ReconfigurationTest {
     final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
     final Replica leader = cluster.replica(1);
     final Configuration first = leader.status().configuration();
-    final Configuration next = first.next(3, first.members(), first.quorums(), first.terms(), 1);
+    final Configuration next = first.next(3, first.members(), first.quorums(), first.agreed(), 1);
     assertFalse(cluster.replica(2).proposeChange(next, 2));
     assertThrows(IllegalArgumentException.class, () -> leader.proposeChange(next, 1));
     cluster.propose(1, "a");
@@ -85,7 +85,7 @@ class ReconfigurationTest {
     assertFalse(leader.mayProposeChange());
     cluster.settle();
     // A second operator's request was made for the same configuration.
-    final Configuration rival = first.next(5, first.members(), first.quorums(), first.terms(), 2);
+    final Configuration rival = first.next(5, first.members(), first.quorums(), first.agreed(), 2);
     assertThrows(IllegalArgumentException.class, () -> leader.proposeChange(rival, 1));
   }
 
@@ -271,7 +271,7 @@ class ReconfigurationTest {
             cluster.member(1, 3, WITNESS),
             cluster.member(1, 4, SERVER)),
         Quorums.majority(3),
-        ClusterTerms.DEFAULT);
+        AgreedSettings.DEFAULT);
     cluster.drain();
     cluster.kill(1);
 
@@ -438,7 +438,7 @@ class ReconfigurationTest {
             cluster.member(1, 2, SERVER),
             cluster.member(1, 3, WITNESS)),
         Quorums.majority(2),
-        ClusterTerms.DEFAULT);
+        AgreedSettings.DEFAULT);
     cluster.commit("a");
 
     cluster.kill(3);
@@ -505,9 +505,9 @@ class ReconfigurationTest {
   }
 
   @Test
-  void shouldEndALeaseWithItsConfigurationAndAdoptTheNewTerms() {
-    final ClusterTerms leased = ClusterTerms.DEFAULT.withLease(new LeaseTerms(90, 0));
-    final Configuration first = Configuration.servers(1, 2, 3).withTerms(leased);
+  void shouldEndALeaseWithItsConfigurationAndAdoptTheNewSettings() {
+    final AgreedSettings leased = AgreedSettings.DEFAULT.withLease(new LeaseSettings(90, 0));
+    final Configuration first = Configuration.servers(1, 2, 3).withAgreedSettings(leased);
     final ScriptedCluster cluster = ScriptedCluster.led(first);
     final Replica leader = cluster.replica(1);
     assertTrue(cluster.replica(2).status().isLeaseGranted());
@@ -521,7 +521,7 @@ class ReconfigurationTest {
     assertFalse(leader.status().isReadByLease(cluster.nowNs()));
     cluster.pass(TIMEOUT_NS / 2);
     assertTrue(leader.status().isReadByLease(cluster.nowNs()));
-    cluster.propose(1, first.members(), first.quorums(), ClusterTerms.DEFAULT);
+    cluster.propose(1, first.members(), first.quorums(), AgreedSettings.DEFAULT);
     cluster.pass(TIMEOUT_NS / 2);
     assertFalse(leader.status().isReadByLease(cluster.nowNs()));
     assertFalse(cluster.replica(2).status().isLeaseGranted());

@@ -88,7 +88,7 @@ final class ScriptedCluster {
   /** Returns a cluster whose first member leads and has chosen instance 1. */
   static ScriptedCluster led(final Configuration origin) {
     final ScriptedCluster cluster = new ScriptedCluster(origin);
-    cluster.pass(origin.terms().lease().durationNs() + 1);
+    cluster.pass(origin.agreed().lease().durationNs() + 1);
     cluster.elect(origin.members().get(0).id());
     cluster.pass(ReplicaFixture.HEARTBEAT_NS + 1);
     return cluster;
@@ -194,7 +194,7 @@ final class ScriptedCluster {
               .orElseThrow();
       members.add(new Member(id, OBSERVER).withSlot(slot));
     }
-    propose(leader, members, now.quorums(), now.terms());
+    propose(leader, members, now.quorums(), now.agreed());
     until(() -> replica(leader).status().configuration().number() > now.number());
     Arrays.stream(ids).forEach(id -> join(id, true, leader));
     settle();
@@ -208,13 +208,13 @@ final class ScriptedCluster {
         leader,
         members,
         Quorums.majority(ids.length),
-        replica(leader).status().configuration().terms());
+        replica(leader).status().configuration().agreed());
   }
 
   /** Lets the leader propose a change that keeps the members. */
   void proposeSame(final int leader) {
     final Configuration now = replica(leader).status().configuration();
-    propose(leader, now.members(), now.quorums(), now.terms());
+    propose(leader, now.members(), now.quorums(), now.agreed());
   }
 
   /** Returns a member of the leader's configuration with other roles and its present disk. */
@@ -228,7 +228,7 @@ final class ScriptedCluster {
       final int leader,
       final List<Member> members,
       final Quorums quorums,
-      final ClusterTerms terms) {
+      final AgreedSettings agreed) {
     final Replica replica = replica(leader);
     final List<Integer> proposers =
         members.stream().filter(Member::isProposer).map(Member::id).toList();
@@ -236,7 +236,7 @@ final class ScriptedCluster {
         replica
             .status()
             .configuration()
-            .next(replica.status().appliedThrough() + 1, members, quorums, terms, nowNs);
+            .next(replica.status().appliedThrough() + 1, members, quorums, agreed, nowNs);
     assertTrue(replica.proposeChange(next, proposers.contains(leader) ? leader : proposers.get(0)));
   }
 

@@ -25,7 +25,7 @@ class SealTest {
     final Configuration first = fixture.replica.status().configuration();
     final byte[] change =
         ConfigurationCodec.encode(
-            first.next(1, first.members(), first.quorums(), first.terms(), 0));
+            first.next(1, first.members(), first.quorums(), first.agreed(), 0));
     final long old = Ballot.of(9, 3);
     fixture.replica.inbox().onPrepare(3, old, 1, 0);
 

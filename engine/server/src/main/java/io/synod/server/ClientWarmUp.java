@@ -3,8 +3,8 @@ package io.synod.server;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.node.host.WarmUp;
-import io.synod.server.internal.storage.journal.RequiredJvmFlags;
 import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.storage.journal.RequiredJvmFlags;
 import java.time.Duration;
 
 /**
@@ -44,8 +44,8 @@ public final class ClientWarmUp {
             .set(NodeSettings.BOOTSTRAP, true)
             .set(NodeSettings.WARM_UP_TIMEOUT_MS, timeout.toMillis())
             .build();
-    try (NodeLogger log = new NodeLogger()) {
-      WarmUp.runForClients(config, hasTls, log);
+    try (NodeLogger logger = new NodeLogger()) {
+      WarmUp.runForClients(config, hasTls, logger);
     }
   }
 }

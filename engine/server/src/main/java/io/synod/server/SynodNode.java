@@ -7,13 +7,13 @@ import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.NodeRemovedException;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.observe.admin.AdminSource;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.node.host.NodeRunner;
-import io.synod.server.internal.storage.journal.Journal;
-import io.synod.server.internal.replica.membership.ChangeRequest;
+import io.synod.server.internal.observe.admin.AdminSource;
 import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.replica.membership.ChangeRequest;
+import io.synod.server.internal.storage.journal.Journal;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -111,7 +111,8 @@ public final class SynodNode implements AutoCloseable {
   }
 
   /**
-   * Returns all metrics by the names in {@code engine/docs/reference/metrics.md}, at most 10 ms old.
+   * Returns all metrics by the names in {@code engine/docs/reference/metrics.md}, at most 10 ms
+   * old.
    */
   public Map<String, Long> metrics() {
     return runner.metrics();

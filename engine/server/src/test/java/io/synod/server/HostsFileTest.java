@@ -3,8 +3,8 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.net.socket.HostLookup;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.socket.HostLookup;
 import io.synod.server.internal.node.config.HostNames;
 import java.net.UnknownHostException;
 import java.nio.file.Files;

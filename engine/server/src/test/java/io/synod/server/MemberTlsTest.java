@@ -11,8 +11,15 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.peers.cipher.KeyOffer;
 import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.host.InProcessCluster;
+import io.synod.server.internal.node.host.InProcessCluster.Mode;
+import io.synod.server.internal.node.host.NodeInternals;
+import io.synod.server.internal.node.host.NodeRunner;
+import io.synod.server.internal.node.host.TestPorts;
+import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.peers.cipher.KeyOffer;
 import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.peers.control.ControlMessage.Describe;
 import io.synod.server.internal.peers.control.ControlMessage.Description;
@@ -20,13 +27,6 @@ import io.synod.server.internal.peers.control.ControlMessage.Link;
 import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
 import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.peers.control.TestService;
-import io.synod.server.internal.node.host.InProcessCluster;
-import io.synod.server.internal.node.host.InProcessCluster.Mode;
-import io.synod.server.internal.node.host.NodeInternals;
-import io.synod.server.internal.node.host.NodeRunner;
-import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.node.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.file.Files;
@@ -160,8 +160,8 @@ class MemberTlsTest {
     final Configuration first = config.configuration();
     final Configuration claimed =
         first
-            .next(1_000, first.members(), first.quorums(), first.terms(), 0)
-            .next(2_000, first.members(), first.quorums(), first.terms(), 0);
+            .next(1_000, first.members(), first.quorums(), first.agreed(), 0)
+            .next(2_000, first.members(), first.quorums(), first.agreed(), 0);
     final AtomicInteger lies = new AtomicInteger();
     final ControlServer.Handler liar =
         (request, caller) -> {
@@ -224,7 +224,7 @@ class MemberTlsTest {
         assertThrows(IllegalArgumentException.class, external::build)
             .getMessage()
             .contains("network.encrypted=true"));
-    assertFalse(external.set("network.encrypted", "true").build().sealsDatagrams());
+    assertFalse(external.set("network.encrypted", "true").build().encryptsDatagrams());
   }
 
   /** The lengths of the sparse files are the most that they can ever take. */

@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
-import io.synod.net.tls.Identity.Role;
-import io.synod.net.tls.TlsContext;
 import io.synod.codec.client.MessageHeaderDecoder;
 import io.synod.codec.client.RejectCode;
 import io.synod.codec.client.RejectedDecoder;
+import io.synod.net.tls.Identity.Role;
+import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

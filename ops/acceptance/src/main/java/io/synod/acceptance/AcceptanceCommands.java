@@ -1,13 +1,13 @@
 package io.synod.acceptance;
 
-import io.synod.api.CommandProvider;
 import io.synod.acceptance.chaos.ChaosCommand;
 import io.synod.acceptance.chaos.ChaosNodeCommand;
 import io.synod.acceptance.chaos.RoundCommand;
-import io.synod.acceptance.simulation.SimulateCommand;
-import io.synod.acceptance.simulation.TraceCommand;
 import io.synod.acceptance.conformance.ConformanceCommand;
 import io.synod.acceptance.conformance.JavaAdapter;
+import io.synod.acceptance.simulation.SimulateCommand;
+import io.synod.acceptance.simulation.TraceCommand;
+import io.synod.api.CommandProvider;
 import java.util.List;
 
 /**

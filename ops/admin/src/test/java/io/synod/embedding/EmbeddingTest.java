@@ -1,6 +1,5 @@
 package io.synod.embedding;
 
-import io.synod.net.protocol.Endpoint;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,8 +10,9 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
-import io.synod.net.tls.Identity.Role;
 import io.synod.codec.frame.DropReason;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.tls.Identity.Role;
 import io.synod.paxos.Replica;
 import io.synod.server.ChildJvm;
 import io.synod.server.SynodNode;
@@ -51,7 +51,9 @@ class EmbeddingTest {
           DropReason.class,
           "engine/api",
           StateMachine.class,
-          "engine/net", Endpoint.class, "engine/paxos",
+          "engine/net",
+          Endpoint.class,
+          "engine/paxos",
           Replica.class,
           "engine/clients/java",
           ClientContext.class,

@@ -124,7 +124,7 @@ public final class Archive implements AutoCloseable {
       throw e;
     }
     final Matcher m = TEXT.matcher(new String(bytes, StandardCharsets.UTF_8));
-    if (!m.matches() || !Checksum.of(utf8(m.group(1))).equals(m.group(6))) {
+    if (!m.matches() || !ObjectDigest.of(utf8(m.group(1))).equals(m.group(6))) {
       throw ArchiveException.damaged(store.locate(DESCRIPTOR), "its checksum is wrong");
     }
     if (!m.group(2).equals("1")) {
@@ -166,7 +166,7 @@ public final class Archive implements AutoCloseable {
               + "\norigin="
               + Base64.getEncoder().encodeToString(ConfigurationCodec.encode(origin))
               + "\n";
-      store.put(DESCRIPTOR, utf8(text + "checksum=" + Checksum.of(utf8(text)) + "\n"));
+      store.put(DESCRIPTOR, utf8(text + "checksum=" + ObjectDigest.of(utf8(text)) + "\n"));
     }
     final Archive archive = open(store);
     if (archive.clusterId != clusterId || archive.origin.requestId() != origin.requestId()) {
@@ -253,9 +253,10 @@ public final class Archive implements AutoCloseable {
   }
 
   void copy(final SnapshotEntry entry, final OutputStream output, final LongConsumer progress) {
-    final String found = store.get(entry.name(), input -> Checksum.copy(input, output, progress));
+    final String found =
+        store.get(entry.name(), input -> ObjectDigest.copy(input, output, progress));
     if (!found.equals(entry.checksum())) {
-      throw ArchiveException.damaged(store.locate(entry.name()), Checksum.MISMATCH);
+      throw ArchiveException.damaged(store.locate(entry.name()), ObjectDigest.MISMATCH);
     }
   }
 
@@ -337,7 +338,7 @@ public final class Archive implements AutoCloseable {
   SnapshotEntry addSnapshot(final Path file, final long instance, final long clusterTimeNs) {
     final SnapshotEntry entry;
     try (InputStream input = Files.newInputStream(file)) {
-      final String checksum = Checksum.copy(input, OutputStream.nullOutputStream(), done -> {});
+      final String checksum = ObjectDigest.copy(input, OutputStream.nullOutputStream(), done -> {});
       entry = new SnapshotEntry(instance, clusterTimeNs, Files.size(file), clusterId, checksum);
     } catch (final IOException e) {
       throw new ArchiveException(

@@ -2,8 +2,8 @@ package io.synod.archive;
 
 import io.synod.archive.ArchiveException.Kind;
 import io.synod.archive.Catalog.Mark;
+import io.synod.server.internal.clients.export.ExportClient;
 import io.synod.server.internal.clients.export.LogCompactedException;
-import io.synod.server.internal.clients.export.LogSubscriber;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,14 +56,14 @@ public final class Archiver {
   private static final int OVERLAP = 16;
 
   private final Supplier<ObjectStore> stores;
-  private final Supplier<LogSubscriber> subscribers;
+  private final Supplier<ExportClient> subscribers;
   private final Settings settings;
   private final ExecutorService uploader = Executors.newSingleThreadExecutor(Archiver::thread);
   private final ScheduledExecutorService chores =
       Executors.newScheduledThreadPool(3, Archiver::thread);
   private final AtomicInteger uploads = new AtomicInteger();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
-  private LogSubscriber log;
+  private ExportClient log;
   private Archive archive;
   private Chunk chunk;
   private long chunkStartNs;
@@ -86,14 +86,14 @@ public final class Archiver {
   public Archiver(
       final String location,
       final StoreOptions options,
-      final Supplier<LogSubscriber> subscribers,
+      final Supplier<ExportClient> subscribers,
       final Settings settings) {
     this(() -> ObjectStore.at(location, options), subscribers, settings);
   }
 
   Archiver(
       final Supplier<ObjectStore> stores,
-      final Supplier<LogSubscriber> subscribers,
+      final Supplier<ExportClient> subscribers,
       final Settings settings) {
     this.stores = stores;
     this.subscribers = subscribers;
@@ -108,7 +108,7 @@ public final class Archiver {
    */
   public void run() {
     try (ObjectStore store = stores.get();
-        LogSubscriber subscriber = subscribers.get()) {
+        ExportClient subscriber = subscribers.get()) {
       log = subscriber;
       try {
         start(store);
@@ -127,7 +127,7 @@ public final class Archiver {
     deleteAbandonedFiles();
     // A wrong bucket is reported even if the cluster is down.
     retry(() -> store.page(Catalog.FOLDER, ""));
-    final LogSubscriber.Cluster cluster = retry(log::cluster);
+    final ExportClient.Cluster cluster = retry(log::cluster);
     archive =
         retry(
             () ->
@@ -299,7 +299,7 @@ public final class Archiver {
       return null;
     }
     final Path file = newWorkFile();
-    try (LogSubscriber source = subscribers.get()) {
+    try (ExportClient source = subscribers.get()) {
       final long instance = source.downloadSnapshot(stored, file, done -> {});
       // A restart continues after the newest snapshot, so the log before it must be stored.
       while (stored < instance) {

@@ -1,6 +1,6 @@
 package io.synod.archive;
 
-import io.synod.server.internal.clients.export.LogSubscriber;
+import io.synod.server.internal.clients.export.ExportClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ public final class Backup implements AutoCloseable {
    * @param stream receives the backup if the location is {@link Archive#STREAM}.
    */
   public SnapshotEntry write(
-      final LogSubscriber.Cluster cluster, final Path snapshot, final OutputStream stream)
+      final ExportClient.Cluster cluster, final Path snapshot, final OutputStream stream)
       throws IOException {
     final Archive archive =
         new Archive(store, cluster.clusterId(), cluster.application(), cluster.origin());

@@ -181,7 +181,7 @@ final class Chunk {
             COMPRESSION_LEVEL);
     final byte[] bytes = Arrays.copyOf(room, HEADER_LENGTH + (int) compressed);
     return new Encoded(
-        new ChunkEntry(first, last(), length(), clusterId, Checksum.of(bytes)), bytes);
+        new ChunkEntry(first, last(), length(), clusterId, ObjectDigest.of(bytes)), bytes);
   }
 
   static Chunk read(final ObjectStore store, final ChunkEntry entry) {
@@ -191,8 +191,8 @@ final class Chunk {
     }
     final int limit = HEADER_LENGTH + compressBound(entry.length()) + 1;
     final byte[] bytes = store.get(entry.name(), input -> input.readNBytes(limit));
-    if (bytes.length < HEADER_LENGTH || !Checksum.of(bytes).equals(entry.checksum())) {
-      throw ArchiveException.damaged(object, Checksum.MISMATCH);
+    if (bytes.length < HEADER_LENGTH || !ObjectDigest.of(bytes).equals(entry.checksum())) {
+      throw ArchiveException.damaged(object, ObjectDigest.MISMATCH);
     }
     final long[] head = new long[HEADER_LENGTH / Long.BYTES];
     ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().get(head);

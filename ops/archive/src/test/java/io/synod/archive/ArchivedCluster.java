@@ -9,7 +9,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.SynodClient;
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.clients.export.LogSubscriber;
+import io.synod.server.internal.clients.export.ExportClient;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.testkit.LocalCluster;
@@ -109,8 +109,8 @@ final class ArchivedCluster implements AutoCloseable {
     }
   }
 
-  LogSubscriber subscriber() {
-    return new LogSubscriber(
+  ExportClient subscriber() {
+    return new ExportClient(
         nodes.nodeIds().stream().map(nodes::endpoint).map(Endpoint::parse).toList(),
         nodes.clusterId(),
         null,
@@ -133,7 +133,7 @@ final class ArchivedCluster implements AutoCloseable {
   }
 
   long applied() throws IOException {
-    try (LogSubscriber log = subscriber()) {
+    try (ExportClient log = subscriber()) {
       return log.cluster().appliedThrough();
     }
   }

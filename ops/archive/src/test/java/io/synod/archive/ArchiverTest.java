@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.internal.clients.export.LogSubscriber;
+import io.synod.server.internal.clients.export.ExportClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,7 +160,7 @@ class ArchiverTest {
 
       cluster.commit(20);
       // Another archiver's report lets the node compact what this archive lacks.
-      try (LogSubscriber other = cluster.subscriber()) {
+      try (ExportClient other = cluster.subscriber()) {
         final long applied = cluster.applied();
         other.report(applied, 0);
         cluster.await(() -> cluster.nodes.node(1).metric(INSTANCE, 0) == applied);

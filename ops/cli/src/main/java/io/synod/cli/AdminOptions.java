@@ -1,8 +1,8 @@
 package io.synod.cli;
 
 import io.synod.net.protocol.Endpoint;
-import io.synod.net.tls.TlsContext;
 import io.synod.net.tls.PrivateFile;
+import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
 import java.nio.file.Files;

@@ -9,8 +9,8 @@ import java.security.Security;
 
 /**
  * The JVM-wide settings of the {@code synod} command. The libraries never change these, so an
- * application that embeds a node makes its own choices; see engine/docs/guides/embedding.md. A value
- * that the user has set is always kept.
+ * application that embeds a node makes its own choices; see engine/docs/guides/embedding.md. A
+ * value that the user has set is always kept.
  */
 public final class JvmSetup {
 

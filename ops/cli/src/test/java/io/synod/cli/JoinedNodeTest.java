@@ -11,8 +11,8 @@ import io.synod.paxos.Role;
 import io.synod.paxos.VoteStore;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeIdentity;
-import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.node.startup.PackageSettings;
+import io.synod.server.internal.storage.journal.Journal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class JoinedNodeTest {
     final Member self = new Member(2, Set.of(Role.LEARNER), 1, "b:9000", 0);
     final Configuration origin = new Configuration(1, List.of(first), Quorums.majority(1));
     final Configuration joined =
-        origin.next(3, List.of(first, self), origin.quorums(), origin.terms(), 0);
+        origin.next(3, List.of(first, self), origin.quorums(), origin.agreed(), 0);
     final NodeConfig config =
         NodeConfig.builder()
             .load(file)

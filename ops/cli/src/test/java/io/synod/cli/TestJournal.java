@@ -3,11 +3,11 @@ package io.synod.cli;
 import io.synod.api.Durability;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.VoteStore;
+import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.storage.datadir.Enrollment;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
-import io.synod.server.internal.replica.rsm.ReplySink;
 import java.nio.file.Path;
 import org.agrona.DirectBuffer;
 

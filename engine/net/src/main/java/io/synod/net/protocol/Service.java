@@ -11,5 +11,5 @@ public enum Service {
   /** The control connection between two members. */
   MEMBER,
   /** The chosen log and snapshots, for an archiver or an operator. */
-  LOG
+  EXPORT
 }

@@ -14,15 +14,15 @@ import io.synod.codec.snapshot.SnapshotChunkEncoder;
 import io.synod.codec.snapshot.SnapshotEndEncoder;
 import io.synod.codec.snapshot.SnapshotHeaderDecoder;
 import io.synod.codec.snapshot.SnapshotHeaderEncoder;
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.peers.wire.Messages;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
-import io.synod.server.internal.peers.wire.Messages;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteOrder;
@@ -102,7 +102,7 @@ class NextVersionTest {
 
   @Test
   void shouldReadAnExtendedSnapshot() throws IOException {
-    final Path original = snapshot(ClusterTerms.HIGHEST_FORMAT_VERSION);
+    final Path original = snapshot(AgreedSettings.HIGHEST_FORMAT_VERSION);
     final Path extended =
         Files.write(directory.resolve("next"), extendedSnapshot(Files.readAllBytes(original)));
     assertNotEquals(Files.size(original), Files.size(extended));
@@ -120,7 +120,7 @@ class NextVersionTest {
 
   @Test
   void shouldRefuseASnapshotOfANewerFormatVersion() {
-    final Path file = snapshot(ClusterTerms.HIGHEST_FORMAT_VERSION + 1);
+    final Path file = snapshot(AgreedSettings.HIGHEST_FORMAT_VERSION + 1);
     final String refusal =
         assertThrows(SnapshotException.class, () -> SnapshotReader.verify(file, read -> {}))
             .getMessage();
@@ -137,7 +137,7 @@ class NextVersionTest {
           if (sample.startsWith("BATCH")) {
             new BatchEncoder().wrap(new UnsafeBuffer(next), BODY).length(next.length);
           }
-          return name.equals("peer") ? Messages.seal(next) : next;
+          return name.equals("peer") ? Messages.withChecksum(next) : next;
         });
     return messages;
   }
@@ -165,7 +165,7 @@ class NextVersionTest {
     int at = new SnapshotHeaderDecoder().wrapAndApplyHeader(buffer, 0, header).length();
     byte[] part = NextVersion.of(schema, Arrays.copyOf(file, at));
     new SnapshotHeaderEncoder().wrap(new UnsafeBuffer(part), BODY).length(part.length);
-    out.writeBytes(sealed(part, SnapshotHeaderEncoder.checksumEncodingOffset()));
+    out.writeBytes(withChecksum(part, SnapshotHeaderEncoder.checksumEncodingOffset()));
 
     while (header.wrap(buffer, at).templateId() == SnapshotChunkDecoder.TEMPLATE_ID) {
       final SnapshotChunkDecoder chunk =
@@ -173,7 +173,7 @@ class NextVersionTest {
       final int end = chunk.limit() + chunk.length();
       part = NextVersion.of(schema, Arrays.copyOfRange(file, at, end));
       new SnapshotChunkEncoder().wrap(new UnsafeBuffer(part), BODY).position(out.size());
-      out.writeBytes(sealed(part, SnapshotChunkEncoder.checksumEncodingOffset()));
+      out.writeBytes(withChecksum(part, SnapshotChunkEncoder.checksumEncodingOffset()));
       at = end;
     }
 
@@ -184,12 +184,12 @@ class NextVersionTest {
         .wrap(new UnsafeBuffer(part), BODY)
         .position(out.size())
         .contentChecksum((int) content.getValue());
-    out.writeBytes(sealed(part, SnapshotEndEncoder.checksumEncodingOffset()));
+    out.writeBytes(withChecksum(part, SnapshotEndEncoder.checksumEncodingOffset()));
     return out.toByteArray();
   }
 
   /** Stores the checksum of all other bytes in a field of the block. */
-  private static byte[] sealed(final byte[] part, final int field) {
+  private static byte[] withChecksum(final byte[] part, final int field) {
     final int rest = BODY + field + Integer.BYTES;
     final CRC32C crc = new CRC32C();
     crc.update(part, 0, BODY + field);

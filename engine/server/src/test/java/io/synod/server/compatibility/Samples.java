@@ -1,6 +1,5 @@
 package io.synod.server.compatibility;
 
-import io.synod.net.tls.Identity;
 import io.synod.codec.client.AuthenticateEncoder;
 import io.synod.codec.client.ClusterEncoder;
 import io.synod.codec.client.CommandsEncoder;
@@ -24,16 +23,14 @@ import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
 import io.synod.codec.frame.ReplyBuilder;
 import io.synod.codec.log.EntryKind;
-import io.synod.paxos.ClusterTerms;
+import io.synod.net.tls.Identity;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
-import io.synod.paxos.LeaseTerms;
+import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Role;
-import io.synod.server.internal.peers.cipher.KeyOffer;
-import io.synod.server.internal.peers.control.ControlCodec;
-import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.clients.export.ExportCodec;
 import io.synod.server.internal.clients.export.ExportMessage;
 import io.synod.server.internal.clients.export.ExportMessage.ArchiveReport;
@@ -43,10 +40,13 @@ import io.synod.server.internal.clients.export.ExportMessage.FilePart;
 import io.synod.server.internal.clients.export.ExportMessage.ReadSnapshot;
 import io.synod.server.internal.clients.export.ExportMessage.ReadValues;
 import io.synod.server.internal.clients.export.ExportMessage.ValueRun;
-import io.synod.server.internal.replica.rsm.BatchBuilder;
-import io.synod.server.internal.replica.rsm.CommandRun;
+import io.synod.server.internal.peers.cipher.KeyOffer;
+import io.synod.server.internal.peers.control.ControlCodec;
+import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.Messages;
+import io.synod.server.internal.replica.rsm.BatchBuilder;
+import io.synod.server.internal.replica.rsm.CommandRun;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -307,9 +307,9 @@ final class Samples {
             Member.server(1).withAddress("a:9000").withDiskId(-7),
             Member.server(3).withSlot(2).withAddress("[::1]:9000"),
             new Member(9, Set.of(Role.LEARNER), 5, "c:9000", 0));
-    final ClusterTerms terms =
-        ClusterTerms.DEFAULT
-            .withLease(new LeaseTerms(5_000, 3))
+    final AgreedSettings agreed =
+        AgreedSettings.DEFAULT
+            .withLease(new LeaseSettings(5_000, 3))
             .withLengths(100, 200)
             .withApplicationVersion(4)
             .withRevoked(List.of(-3L, 8L));
@@ -319,8 +319,8 @@ final class Samples {
             .toList();
     final Configuration origin = Configuration.servers(1, 2, 3);
     return origin
-        .next(40, first, origin.quorums(), origin.terms(), 76)
-        .next(41, members, new Quorums(2, 1, 2), terms, 77);
+        .next(40, first, origin.quorums(), origin.agreed(), 76)
+        .next(41, members, new Quorums(2, 1, 2), agreed, 77);
   }
 
   private void addWithEntry(final String name, final int length) {

@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.peers.cipher.KeyOffer;
-import io.synod.server.internal.peers.control.ControlCodec;
-import io.synod.server.internal.peers.control.ControlMessage;
-import io.synod.server.internal.peers.control.ControlMessage.Description;
 import io.synod.server.internal.clients.export.ExportCodec;
 import io.synod.server.internal.clients.export.ExportMessage;
 import io.synod.server.internal.clients.export.ExportMessage.ArchiveReport;
 import io.synod.server.internal.clients.export.ExportMessage.ReadSnapshot;
 import io.synod.server.internal.clients.export.ExportMessage.ReadValues;
+import io.synod.server.internal.peers.cipher.KeyOffer;
+import io.synod.server.internal.peers.control.ControlCodec;
+import io.synod.server.internal.peers.control.ControlMessage;
+import io.synod.server.internal.peers.control.ControlMessage.Description;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the codecs of control connections and of the log service. */
+/** Tests the codecs of control connections and of the export service. */
 class ServiceCodecsTest {
   @ParameterizedTest
   @ValueSource(strings = {"control", "export"})

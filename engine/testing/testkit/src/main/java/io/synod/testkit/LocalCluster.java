@@ -15,8 +15,8 @@ import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.node.host.NodeInternals;
-import io.synod.server.internal.storage.journal.RequiredJvmFlags;
 import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.storage.journal.RequiredJvmFlags;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -297,8 +297,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Adds a server: starts a new node, waits until it has caught up, and lets it vote. The nodes
-   * need their admin API for this, which is on by default.
+   * Adds a server: starts a new node, waits until it has caught up, and lets it vote.
    *
    * @return the new node's id.
    * @throws IllegalStateException if the cluster already has {@link #MAX_SIZE} members.

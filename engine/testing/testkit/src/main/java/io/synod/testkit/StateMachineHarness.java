@@ -5,10 +5,10 @@ import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.client.RejectedException;
 import io.synod.client.internal.ClientJvmFlags;
-import io.synod.net.protocol.ClientName;
 import io.synod.codec.frame.Bytes;
 import io.synod.codec.log.EntryKind;
-import io.synod.paxos.ClusterTerms;
+import io.synod.net.protocol.ClientName;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.server.NodeContext;
@@ -472,7 +472,8 @@ public final class StateMachineHarness<M extends StateMachine> {
   }
 
   private static Configuration configuration(final int version) {
-    return Configuration.servers(1).withTerms(ClusterTerms.DEFAULT.withApplicationVersion(version));
+    return Configuration.servers(1)
+        .withAgreedSettings(AgreedSettings.DEFAULT.withApplicationVersion(version));
   }
 
   private M newMachine(final Supplier<? extends M> release) {

@@ -1,9 +1,9 @@
 package io.synod.acceptance.chaos;
 
-import io.synod.cli.UserException;
-import io.synod.acceptance.chaos.ClientLog.Event;
-import io.synod.acceptance.chaos.ClientLog.Kind;
+import io.synod.acceptance.chaos.ClientHistories.Event;
+import io.synod.acceptance.chaos.ClientHistories.Kind;
 import io.synod.acceptance.conformance.Adapter;
+import io.synod.cli.UserException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ final class AdapterClient {
     this.directory = directory;
     intervalNs = TimeUnit.SECONDS.toNanos(1) / plan.rate();
     random = new SplittableRandom(31 * plan.seed() + id);
-    history = new LineFile.Writer(ClientLog.file(output, id));
+    history = new LineFile.Writer(ClientHistories.file(output, id));
   }
 
   /** Drives a new adapter on a new thread, after the output of the previous one has been read. */

@@ -89,10 +89,10 @@ public final class ChaosCommand implements Callable<Integer> {
       paramLabel = "FAULT",
       split = ",",
       description = "Faults to inject (default: all): ${COMPLETION-CANDIDATES}.")
-  private List<Fault> selectedFaults = List.of(Fault.values());
+  private List<ChaosFault> selectedFaults = List.of(ChaosFault.values());
 
   @Option(names = "--skip", paramLabel = "FAULT", split = ",", description = "Faults to leave out.")
-  private List<Fault> skippedFaults = List.of();
+  private List<ChaosFault> skippedFaults = List.of();
 
   @Option(
       names = "--membership",
@@ -157,7 +157,7 @@ public final class ChaosCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    final List<Fault> faults = new ArrayList<>(selectedFaults.stream().distinct().toList());
+    final List<ChaosFault> faults = new ArrayList<>(selectedFaults.stream().distinct().toList());
     faults.removeAll(skippedFaults);
     checkArguments(faults);
     final Sandbox sandbox;
@@ -171,17 +171,18 @@ public final class ChaosCommand implements Callable<Integer> {
     if (topologiesFor(faults).isEmpty()) {
       return unavailable("none of the selected faults is available");
     }
-    final Campaign campaign = new Campaign(sandbox, createOutput(), keepsLogs, out());
+    final ChaosCampaign campaign = new ChaosCampaign(sandbox, createOutput(), keepsLogs, out());
     return Termination.holdBack(() -> run(campaign, sandbox, faults), campaign::stop);
   }
 
-  private int run(final Campaign campaign, final Sandbox sandbox, final List<Fault> faults)
+  private int run(
+      final ChaosCampaign campaign, final Sandbox sandbox, final List<ChaosFault> faults)
       throws IOException, InterruptedException {
     final List<Topology> cycle = topologiesFor(faults);
     final int maxRounds =
         rounds != null ? rounds : duration == null ? cycle.size() : Integer.MAX_VALUE;
     final long maxMs = duration == null ? Long.MAX_VALUE : duration.toMillis();
-    final boolean hasLoopDevices = !sandbox.unavailable().containsKey(Fault.Action.CUT_POWER);
+    final boolean hasLoopDevices = !sandbox.unavailable().containsKey(ChaosFault.Action.CUT_POWER);
     final long startNs = System.nanoTime();
     for (int i = 0; i < maxRounds && campaign.mayContinue(); i++) {
       final long leftMs = maxMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
@@ -210,13 +211,13 @@ public final class ChaosCommand implements Callable<Integer> {
     return campaign.finish(steps) ? 0 : FAILED;
   }
 
-  private void checkArguments(final List<Fault> faults) {
+  private void checkArguments(final List<ChaosFault> faults) {
     Arguments.checkPositive(spec, "--rounds", rounds);
     Arguments.checkRange(spec, "--rate", rate, 1, MAX_RATE);
     if (isExchange) {
       Arguments.check(
           spec,
-          !isMembership && faults.size() == Fault.values().length,
+          !isMembership && faults.size() == ChaosFault.values().length,
           "--exchange has its own faults: leave out --membership, --fault and --skip");
       Arguments.check(
           spec,
@@ -227,7 +228,7 @@ public final class ChaosCommand implements Callable<Integer> {
     if (isMembership) {
       Arguments.check(
           spec,
-          faults.size() == Fault.values().length,
+          faults.size() == ChaosFault.values().length,
           "--membership has its own faults: leave out --fault and --skip");
       Arguments.check(
           spec,
@@ -244,7 +245,7 @@ public final class ChaosCommand implements Callable<Integer> {
     }
   }
 
-  private List<Topology> topologiesFor(final List<Fault> faults) {
+  private List<Topology> topologiesFor(final List<ChaosFault> faults) {
     return topologies.stream()
         .filter(
             topology -> !isMembership || (topology.servers == 3 && topology.nodes().size() == 3))
@@ -252,7 +253,7 @@ public final class ChaosCommand implements Callable<Integer> {
         .toList();
   }
 
-  private boolean isAvailable(final Fault fault, final Sandbox sandbox) {
+  private boolean isAvailable(final ChaosFault fault, final Sandbox sandbox) {
     final String reason = sandbox.unavailable().get(fault.action);
     if (reason != null) {
       out().println("skipping " + fault + ": " + reason);

@@ -15,7 +15,7 @@ import java.util.List;
  * @param description for the progress output.
  */
 record Disruption(
-    Fault fault,
+    ChaosFault fault,
     List<Integer> hosts,
     List<Link> links,
     long amount,
@@ -40,7 +40,7 @@ record Disruption(
 
   /** Returns the longest acceptable gap in commits, which slow disks extend beyond the limit. */
   Duration maxGap(final Duration limit) {
-    return fault == Fault.SLOW_DISK ? limit.plusMillis(SYNCS_PER_FAILOVER * amount) : limit;
+    return fault == ChaosFault.SLOW_DISK ? limit.plusMillis(SYNCS_PER_FAILOVER * amount) : limit;
   }
 
   private long acceptorsReachedBy(final int server, final Topology topology) {
@@ -52,14 +52,14 @@ record Disruption(
 
   /** A node works even if its wall clock is wrong, its disk is slow, or it is reported dead. */
   private boolean works(final int node) {
-    return fault.action == Fault.Action.STEP_CLOCK
-        || fault.action == Fault.Action.FORGE_CRASH
-        || fault == Fault.SLOW_DISK
+    return fault.action == ChaosFault.Action.STEP_CLOCK
+        || fault.action == ChaosFault.Action.FORGE_CRASH
+        || fault == ChaosFault.SLOW_DISK
         || !hosts.contains(node);
   }
 
   /** The cluster must tolerate random packet loss, so a lossy link counts as working. */
   private boolean works(final int from, final int to) {
-    return fault.action == Fault.Action.DROP_SOME || !links.contains(new Link(from, to));
+    return fault.action == ChaosFault.Action.DROP_SOME || !links.contains(new Link(from, to));
   }
 }

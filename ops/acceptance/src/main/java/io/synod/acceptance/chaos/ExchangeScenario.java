@@ -1,9 +1,9 @@
 package io.synod.acceptance.chaos;
 
-import io.synod.cli.Choice;
-import io.synod.cli.UserException;
 import io.synod.acceptance.chaos.Reconciler.ClientView;
 import io.synod.acceptance.chaos.Reconciler.Report;
+import io.synod.cli.Choice;
+import io.synod.cli.UserException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -117,13 +117,15 @@ final class ExchangeScenario {
         traders.stream().filter(trader -> Venue.gateway(trader.number) != gateway).toList();
     final int logouts = others.stream().mapToInt(FixTrader::logouts).sum();
     switch (step) {
-      case KILL_LEADER -> restart(Fault.KILL_NODE, List.of(leader));
+      case KILL_LEADER -> restart(ChaosFault.KILL_NODE, List.of(leader));
       case KILL_GATEWAY -> killTwice(gateway);
-      case KILL_BOTH -> restart(Fault.KILL_NODE, List.of(leader, gateway));
+      case KILL_BOTH -> restart(ChaosFault.KILL_NODE, List.of(leader, gateway));
       case CRASH_HOSTS -> {
         testbed.crash(leader);
         Thread.sleep(random.nextInt(MAX_KILL_DELAY_MS));
-        restart(plan.hasLoopDevices() ? Fault.POWER_LOSS_NODE : Fault.KILL_NODE, List.of(gateway));
+        restart(
+            plan.hasLoopDevices() ? ChaosFault.POWER_LOSS_NODE : ChaosFault.KILL_NODE,
+            List.of(gateway));
         testbed.start(leader);
       }
     }
@@ -171,12 +173,12 @@ final class ExchangeScenario {
   private void killTwice(final int gateway) throws IOException, InterruptedException {
     final FixTrader client =
         traders.stream().filter(t -> Venue.gateway(t.number) == gateway).findFirst().orElseThrow();
-    restart(Fault.KILL_NODE, List.of(gateway));
+    restart(ChaosFault.KILL_NODE, List.of(gateway));
     monitor.awaitService(client.number, System.nanoTime());
-    restart(Fault.KILL_NODE, List.of(gateway));
+    restart(ChaosFault.KILL_NODE, List.of(gateway));
   }
 
-  private void restart(final Fault fault, final List<Integer> hosts)
+  private void restart(final ChaosFault fault, final List<Integer> hosts)
       throws IOException, InterruptedException {
     final Disruption disruption = new Disruption(fault, hosts, List.of(), 0, Duration.ZERO, "");
     injector.inject(disruption);
@@ -205,7 +207,7 @@ final class ExchangeScenario {
   }
 
   private static FixTrader connect(final FixTrader trader, final Path directory) {
-    final String host = Host.address(Venue.gateway(trader.number));
+    final String host = EmulatedHost.address(Venue.gateway(trader.number));
     final String text =
         CLIENT_SETTINGS.formatted(
             trader.session.getSenderCompID(), host, Venue.FIX_PORT, directory.resolve("fix"));

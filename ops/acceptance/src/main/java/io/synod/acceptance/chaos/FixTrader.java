@@ -1,13 +1,13 @@
 package io.synod.acceptance.chaos;
 
+import io.synod.acceptance.chaos.ClientHistories.Kind;
+import io.synod.acceptance.chaos.Reconciler.Fill;
+import io.synod.acceptance.chaos.Reconciler.Order;
+import io.synod.acceptance.chaos.Reconciler.Report;
 import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.OrderStatus;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.Prices;
-import io.synod.acceptance.chaos.ClientLog.Kind;
-import io.synod.acceptance.chaos.Reconciler.Fill;
-import io.synod.acceptance.chaos.Reconciler.Order;
-import io.synod.acceptance.chaos.Reconciler.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -88,7 +88,7 @@ final class FixTrader extends ApplicationAdapter {
     this.number = number;
     session = new SessionID("FIX.4.4", Venue.account(number), "SYNOD");
     random = new Random(31 * seed + number);
-    history = new LineFile.Writer(ClientLog.file(directory, number));
+    history = new LineFile.Writer(ClientHistories.file(directory, number));
   }
 
   /** Sends one request, unless too many are unanswered. It holds no lock while it sends. */
@@ -251,7 +251,8 @@ final class FixTrader extends ApplicationAdapter {
 
   private void log(final Kind kind, final String id, final String text) {
     history.append(
-        new ClientLog.Event(System.nanoTime(), number, kind, Long.parseLong(id), 0, text).format());
+        new ClientHistories.Event(System.nanoTime(), number, kind, Long.parseLong(id), 0, text)
+            .format());
   }
 
   private static Report parse(final Message message) throws FieldNotFound {

@@ -1,7 +1,7 @@
 package io.synod.acceptance.chaos;
 
-import io.synod.cli.process.Shell;
 import io.synod.acceptance.chaos.Disruption.Link;
+import io.synod.cli.process.Shell;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -34,10 +34,10 @@ final class Injector {
       "tc qdisc add dev $1 root tbf rate $2kbit burst 16kb latency 100ms";
 
   private final Testbed testbed;
-  private final Operator operator;
+  private final RunbookOperator operator;
   private final Set<Integer> filteringHosts = new HashSet<>();
 
-  Injector(final Testbed testbed, final Operator operator) {
+  Injector(final Testbed testbed, final RunbookOperator operator) {
     this.operator = operator;
     this.testbed = testbed;
   }
@@ -65,7 +65,8 @@ final class Injector {
           forEach(ids, id -> testbed.host(id).run(FORGE_CRASH, Testbed.endpoint(id).port()));
       case DELAY_SYNCS -> forEach(ids, id -> testbed.syncDelay(id).set(disruption.amount()));
       case LIMIT_RATE ->
-          forEach(ids, id -> Shell.run(LIMIT_RATE, Host.bridgePort(id), disruption.amount()));
+          forEach(
+              ids, id -> Shell.run(LIMIT_RATE, EmulatedHost.bridgePort(id), disruption.amount()));
     }
   }
 
@@ -76,7 +77,8 @@ final class Injector {
       case PAUSE -> testbed.signal("CONT", ids);
       case CUT_POWER -> forEach(ids, this::restorePower);
       case FILL_DISK -> forEach(ids, id -> testbed.disk(id).free());
-      case WIPE_DISK -> forEach(ids, id -> operator.replace(id, id, Operator.Interference.NONE));
+      case WIPE_DISK ->
+          forEach(ids, id -> operator.replace(id, id, RunbookOperator.Interference.NONE));
       case STEP_CLOCK -> forEach(ids, id -> testbed.host(id).clock().setOffset(0));
       case DROP, DROP_SOME, DROP_LONG -> filter(List.of(), "");
       case FAIL_SENDS -> route("del", disruption.links());
@@ -85,7 +87,7 @@ final class Injector {
               ids, id -> testbed.host(id).run("nft 'add table ip hints; delete table ip hints'"));
       case DELAY_SYNCS -> forEach(ids, id -> testbed.syncDelay(id).set(0));
       case LIMIT_RATE ->
-          forEach(ids, id -> Shell.run("tc qdisc del dev $1 root", Host.bridgePort(id)));
+          forEach(ids, id -> Shell.run("tc qdisc del dev $1 root", EmulatedHost.bridgePort(id)));
     }
   }
 
@@ -103,7 +105,7 @@ final class Injector {
   }
 
   private void restorePower(final int id) throws IOException, InterruptedException {
-    final Host host = testbed.host(id);
+    final EmulatedHost host = testbed.host(id);
     testbed.disk(id).remount();
     host.reboot();
     host.run("ip link set eth0 up");
@@ -118,7 +120,7 @@ final class Injector {
                 Collectors.groupingBy(
                     Link::to,
                     Collectors.mapping(
-                        link -> Host.address(link.from()), Collectors.joining(","))));
+                        link -> EmulatedHost.address(link.from()), Collectors.joining(","))));
     for (final Map.Entry<Integer, String> entry : sourcesByReceiver.entrySet()) {
       testbed.host(entry.getKey()).run("nft \"$1\"", FILTER.formatted(entry.getValue(), match));
       filteringHosts.remove(entry.getKey());
@@ -133,7 +135,9 @@ final class Injector {
   /** With an unreachable route, send() fails with EHOSTUNREACH instead of losing the packet. */
   private void route(final String verb, final List<Link> links) throws InterruptedException {
     for (final Link link : links) {
-      testbed.host(link.from()).run("ip route $1 unreachable $2", verb, Host.address(link.to()));
+      testbed
+          .host(link.from())
+          .run("ip route $1 unreachable $2", verb, EmulatedHost.address(link.to()));
     }
   }
 

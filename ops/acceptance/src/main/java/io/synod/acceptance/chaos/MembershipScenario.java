@@ -1,8 +1,8 @@
 package io.synod.acceptance.chaos;
 
+import io.synod.acceptance.chaos.RunbookOperator.Interference;
 import io.synod.cli.Choice;
 import io.synod.cli.UserException;
-import io.synod.acceptance.chaos.Operator.Interference;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class MembershipScenario {
 
   private final Testbed testbed;
   private final Monitor monitor;
-  private final Operator operator;
+  private final RunbookOperator operator;
   private final Random random;
   private final List<Integer> originals;
   private final List<Integer> removed = new ArrayList<>();
@@ -54,7 +54,10 @@ final class MembershipScenario {
   private UpgradeCheck upgrade = UpgradeCheck.NEVER_ACTIVATED;
 
   MembershipScenario(
-      final Testbed testbed, final Monitor monitor, final Operator operator, final long seed) {
+      final Testbed testbed,
+      final Monitor monitor,
+      final RunbookOperator operator,
+      final long seed) {
     this.testbed = testbed;
     this.monitor = monitor;
     this.operator = operator;
@@ -144,7 +147,7 @@ final class MembershipScenario {
     testbed.crash(followers.get(0));
     restart(followers.get(0));
     stopAndRestart(leader);
-    final Operator.Outcome early = operator.attempt(Interference.NONE, ACTIVATE);
+    final RunbookOperator.Outcome early = operator.attempt(Interference.NONE, ACTIVATE);
     if (early.exitCode() == 0) {
       throw new UserException("version 2 was activated while a node ran the old code");
     }

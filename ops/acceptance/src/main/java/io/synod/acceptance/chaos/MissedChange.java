@@ -12,14 +12,14 @@ import java.util.List;
  * off, and then loses all nodes that this voter knows. The voter and the two new nodes are a
  * majority, but it cannot ask them for the configuration.
  */
-record MissedChange(Testbed testbed, Monitor monitor, Operator operator, Injector injector) {
+record MissedChange(Testbed testbed, Monitor monitor, RunbookOperator operator, Injector injector) {
   /** Runs the fault, and restores the original members after a commit or the timeout. */
   void run(final Disruption cut, final Duration timeout) throws IOException, InterruptedException {
     final List<Integer> known = new ArrayList<>(testbed.nodes());
     known.removeAll(cut.hosts());
     injector.inject(cut);
     for (final int host : NEW_HOSTS) {
-      operator.change(Operator.Interference.NONE, "members add " + Testbed.endpoint(host));
+      operator.change(RunbookOperator.Interference.NONE, "members add " + Testbed.endpoint(host));
       testbed.join(host);
     }
     final List<Integer> connected = new ArrayList<>(testbed.nodes());
@@ -27,7 +27,7 @@ record MissedChange(Testbed testbed, Monitor monitor, Operator operator, Injecto
     monitor.awaitRecovery(connected);
     final String ids =
         operator.memberId(NEW_HOSTS.get(0)) + " " + operator.memberId(NEW_HOSTS.get(1));
-    operator.change(Operator.Interference.NONE, "members promote " + ids);
+    operator.change(RunbookOperator.Interference.NONE, "members promote " + ids);
     monitor.awaitRecovery(connected);
 
     injector.kill(known);
@@ -38,7 +38,7 @@ record MissedChange(Testbed testbed, Monitor monitor, Operator operator, Injecto
     known.forEach(testbed::start);
     monitor.awaitRecovery();
     NEW_HOSTS.forEach(testbed::allowExit);
-    operator.change(Operator.Interference.NONE, "members remove " + ids);
+    operator.change(RunbookOperator.Interference.NONE, "members remove " + ids);
     for (final int host : NEW_HOSTS) {
       monitor.awaitRemoval(host);
     }

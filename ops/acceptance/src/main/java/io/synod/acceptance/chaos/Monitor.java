@@ -22,7 +22,7 @@ final class Monitor {
 
   private final Topology topology;
   private final Testbed testbed;
-  private final ClientLog clients;
+  private final ClientHistories clients;
   private int leader;
 
   /** Returns what is still missing, or an empty string. */
@@ -30,7 +30,7 @@ final class Monitor {
     String obstacle() throws IOException, InterruptedException;
   }
 
-  Monitor(final Topology topology, final Testbed testbed, final ClientLog clients) {
+  Monitor(final Topology topology, final Testbed testbed, final ClientHistories clients) {
     this.topology = topology;
     this.testbed = testbed;
     this.clients = clients;

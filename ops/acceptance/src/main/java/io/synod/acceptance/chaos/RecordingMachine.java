@@ -13,8 +13,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The state machine of a campaign: a key-value store that records each command in an {@link
- * AppliedLog}. Version 2 also numbers the commands, which changes the replies, the snapshot and the
- * state hash. {@link UpgradeCheck} verifies the numbers.
+ * AppliedCommands}. Version 2 also numbers the commands, which changes the replies, the snapshot
+ * and the state hash. {@link UpgradeCheck} verifies the numbers.
  */
 final class RecordingMachine implements StateMachine {
   private final KeyValueMachine store = new KeyValueMachine();
@@ -48,7 +48,7 @@ final class RecordingMachine implements StateMachine {
     final boolean isNumbered = context.applicationVersion() >= 2;
     final long serial = isNumbered ? nextSerial++ : 0;
     final Payload payload = Payload.decode(buffer, offset, length, context.sequence());
-    log.append(AppliedLog.format(context, position, serial, payload));
+    log.append(AppliedCommands.format(context, position, serial, payload));
     final String result = store.execute(Text.encode(payload.text()));
     final byte[] reply =
         Text.encode(isNumbered ? result + UpgradeCheck.SEPARATOR + serial : result);

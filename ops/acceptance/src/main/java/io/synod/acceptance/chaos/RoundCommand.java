@@ -43,9 +43,9 @@ public final class RoundCommand implements Callable<Integer> {
   private final List<String> failures = new ArrayList<>();
   private RoundPlan plan;
   private Testbed testbed;
-  private ClientLog clients;
+  private ClientHistories clients;
   private Monitor monitor;
-  private Operator operator;
+  private RunbookOperator operator;
   private Injector injector;
   private MembershipScenario scenario;
   private ExchangeScenario exchange;
@@ -59,9 +59,9 @@ public final class RoundCommand implements Callable<Integer> {
     }
     plan = Json.read(directory.resolve(RoundPlan.FILE), RoundPlan.class);
     testbed = new Testbed(plan, directory);
-    clients = new ClientLog(directory);
+    clients = new ClientHistories(directory);
     monitor = new Monitor(plan.topology(), testbed, clients);
-    operator = new Operator(testbed, monitor, directory.resolve("operator.log"));
+    operator = new RunbookOperator(testbed, monitor, directory.resolve("operator.log"));
     injector = new Injector(testbed, operator);
     scenario = new MembershipScenario(testbed, monitor, operator, plan.seed());
     exchange = new ExchangeScenario(plan, testbed, monitor, injector);
@@ -148,7 +148,7 @@ public final class RoundCommand implements Callable<Integer> {
 
   private void runFaults() throws IOException, InterruptedException {
     final Schedule schedule = new Schedule(plan.topology(), plan.seed());
-    for (final Fault fault : schedule.order(plan.faults())) {
+    for (final ChaosFault fault : schedule.order(plan.faults())) {
       final List<Disruption> phases = schedule.plan(fault, monitor.leader());
       // The first fault always runs, so that a round never passes without one.
       if (gaps.isEmpty() || elapsedMs() + phases.get(0).duration().toMillis() < plan.maxMs()) {
@@ -157,7 +157,7 @@ public final class RoundCommand implements Callable<Integer> {
     }
   }
 
-  private void runEpisode(final Fault fault, final List<Disruption> phases)
+  private void runEpisode(final ChaosFault fault, final List<Disruption> phases)
       throws IOException, InterruptedException {
     final String targets =
         phases.stream().map(Disruption::description).collect(Collectors.joining(", "));
@@ -201,19 +201,19 @@ public final class RoundCommand implements Callable<Integer> {
 
   private void holdUntilCommit(final Disruption phase) throws IOException, InterruptedException {
     injector.inject(phase);
-    if (phase.fault() == Fault.FULL_DISK) {
+    if (phase.fault() == ChaosFault.FULL_DISK) {
       awaitOutOfSpace(phase);
     }
-    if (phase.fault() == Fault.PACKET_LOSS) {
+    if (phase.fault() == ChaosFault.PACKET_LOSS) {
       holdUntilProbed(phase.duration());
     } else {
       monitor.sleep(phase.duration());
     }
-    if (phase.fault() == Fault.UNREACHABLE_LEADER) {
+    if (phase.fault() == ChaosFault.UNREACHABLE_LEADER) {
       // The other writer's commits would hide that no follower relays for this one.
       monitor.awaitService(Schedule.FIRST_WRITER, System.nanoTime());
     }
-    if (phase.fault() == Fault.HUNG_DISK) {
+    if (phase.fault() == ChaosFault.HUNG_DISK) {
       awaitDelayedSync(phase);
     }
     if (phase.leavesQuorum(plan.topology())) {

@@ -21,7 +21,7 @@ record RoundPlan(
     long seed,
     boolean isMembership,
     boolean isExchange,
-    List<Fault> faults,
+    List<ChaosFault> faults,
     List<String> adapters,
     int rate,
     long maxGapMs,

@@ -27,7 +27,7 @@ record SafetyCheck(List<String> violations, boolean isSearchDecided) {
 
   /** Checks the history against the nodes' applied logs, and again without trusting the logs. */
   static SafetyCheck of(
-      final ClientLog clients,
+      final ClientHistories clients,
       final Path directory,
       final List<Integer> nodes,
       final UpgradeCheck upgrade)
@@ -35,10 +35,10 @@ record SafetyCheck(List<String> violations, boolean isSearchDecided) {
     final History history = clients.toHistory();
     final List<String> violations = new ArrayList<>();
     try {
-      final List<AppliedLog.Entry> log = AppliedLog.merge(directory, nodes);
+      final List<AppliedCommands.Entry> log = AppliedCommands.merge(directory, nodes);
       Stream.of(
               new LogOrderCheck(KeyValueMachine::new)
-                  .check(history, log.stream().map(AppliedLog.Entry::command).toList()),
+                  .check(history, log.stream().map(AppliedCommands.Entry::command).toList()),
               checkSessions(log),
               upgrade.check(log, clients.events()))
           .flatMap(Optional::stream)
@@ -55,9 +55,9 @@ record SafetyCheck(List<String> violations, boolean isSearchDecided) {
   }
 
   /** A client must keep one session for the whole round. */
-  private static Optional<String> checkSessions(final List<AppliedLog.Entry> log) {
+  private static Optional<String> checkSessions(final List<AppliedCommands.Entry> log) {
     final Map<Long, Long> sessions = new HashMap<>();
-    for (final AppliedLog.Entry entry : log) {
+    for (final AppliedCommands.Entry entry : log) {
       final long first =
           sessions.computeIfAbsent(entry.command().session(), client -> entry.session());
       if (first != entry.session()) {

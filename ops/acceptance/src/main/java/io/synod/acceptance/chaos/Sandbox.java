@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionException;
  * @param launcher the command prefix that runs a program in new namespaces.
  * @param unavailable the actions that this machine cannot perform, with the reason for each.
  */
-record Sandbox(List<String> launcher, Map<Fault.Action, String> unavailable) {
+record Sandbox(List<String> launcher, Map<ChaosFault.Action, String> unavailable) {
   private static final List<String> UNSHARE =
       List.of("unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child");
 
@@ -43,30 +43,33 @@ record Sandbox(List<String> launcher, Map<Fault.Action, String> unavailable) {
    */
   static Sandbox probe() throws InterruptedException {
     final List<String> launcher = findLauncher();
-    final Map<Fault.Action, String> unavailable = new EnumMap<>(Fault.Action.class);
+    final Map<ChaosFault.Action, String> unavailable = new EnumMap<>(ChaosFault.Action.class);
     final Sandbox sandbox = new Sandbox(launcher, unavailable);
     sandbox.tryScript(
-        Fault.Action.CUT_POWER, "root, loop devices and mkfs.ext4", LOOP_DEVICE_PROBE);
+        ChaosFault.Action.CUT_POWER, "root, loop devices and mkfs.ext4", LOOP_DEVICE_PROBE);
     sandbox.tryScript(
-        Fault.Action.FORGE_CRASH, "the reject statement of nftables", Injector.FORGE_CRASH, 1);
+        ChaosFault.Action.FORGE_CRASH, "the reject statement of nftables", Injector.FORGE_CRASH, 1);
     sandbox.tryScript(
-        Fault.Action.LIMIT_RATE, "the tbf queue of tc", Injector.LIMIT_RATE, "lo", 1000);
+        ChaosFault.Action.LIMIT_RATE, "the tbf queue of tc", Injector.LIMIT_RATE, "lo", 1000);
     try {
       SyncDelay.probe();
     } catch (final CompletionException e) {
       unavailable.put(
-          Fault.Action.DELAY_SYNCS,
+          ChaosFault.Action.DELAY_SYNCS,
           "it needs the seccomp notifications of Linux 5.7 (" + e.getCause().getMessage() + ")");
     }
     if (WallClock.library().isEmpty()) {
       unavailable.put(
-          Fault.Action.STEP_CLOCK, "it needs libfaketime (apt-get install libfaketime)");
+          ChaosFault.Action.STEP_CLOCK, "it needs libfaketime (apt-get install libfaketime)");
     }
     return sandbox;
   }
 
   private void tryScript(
-      final Fault.Action action, final String need, final String script, final Object... arguments)
+      final ChaosFault.Action action,
+      final String need,
+      final String script,
+      final Object... arguments)
       throws InterruptedException {
     try {
       Shell.run(launcher, script, arguments);

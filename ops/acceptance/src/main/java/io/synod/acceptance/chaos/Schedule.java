@@ -52,15 +52,15 @@ final class Schedule {
   }
 
   /** Each selected fault that applies to the topology, once, in a random order. */
-  List<Fault> order(final Collection<Fault> selected) {
-    final List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+  List<ChaosFault> order(final Collection<ChaosFault> selected) {
+    final List<ChaosFault> faults = new ArrayList<>(List.of(ChaosFault.values()));
     Collections.shuffle(faults, random("order"));
     faults.removeIf(fault -> !selected.contains(fault) || !fault.appliesTo(topology));
     return faults;
   }
 
   /** The phases of a fault, usually one. Each phase replaces the one before it. */
-  List<Disruption> plan(final Fault fault, final int leader) {
+  List<Disruption> plan(final ChaosFault fault, final int leader) {
     return new Planner(fault, leader).plan();
   }
 
@@ -88,7 +88,7 @@ final class Schedule {
   }
 
   private final class Planner {
-    private final Fault fault;
+    private final ChaosFault fault;
     private final int leader;
     private final Random random;
     private final Duration duration;
@@ -97,7 +97,7 @@ final class Schedule {
     /** All nodes except the leader, shuffled. */
     private final List<Integer> others;
 
-    Planner(final Fault fault, final int leader) {
+    Planner(final ChaosFault fault, final int leader) {
       this.fault = fault;
       this.leader = leader;
       random = random(fault.name());

@@ -11,8 +11,8 @@ import io.synod.client.ClientContext;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,8 +87,8 @@ final class Testbed extends ProcessCluster {
   private final Topology topology;
   private final Path output;
   private final Path scratch;
-  private final Map<Integer, Host> hosts = new TreeMap<>();
-  private final Map<Integer, Disk> disks = new TreeMap<>();
+  private final Map<Integer, EmulatedHost> hosts = new TreeMap<>();
+  private final Map<Integer, Volume> disks = new TreeMap<>();
   private final Set<Integer> nodes = new TreeSet<>();
   private final Map<Integer, AdapterClient> clients = new TreeMap<>();
 
@@ -112,7 +112,7 @@ final class Testbed extends ProcessCluster {
     topology = plan.topology();
     this.output = output;
     scratch = Files.createDirectories(output.resolve("hosts"));
-    Shell.run(SET_UP, scratch, Host.address(BRIDGE_ID));
+    Shell.run(SET_UP, scratch, EmulatedHost.address(BRIDGE_ID));
     // The exchange tells its accounts apart by their certificates.
     final boolean hasTls = topology.hasTls || plan.isExchange();
     authority = hasTls ? new TemporaryAuthority(scratch, CLUSTER_ID) : null;
@@ -139,14 +139,14 @@ final class Testbed extends ProcessCluster {
   }
 
   static Endpoint endpoint(final int node) {
-    return new Endpoint(Host.address(node), PORT);
+    return new Endpoint(EmulatedHost.address(node), PORT);
   }
 
-  Host host(final int id) {
+  EmulatedHost host(final int id) {
     return hosts.get(id);
   }
 
-  Disk disk(final int node) {
+  Volume disk(final int node) {
     return disks.get(node);
   }
 
@@ -277,7 +277,7 @@ final class Testbed extends ProcessCluster {
 
   private void addNode(final int id) throws IOException, InterruptedException {
     addHost(id, "node", nodeArguments(id));
-    disks.put(id, new Disk(scratch.resolve(id + "/disk"), plan.hasLoopDevices()));
+    disks.put(id, new Volume(scratch.resolve(id + "/disk"), plan.hasLoopDevices()));
   }
 
   private List<String> nodeArguments(final int id, final String... options) {
@@ -287,9 +287,10 @@ final class Testbed extends ProcessCluster {
     final List<String> arguments =
         new ArrayList<>(List.of("chaos-node", settingsFile(id).toString()));
     arguments.addAll(
-        List.of("--applied=" + AppliedLog.file(output, id), "--release=" + releaseFile()));
+        List.of("--applied=" + AppliedCommands.file(output, id), "--release=" + releaseFile()));
     if (!plan.isMembership()
-        && plan.faults().stream().anyMatch(fault -> fault.action == Fault.Action.DELAY_SYNCS)) {
+        && plan.faults().stream()
+            .anyMatch(fault -> fault.action == ChaosFault.Action.DELAY_SYNCS)) {
       arguments.add("--sync-delay=" + syncDelay(id).file());
     }
     arguments.addAll(List.of(options));
@@ -361,7 +362,7 @@ final class Testbed extends ProcessCluster {
         TemporaryAuthority.write(
             output, "gateway-" + id + ".cfg", Venue.gatewaySettings(id, this::clientDirectory));
     addHost(id, "gateway", List.of());
-    disks.put(id, new Disk(scratch.resolve(id + "/disk"), plan.hasLoopDevices()));
+    disks.put(id, new Volume(scratch.resolve(id + "/disk"), plan.hasLoopDevices()));
     final List<String> arguments = new ArrayList<>(List.of("exchange", "gateway"));
     arguments.addAll(List.of("--nodes=" + addresses(), "--cluster=" + CLUSTER_ID));
     arguments.addAll(List.of("--sessions=" + settings, "--store=" + dataDirectory(id)));
@@ -373,7 +374,7 @@ final class Testbed extends ProcessCluster {
       throws IOException, InterruptedException {
     final Path directory = Files.createDirectory(scratch.resolve(Integer.toString(id)));
     final Path log = output.resolve(kind + "-" + id + ".log");
-    hosts.put(id, new Host(id, kind + " " + id, directory, log, arguments));
+    hosts.put(id, new EmulatedHost(id, kind + " " + id, directory, log, arguments));
   }
 
   private Path dataDirectory(final int node) {

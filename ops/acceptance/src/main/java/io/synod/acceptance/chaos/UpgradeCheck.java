@@ -1,7 +1,7 @@
 package io.synod.acceptance.chaos;
 
-import io.synod.acceptance.chaos.ClientLog.Event;
-import io.synod.acceptance.chaos.ClientLog.Kind;
+import io.synod.acceptance.chaos.ClientHistories.Event;
+import io.synod.acceptance.chaos.ClientHistories.Kind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +29,10 @@ record UpgradeCheck(long requestedNs, long confirmedNs) {
   }
 
   /** Returns the first violation in the merged log or the clients' events. */
-  Optional<String> check(final List<AppliedLog.Entry> log, final List<Event> events) {
+  Optional<String> check(final List<AppliedCommands.Entry> log, final List<Event> events) {
     final Map<Call, Long> serials = new HashMap<>();
     long previous = 0;
-    for (final AppliedLog.Entry entry : log) {
+    for (final AppliedCommands.Entry entry : log) {
       if (entry.serial() != previous + 1 && (previous > 0 || entry.serial() != 0)) {
         return Optional.of(entry + " follows serial number " + previous);
       }

@@ -1,5 +1,7 @@
 package io.synod.acceptance.chaos;
 
+import io.synod.acceptance.chaos.Reconciler.AccountState;
+import io.synod.acceptance.chaos.Reconciler.Order;
 import io.synod.api.ReadConsistency;
 import io.synod.cli.UserException;
 import io.synod.client.ClientContext;
@@ -16,8 +18,6 @@ import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
-import io.synod.acceptance.chaos.Reconciler.AccountState;
-import io.synod.acceptance.chaos.Reconciler.Order;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -81,7 +81,7 @@ final class Venue {
     final StringBuilder text =
         new StringBuilder(
             "[default]\nSocketAcceptAddress=%s\nSocketAcceptPort=%s\nClusterTimeout=60\n"
-                .formatted(Host.address(gateway), FIX_PORT));
+                .formatted(EmulatedHost.address(gateway), FIX_PORT));
     for (final int client : Schedule.CLIENTS) {
       if (gateway(client) == gateway) {
         text.append(

@@ -1,6 +1,6 @@
 package io.synod.acceptance.conformance;
 
-import io.synod.cli.LogOptions;
+import io.synod.cli.LoggingOptions;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -74,7 +74,7 @@ public final class ConformanceCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     try (RealCases real = new RealCases()) {
-      final Map<String, Trial.Script> cases = new LinkedHashMap<>();
+      final Map<String, CaseRun.Script> cases = new LinkedHashMap<>();
       if (!isReal) {
         SessionCases.addTo(cases);
         ConnectionCases.addTo(cases);
@@ -92,7 +92,7 @@ public final class ConformanceCommand implements Callable<Integer> {
         cases.keySet().forEach(this::print);
         return 0;
       }
-      LogOptions.logErrorsOnly();
+      LoggingOptions.logErrorsOnly();
       final int failed = run(cases);
       print(
           "%d of %d cases passed with --seed %d."
@@ -101,7 +101,7 @@ public final class ConformanceCommand implements Callable<Integer> {
     }
   }
 
-  private int run(final Map<String, Trial.Script> cases) throws Exception {
+  private int run(final Map<String, CaseRun.Script> cases) throws Exception {
     final Path root = Files.createTempDirectory("synod-suite-");
     final ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_CASES);
     try {
@@ -131,10 +131,10 @@ public final class ConformanceCommand implements Callable<Integer> {
     }
   }
 
-  private boolean passes(final String name, final Trial.Script script, final Path directory) {
+  private boolean passes(final String name, final CaseRun.Script script, final Path directory) {
     final long startNs = System.nanoTime();
     final String report =
-        new Trial(adapter == null ? Adapter.javaCommand() : adapter, directory, seed).run(script);
+        new CaseRun(adapter == null ? Adapter.javaCommand() : adapter, directory, seed).run(script);
     final String line =
         "%-4s %-32s %6d ms"
             .formatted(

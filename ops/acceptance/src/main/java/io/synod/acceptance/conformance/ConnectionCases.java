@@ -18,7 +18,7 @@ final class ConnectionCases {
 
   private ConnectionCases() {}
 
-  static void addTo(final Map<String, Trial.Script> cases) {
+  static void addTo(final Map<String, CaseRun.Script> cases) {
     cases.put("failover-to-a-standby", ConnectionCases::standby);
     cases.put("failover-from-a-silent-node", ConnectionCases::silent);
     cases.put("failover-to-a-new-member", ConnectionCases::newMember);
@@ -64,7 +64,7 @@ final class ConnectionCases {
   }
 
   /** The old leader still answers keep-alives, so only a standby connection reveals the new one. */
-  private static void standby(final Trial trial) throws IOException {
+  private static void standby(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 3);
     final TestedClient client = cluster.connect();
     final List<Integer> ids = client.commands(5);
@@ -84,7 +84,7 @@ final class ConnectionCases {
     SessionCases.expectOnce(cluster, client, ids);
   }
 
-  private static void silent(final Trial trial) throws IOException {
+  private static void silent(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final Consumer<ScriptedConnection> stall =
         connection -> {
@@ -101,7 +101,7 @@ final class ConnectionCases {
                 .allMatch(each -> each.wire.isOpen() || each.wire.isClosed()));
   }
 
-  private static void newMember(final Trial trial) throws IOException {
+  private static void newMember(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final TestedClient client = cluster.connect();
     client.roundTrip();
@@ -116,7 +116,7 @@ final class ConnectionCases {
   }
 
   /** The directory names only a follower, by a host name, and the leader's address is useless. */
-  private static void forwarding(final Trial trial, final boolean hangs) throws IOException {
+  private static void forwarding(final CaseRun trial, final boolean hangs) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2).withTls();
     cluster.node(1).hangs = hangs;
     cluster.node(1).address = hangs ? cluster.node(1).address : cluster.closedAddress();
@@ -125,7 +125,7 @@ final class ConnectionCases {
     SessionCases.expectOnce(cluster, client, client.commands(3));
   }
 
-  private static void keepAlives(final Trial trial) throws IOException {
+  private static void keepAlives(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     cluster.sessionTimeoutMs = 600;
     cluster.connect().await("connected");
@@ -136,7 +136,7 @@ final class ConnectionCases {
     }
   }
 
-  private static void probes(final Trial trial) throws IOException {
+  private static void probes(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final TestedClient client = cluster.connect();
     for (int round = 1;
@@ -156,7 +156,7 @@ final class ConnectionCases {
     }
   }
 
-  private static void refusedForNow(final Trial trial) throws IOException {
+  private static void refusedForNow(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     final Queue<String> welcomes =
         new ArrayDeque<>(
@@ -170,25 +170,25 @@ final class ConnectionCases {
     cluster.connect().roundTrip();
   }
 
-  private static void wrongDirectory(final Trial trial) {
+  private static void wrongDirectory(final CaseRun trial) {
     final TestedClient client = trial.start("connect " + trial.directory.resolve("missing"));
     trial.require(client.await("error").contains("missing"), "The error must name the directory.");
     client.expectFailure(client.command(0, "a"), "not-sent");
   }
 
-  private static void wrongAddress(final Trial trial) throws IOException {
+  private static void wrongAddress(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     cluster.node(1).address = cluster.closedAddress();
     cluster.connect().expectCause(cluster.node(1).address);
   }
 
-  private static void wrongServer(final Trial trial) throws IOException {
+  private static void wrongServer(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     cluster.welcome = each -> "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n";
     cluster.connect().expectCause(cluster.node(1).address);
   }
 
-  private static void damaged(final Trial trial) throws IOException {
+  private static void damaged(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
     final Consumer<ScriptedConnection> damage =
         connection -> {
@@ -202,7 +202,7 @@ final class ConnectionCases {
   }
 
   private static void refused(
-      final Trial trial, final String cause, final Consumer<ScriptedCluster> fault)
+      final CaseRun trial, final String cause, final Consumer<ScriptedCluster> fault)
       throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     fault.accept(cluster);
@@ -216,7 +216,7 @@ final class ConnectionCases {
     cluster.connect().expectCause(cause);
   }
 
-  private static void impostor(final Trial trial, final Consumer<ScriptedCluster> fault)
+  private static void impostor(final CaseRun trial, final Consumer<ScriptedCluster> fault)
       throws IOException {
     refused(trial, "certificate", cluster -> fault.accept(cluster.withTls()));
   }
@@ -224,7 +224,7 @@ final class ConnectionCases {
   /**
    * The node trusts the client. The client trusts the node's authority if it names another cluster.
    */
-  private static void foreignNode(final Trial trial, final long clusterId) throws IOException {
+  private static void foreignNode(final CaseRun trial, final long clusterId) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
     final TemporaryAuthority other = new TemporaryAuthority(trial.newDirectory(), clusterId);
     cluster.certificate = other.issue(Role.MEMBER, "other:1");
@@ -236,21 +236,21 @@ final class ConnectionCases {
   }
 
   /** A restored cluster has a new id, but its certificates name the former one. */
-  private static void restored(final Trial trial) throws IOException {
+  private static void restored(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     cluster.authority = new TemporaryAuthority(trial.newDirectory(), ID + 1);
     cluster.certificate = cluster.authority.issue(Role.MEMBER, "node.example:7000");
     SessionCases.longest(cluster);
   }
 
-  private static void expiredClient(final Trial trial) throws IOException {
+  private static void expiredClient(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
     cluster.directory("");
     cluster.authority.issue(Role.CLIENT, "ann", Duration.ofDays(-1));
     expectRefusal(cluster, "certificate");
   }
 
-  private static void refusedClient(final Trial trial) throws IOException {
+  private static void refusedClient(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
     trust(cluster.certificate, new TemporaryAuthority(trial.newDirectory(), ID).certificate());
     expectRefusal(cluster, "certificate");

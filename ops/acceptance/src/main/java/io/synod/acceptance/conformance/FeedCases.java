@@ -10,7 +10,7 @@ import java.util.function.LongPredicate;
 final class FeedCases {
   private FeedCases() {}
 
-  static void addTo(final Map<String, Trial.Script> cases) {
+  static void addTo(final Map<String, CaseRun.Script> cases) {
     cases.put("feed-split", FeedCases::split);
     cases.put("feed-from-now", FeedCases::fromNow);
     cases.put("feed-duplicates", FeedCases::duplicates);
@@ -28,7 +28,7 @@ final class FeedCases {
         trial -> refused(trial, nodes -> nodes.refuse(1, 8, ScriptedCluster.ID)));
   }
 
-  private static void split(final Trial trial) throws IOException {
+  private static void split(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
     SessionCases.upgrade(cluster);
     cluster.split = 40;
@@ -42,7 +42,7 @@ final class FeedCases {
     expect(cluster, client, 5, number -> false);
   }
 
-  private static void fromNow(final Trial trial) throws IOException {
+  private static void fromNow(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     cluster.publish(10);
     final TestedClient client = cluster.subscribe("0");
@@ -55,7 +55,7 @@ final class FeedCases {
     trial.require(!client.stream.containsKey(10L), "A subscriber from 0 must get no old event.");
   }
 
-  private static void duplicates(final Trial trial) throws IOException {
+  private static void duplicates(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final String old = Frame.feed(Frame.EVENT, Frame.variable("old"), 1L, 1L).encode();
     cluster.output =
@@ -70,7 +70,7 @@ final class FeedCases {
   }
 
   /** Only one node has each event, and node 3 can be reached only through the others. */
-  private static void gaps(final Trial trial) throws IOException {
+  private static void gaps(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 3);
     cluster.nodes.forEach(node -> node.lacksEvent = number -> number / 25 % 3 != node.id - 1);
     cluster.node(3).address = cluster.closedAddress();
@@ -82,7 +82,7 @@ final class FeedCases {
     expect(cluster, client, 1, number -> false);
   }
 
-  private static void lost(final Trial trial) throws IOException {
+  private static void lost(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 3);
     cluster.nodes.forEach(
         node -> node.lacksEvent = number -> number < 4 || (number > 9 && number < 16 - node.id));
@@ -90,7 +90,7 @@ final class FeedCases {
     expect(cluster, cluster.subscribe("1"), 1, cluster.node(3).lacksEvent);
   }
 
-  private static void failover(final Trial trial) throws IOException {
+  private static void failover(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 3);
     final TestedClient client = cluster.subscribe("1");
     final List<Consumer<ScriptedConnection>> faults =
@@ -104,7 +104,7 @@ final class FeedCases {
     }
   }
 
-  private static void partitioned(final Trial trial) throws IOException {
+  private static void partitioned(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     final TestedClient client = cluster.subscribe("1");
     follower(cluster).node.lastEvent = 3;
@@ -112,7 +112,7 @@ final class FeedCases {
     expect(cluster, client, 1, number -> false);
   }
 
-  private static void corrupt(final Trial trial) throws IOException {
+  private static void corrupt(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     final List<String> frames =
         SessionCases.corruptFrames(Frame.FEED, Frame.EVENT, Frame.pack(1L, 1L));
@@ -122,7 +122,7 @@ final class FeedCases {
     expect(cluster, cluster.subscribe("1"), 1, number -> false);
   }
 
-  private static void longest(final Trial trial) throws IOException {
+  private static void longest(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final String payload = "0123456789abcdef".repeat(1 << 16);
     final Frame event = Frame.feed(Frame.EVENT, Frame.variable(payload), 1L, 5L);
@@ -137,7 +137,7 @@ final class FeedCases {
         "An event of 1 MiB must be delivered intact.");
   }
 
-  private static void refused(final Trial trial, final Consumer<ScriptedCluster> fault)
+  private static void refused(final CaseRun trial, final Consumer<ScriptedCluster> fault)
       throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     fault.accept(cluster);

@@ -54,7 +54,7 @@ final class RealCases implements AutoCloseable {
     }
   }
 
-  void addTo(final Map<String, Trial.Script> cases) {
+  void addTo(final Map<String, CaseRun.Script> cases) {
     cases.put(PREFIX + "failovers", this::failovers);
     cases.put(PREFIX + "queries-and-pushes", this::queriesAndPushes);
     cases.put(PREFIX + "resume", this::resume);
@@ -67,7 +67,7 @@ final class RealCases implements AutoCloseable {
   }
 
   /** Stops each leader in the middle of a pipeline, while a subscriber follows the feed. */
-  private void failovers(final Trial trial) {
+  private void failovers(final CaseRun trial) {
     final TestedClient client = trial.start("connect " + directory() + " window=64");
     final long before = count(trial, client);
     final TestedClient subscriber = trial.start("subscribe " + directory() + " " + (before + 1));
@@ -96,7 +96,7 @@ final class RealCases implements AutoCloseable {
     }
   }
 
-  private void queriesAndPushes(final Trial trial) {
+  private void queriesAndPushes(final CaseRun trial) {
     final TestedClient client = trial.start("connect " + directory() + " pushes");
     final long before = count(trial, client);
     expectCounts(client, client.commands(20), before);
@@ -119,7 +119,7 @@ final class RealCases implements AutoCloseable {
   /**
    * Hands a session to a second adapter, to the Java client and back, and fences the last owner.
    */
-  private void resume(final Trial trial) {
+  private void resume(final CaseRun trial) {
     final String connect = "connect " + directory();
     TestedClient client = trial.start(connect);
     final long before = count(trial, client);
@@ -142,7 +142,7 @@ final class RealCases implements AutoCloseable {
   }
 
   /** Tells the client only of a follower, and then replaces that node and the leader. */
-  private void newMember(final Trial trial) {
+  private void newMember(final CaseRun trial) {
     directory();
     final int leader = cluster.awaitLeader();
     final int follower = 1 + (leader % 3);
@@ -155,7 +155,7 @@ final class RealCases implements AutoCloseable {
     expectCounts(client, ids, before);
   }
 
-  private static long count(final Trial trial, final TestedClient client) {
+  private static long count(final CaseRun trial, final TestedClient client) {
     final String[] outcome = client.outcome(client.query(0, "linearizable", ""));
     trial.require(outcome[0].equals("reply"), "A query without a deadline must be answered.");
     return Frame.wrap(Adapter.bytes(outcome[3])).getLong();
@@ -185,6 +185,6 @@ final class RealCases implements AutoCloseable {
   }
 
   private Path directory(final String members) {
-    return Trial.describe(cluster.certificate("ann"), cluster.clusterId(), members, true);
+    return CaseRun.describe(cluster.certificate("ann"), cluster.clusterId(), members, true);
   }
 }

@@ -46,7 +46,7 @@ final class ScriptedCluster {
     long lastEvent = Long.MAX_VALUE;
   }
 
-  final Trial trial;
+  final CaseRun trial;
   final List<Node> nodes = new ArrayList<>();
   final List<ScriptedConnection> connections = new ArrayList<>();
 
@@ -97,7 +97,7 @@ final class ScriptedCluster {
   boolean isDisconnected;
   private boolean isHolding;
 
-  ScriptedCluster(final Trial trial, final int size) throws IOException {
+  ScriptedCluster(final CaseRun trial, final int size) throws IOException {
     this.trial = trial;
     while (nodes.size() < size) {
       add();
@@ -140,7 +140,7 @@ final class ScriptedCluster {
   Path directory(final String members) {
     final Path directory =
         authority == null ? trial.newDirectory() : authority.directory(Role.CLIENT, "ann");
-    return Trial.describe(directory, ID, members, authority != null);
+    return CaseRun.describe(directory, ID, members, authority != null);
   }
 
   TestedClient connect(final String... options) {

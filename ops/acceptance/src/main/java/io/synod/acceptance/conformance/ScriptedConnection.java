@@ -26,7 +26,7 @@ final class ScriptedConnection {
   int keepAlives;
 
   final ScriptedCluster cluster;
-  private final Trial trial;
+  private final CaseRun trial;
   private final List<Frame> replies = new ArrayList<>();
   private String name = "a new connection";
   private boolean isFeed;

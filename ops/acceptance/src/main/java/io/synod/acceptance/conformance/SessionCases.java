@@ -18,7 +18,7 @@ final class SessionCases {
 
   private SessionCases() {}
 
-  static void addTo(final Map<String, Trial.Script> cases) {
+  static void addTo(final Map<String, CaseRun.Script> cases) {
     cases.put("commands-pipelined", SessionCases::pipelined);
     cases.put("commands-split", trial -> split(new ScriptedCluster(trial, 1)));
     cases.put("commands-over-resets", trial -> resets(new ScriptedCluster(trial, 3)));
@@ -50,7 +50,7 @@ final class SessionCases {
     cases.put("session-resume-from", trial -> resume(trial, 5000, 4));
   }
 
-  private static void pipelined(final Trial trial) throws IOException {
+  private static void pipelined(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     cluster.window = 32;
     cluster.delayMs = 3;
@@ -109,7 +109,7 @@ final class SessionCases {
     }
   }
 
-  private static void tooLong(final Trial trial) throws IOException {
+  private static void tooLong(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     cluster.maxCommandLength = 100;
     final TestedClient client = cluster.connect();
@@ -120,7 +120,7 @@ final class SessionCases {
     expectOnce(cluster, client, List.of(fitting, client.command(0, "last")));
   }
 
-  private static void outOfOrder(final Trial trial) throws IOException {
+  private static void outOfOrder(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     cluster.reply = sequence -> Frame.replies(0, sequence, "=" + cluster.commands.get(sequence));
     cluster.output =
@@ -137,7 +137,7 @@ final class SessionCases {
     expectOnce(cluster, client, client.commands(20));
   }
 
-  private static void replyKinds(final Trial trial) throws IOException {
+  private static void replyKinds(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final List<Frame> replies =
         List.of(
@@ -156,7 +156,7 @@ final class SessionCases {
     trial.require(client.expectReply(4, "") == 104, "A reply must have its instance.");
   }
 
-  private static void notSent(final Trial trial) throws IOException {
+  private static void notSent(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     cluster.elect(0);
     final TestedClient client = cluster.connect("window=2");
@@ -175,7 +175,7 @@ final class SessionCases {
     expectOnce(cluster, client, ids);
   }
 
-  private static void unknown(final Trial trial) throws IOException {
+  private static void unknown(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     final TestedClient client = cluster.connect();
     client.roundTrip();
@@ -192,7 +192,7 @@ final class SessionCases {
     client.roundTrip();
   }
 
-  private static void queries(final Trial trial) throws IOException {
+  private static void queries(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     cluster.output =
         (connection, frame) ->
@@ -212,7 +212,7 @@ final class SessionCases {
     client.roundTrip();
   }
 
-  private static void readOnly(final Trial trial) throws IOException {
+  private static void readOnly(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     cluster.elect(0);
     final TestedClient client = cluster.connect("read-only");
@@ -225,7 +225,7 @@ final class SessionCases {
     client.expectReply(client.query(0, "linearizable", "c"), "1c");
   }
 
-  private static void pushes(final Trial trial) throws IOException {
+  private static void pushes(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
     cluster.sessionTimeoutMs = 1000;
     final TestedClient client = cluster.connect("pushes");
@@ -262,7 +262,7 @@ final class SessionCases {
         };
   }
 
-  private static void laterRelease(final Trial trial) throws IOException {
+  private static void laterRelease(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     upgrade(cluster);
     cluster.clientName = "Az09._@-".repeat(8);
@@ -306,7 +306,7 @@ final class SessionCases {
   }
 
   /** Sends each corrupt frame in place of a reply. The connection ends afterwards. */
-  private static void corrupt(final Trial trial) throws IOException {
+  private static void corrupt(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final List<String> frames = new ArrayList<>(corruptFrames(Frame.SESSION, 17, pack(1L, 1L)));
     for (final int length : new int[] {-1, -12, 5, Integer.MAX_VALUE}) {
@@ -346,7 +346,7 @@ final class SessionCases {
         };
   }
 
-  private static void rejectedForNow(final Trial trial) throws IOException {
+  private static void rejectedForNow(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final Queue<Integer> reasons = new ArrayDeque<>(List.of(1, 4, 200));
     cluster.rejection =
@@ -356,14 +356,14 @@ final class SessionCases {
     expectOnce(cluster, client, client.commands(3));
   }
 
-  private static void rejectedForGood(final Trial trial, final int reason) throws IOException {
+  private static void rejectedForGood(final CaseRun trial, final int reason) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final Frame rejected = Frame.rejected(reason, 0, "the remedy");
     cluster.output = (connection, frame) -> lastBytes(rejected.encode()).accept(connection);
     cluster.connect().expectCause("the remedy");
   }
 
-  private static void ended(final Trial trial, final Function<ScriptedConnection, Frame> end)
+  private static void ended(final CaseRun trial, final Function<ScriptedConnection, Frame> end)
       throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final TestedClient client = cluster.connect();
@@ -385,7 +385,7 @@ final class SessionCases {
     return connection.connected(ScriptedCluster.SESSION_ID, 16);
   }
 
-  private static void fencedEarly(final Trial trial) throws IOException {
+  private static void fencedEarly(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     cluster.fencedEpoch = 1L << 61;
     final TestedClient client = cluster.connect();
@@ -395,7 +395,7 @@ final class SessionCases {
         "The new epoch must exceed latestEpoch by at most 2^32.");
   }
 
-  private static void close(final Trial trial) throws IOException {
+  private static void close(final CaseRun trial) throws IOException {
     // A client that is just replacing its connection cannot send Disconnect.
     for (int attempt = 1; attempt <= 3; attempt++) {
       final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
@@ -406,7 +406,7 @@ final class SessionCases {
     trial.require(false, "Closing a client must send Disconnect.");
   }
 
-  private static void detach(final Trial trial) throws IOException {
+  private static void detach(final CaseRun trial) throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     final TestedClient client = cluster.connect();
     trial.require(!end(cluster, client, "detach"), "Detaching must not send Disconnect.");
@@ -428,7 +428,7 @@ final class SessionCases {
     return cluster.isDisconnected;
   }
 
-  private static void resume(final Trial trial, final int generation, final int from)
+  private static void resume(final CaseRun trial, final int generation, final int from)
       throws IOException {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
     cluster.identity = "fedcba98765432100000000000000001";

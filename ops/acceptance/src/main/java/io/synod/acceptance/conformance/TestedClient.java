@@ -33,7 +33,7 @@ final class TestedClient implements AutoCloseable {
   /** The number of the next push or event, or 0 before the first. */
   long next;
 
-  private final Trial trial;
+  private final CaseRun trial;
   private final String name;
   private final Path errorFile;
   private final Adapter adapter;
@@ -44,7 +44,7 @@ final class TestedClient implements AutoCloseable {
   private boolean isEnding;
   private int status = -1;
 
-  TestedClient(final Trial trial, final List<String> command, final String name) {
+  TestedClient(final CaseRun trial, final List<String> command, final String name) {
     this.trial = trial;
     this.name = name;
     try {
@@ -129,7 +129,7 @@ final class TestedClient implements AutoCloseable {
 
   /** Submits commands, which must not be sent, until the client has found this cause. */
   void expectCause(final String word) {
-    final long deadlineNs = System.nanoTime() + Trial.PATIENCE.toNanos();
+    final long deadlineNs = System.nanoTime() + CaseRun.PATIENCE.toNanos();
     String text;
     do {
       trial.require(System.nanoTime() - deadlineNs < 0, "The failure must mention '" + word + "'.");

@@ -34,7 +34,7 @@ final class Wire extends Socket {
   private boolean isMute;
 
   /** Serves each connection to a free port in a thread of its own, and returns the address. */
-  static String listen(final Trial trial, final Consumer<Wire> handler) throws IOException {
+  static String listen(final CaseRun trial, final Consumer<Wire> handler) throws IOException {
     final ServerSocket server =
         new ServerSocket(0, 128, ScriptedCluster.HOST) {
           @Override

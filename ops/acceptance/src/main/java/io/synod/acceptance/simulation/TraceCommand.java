@@ -2,8 +2,8 @@ package io.synod.acceptance.simulation;
 
 import io.synod.cli.FileProblem;
 import io.synod.cli.UserException;
-import io.synod.simulator.internal.report.SequenceDiagram.Format;
 import io.synod.simulator.internal.flows.Flow;
+import io.synod.simulator.internal.report.SequenceDiagram.Format;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -8,12 +8,12 @@ import static io.synod.examples.exchange.codec.Side.SELL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.examples.exchange.codec.ExecType;
 import io.synod.acceptance.chaos.Reconciler.AccountState;
 import io.synod.acceptance.chaos.Reconciler.ClientView;
 import io.synod.acceptance.chaos.Reconciler.Fill;
 import io.synod.acceptance.chaos.Reconciler.Order;
 import io.synod.acceptance.chaos.Reconciler.Report;
+import io.synod.examples.exchange.codec.ExecType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -87,7 +87,7 @@ class SafetyCheckTest {
 
   @Test
   void shouldIgnoreALineThatAKillHasTorn() throws IOException {
-    Files.writeString(ClientLog.file(directory, 103), "45 103 QUE");
+    Files.writeString(ClientHistories.file(directory, 103), "45 103 QUE");
     assertEquals(List.of(), violations());
     client(103, "50 103 QUERY 1 0 get k", "60 103 ANSWER 1 6 b");
     assertEquals(List.of(), violations());
@@ -112,17 +112,17 @@ class SafetyCheckTest {
   }
 
   private List<String> violations() throws IOException {
-    final ClientLog clients = new ClientLog(directory);
+    final ClientHistories clients = new ClientHistories(directory);
     clients.poll();
     return SafetyCheck.of(clients, directory, List.of(1, 2), upgrade).violations();
   }
 
   private void client(final int id, final String... lines) throws IOException {
-    append(ClientLog.file(directory, id), lines);
+    append(ClientHistories.file(directory, id), lines);
   }
 
   private void node(final int id, final String... lines) throws IOException {
-    append(AppliedLog.file(directory, id), lines);
+    append(AppliedCommands.file(directory, id), lines);
   }
 
   private static void append(final Path file, final String... lines) throws IOException {

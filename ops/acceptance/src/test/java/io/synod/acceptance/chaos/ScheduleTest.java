@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.Durability;
 import io.synod.acceptance.chaos.Disruption.Link;
+import io.synod.api.Durability;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -15,9 +15,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
-  private static final Set<Fault> ALL = EnumSet.allOf(Fault.class);
-  private static final Set<Fault> OF_ALL_NODES =
-      EnumSet.of(Fault.KILL_ALL, Fault.PAUSE_ALL, Fault.STOP_ALL, Fault.POWER_LOSS_ALL);
+  private static final Set<ChaosFault> ALL = EnumSet.allOf(ChaosFault.class);
+  private static final Set<ChaosFault> OF_ALL_NODES =
+      EnumSet.of(
+          ChaosFault.KILL_ALL,
+          ChaosFault.PAUSE_ALL,
+          ChaosFault.STOP_ALL,
+          ChaosFault.POWER_LOSS_ALL);
   private static final int SEEDS = 40;
   private static final int LEADER = 2;
 
@@ -30,7 +34,7 @@ class ScheduleTest {
   @Test
   void shouldKeepTheOrderWhenFaultsAreLeftOut() {
     final Schedule schedule = new Schedule(Topology.FIVE, 7);
-    final Set<Fault> some = EnumSet.range(Fault.PARTITION, Fault.FULL_DISK);
+    final Set<ChaosFault> some = EnumSet.range(ChaosFault.PARTITION, ChaosFault.FULL_DISK);
     assertEquals(
         schedule.order(ALL).stream().filter(some::contains).toList(), schedule.order(some));
   }
@@ -38,12 +42,12 @@ class ScheduleTest {
   @Test
   void shouldInjectEachFaultOnceIfItAppliesToTheTopology() {
     for (final Topology topology : Topology.values()) {
-      final List<Fault> expected = new ArrayList<>(ALL);
+      final List<ChaosFault> expected = new ArrayList<>(ALL);
       if (topology.durability != Durability.DURABLE) {
-        expected.remove(Fault.POWER_LOSS_ALL);
+        expected.remove(ChaosFault.POWER_LOSS_ALL);
       }
       if (topology.acceptors() != 3) {
-        expected.remove(Fault.MISSED_CHANGE);
+        expected.remove(ChaosFault.MISSED_CHANGE);
       }
       assertEquals(expected, new Schedule(topology, 1).order(ALL).stream().sorted().toList());
     }
@@ -52,7 +56,7 @@ class ScheduleTest {
   @Test
   void shouldExpectCommitsUnlessAllNodesFail() {
     for (final Topology topology : Topology.values()) {
-      for (final Fault fault : ALL) {
+      for (final ChaosFault fault : ALL) {
         for (final Disruption phase : phases(topology, fault)) {
           assertEquals(
               !OF_ALL_NODES.contains(fault), phase.leavesQuorum(topology), topology + " " + phase);
@@ -65,7 +69,8 @@ class ScheduleTest {
   @Test
   void shouldLeaveEveryCommittedVoteOnSomeHostWithPower() {
     for (final Topology topology : Topology.values()) {
-      for (final Fault fault : List.of(Fault.POWER_LOSS_NODE, Fault.POWER_LOSS_LEADER)) {
+      for (final ChaosFault fault :
+          List.of(ChaosFault.POWER_LOSS_NODE, ChaosFault.POWER_LOSS_LEADER)) {
         phases(topology, fault)
             .forEach(phase -> assertTrue(phase.hosts().size() < topology.phase2));
       }
@@ -74,11 +79,13 @@ class ScheduleTest {
 
   @Test
   void shouldTargetTheLeaderOnlyIfTheFaultSaysSo() {
-    phases(Topology.MIXED, Fault.KILL_LEADER).forEach(p -> assertTrue(p.hosts().contains(LEADER)));
-    phases(Topology.MIXED, Fault.KILL_NODE).forEach(p -> assertFalse(p.hosts().contains(LEADER)));
+    phases(Topology.MIXED, ChaosFault.KILL_LEADER)
+        .forEach(p -> assertTrue(p.hosts().contains(LEADER)));
+    phases(Topology.MIXED, ChaosFault.KILL_NODE)
+        .forEach(p -> assertFalse(p.hosts().contains(LEADER)));
     assertEquals(
         List.of(1, 3, 4, 5, 6),
-        phases(Topology.MIXED, Fault.KILL_NODE).stream()
+        phases(Topology.MIXED, ChaosFault.KILL_NODE).stream()
             .map(phase -> phase.hosts().get(0))
             .distinct()
             .sorted()
@@ -87,18 +94,18 @@ class ScheduleTest {
 
   @Test
   void shouldHangTheDiskOfTheLeaderOrOfAnyOtherNode() {
-    assertEquals(Set.of(1, 2, 3), targets(Topology.THREE, Fault.HUNG_DISK));
+    assertEquals(Set.of(1, 2, 3), targets(Topology.THREE, ChaosFault.HUNG_DISK));
   }
 
   @Test
   void shouldNarrowTheLinkOfAFollowerThatFetchesTheState() {
-    assertEquals(Set.of(1, 3, 6), targets(Topology.MIXED, Fault.NARROW_LINK));
+    assertEquals(Set.of(1, 3, 6), targets(Topology.MIXED, ChaosFault.NARROW_LINK));
   }
 
   @Test
   void shouldHideTheChangeFromAVoterThatDoesNotLead() {
-    assertEquals(Set.of(1, 3), targets(Topology.OBSERVER, Fault.MISSED_CHANGE));
-    for (final Disruption phase : phases(Topology.OBSERVER, Fault.MISSED_CHANGE)) {
+    assertEquals(Set.of(1, 3), targets(Topology.OBSERVER, ChaosFault.MISSED_CHANGE));
+    for (final Disruption phase : phases(Topology.OBSERVER, ChaosFault.MISSED_CHANGE)) {
       final int voter = phase.hosts().get(0);
       final List<Integer> senders = new ArrayList<>(Topology.OBSERVER.nodes());
       senders.addAll(Schedule.NEW_HOSTS);
@@ -108,7 +115,7 @@ class ScheduleTest {
 
   @Test
   void shouldNeverPartitionTheSecondWriter() {
-    for (final Fault fault : EnumSet.complementOf(EnumSet.of(Fault.PACKET_LOSS))) {
+    for (final ChaosFault fault : EnumSet.complementOf(EnumSet.of(ChaosFault.PACKET_LOSS))) {
       for (final Disruption phase : phases(Topology.FIVE, fault)) {
         for (final Link link : phase.links()) {
           assertFalse(link.from() == Schedule.SECOND_WRITER || link.to() == Schedule.SECOND_WRITER);
@@ -117,7 +124,7 @@ class ScheduleTest {
     }
   }
 
-  private static Set<Integer> targets(final Topology topology, final Fault fault) {
+  private static Set<Integer> targets(final Topology topology, final ChaosFault fault) {
     return phases(topology, fault).stream()
         .flatMap(phase -> phase.hosts().stream())
         .collect(Collectors.toSet());
@@ -128,7 +135,7 @@ class ScheduleTest {
     return schedule.order(ALL).stream().flatMap(f -> schedule.plan(f, LEADER).stream()).toList();
   }
 
-  private static List<Disruption> phases(final Topology topology, final Fault fault) {
+  private static List<Disruption> phases(final Topology topology, final ChaosFault fault) {
     final List<Disruption> phases = new ArrayList<>();
     for (int seed = 0; seed < SEEDS; seed++) {
       phases.addAll(new Schedule(topology, seed).plan(fault, LEADER));

@@ -1,8 +1,5 @@
 package io.synod.acceptance.project;
 
-import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -24,6 +21,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.Security;
 import java.text.Format;
@@ -42,6 +40,8 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -252,8 +252,11 @@ class ArchitectureTest {
   @Test
   void shouldBuildTheEngineWithoutOpsAndBench() throws IOException {
     final Path engine = MainCode.PROJECT.resolve("engine");
-    final Matcher module = Pattern.compile("<module>(?!bom)(.+)<").matcher(Files.readString(engine.resolve("pom.xml")));
-    final Pattern above = Pattern.compile(">synod-(acceptance|admin|archive|bench|cli|dist|kafka)<");
+    final Matcher module =
+        Pattern.compile("<module>(?!bom)(.+)<")
+            .matcher(Files.readString(engine.resolve("pom.xml")));
+    final Pattern above =
+        Pattern.compile(">synod-(acceptance|admin|archive|bench|cli|dist|kafka)<");
     while (module.find()) {
       final Path pom = engine.resolve(module.group(1)).resolve("pom.xml");
       assertFalse(above.matcher(Files.readString(pom)).find(), pom.toString());
@@ -262,8 +265,13 @@ class ArchitectureTest {
 
   @Test
   void shouldKeepTheNetworkOutOfTheProtocolCore() {
-    noClasses().that().resideInAPackage("io.synod.paxos..").should()
-        .dependOnClassesThat(resideInAPackage("io.synod.net..").and(DescribedPredicate.not(resideInAPackage("io.synod.net.loss"))))
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.paxos..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("io.synod.net..")
+                .and(DescribedPredicate.not(resideInAPackage("io.synod.net.loss"))))
         .check(CLASSES);
   }
 
@@ -310,7 +318,8 @@ class ArchitectureTest {
   void shouldNotReachIntoTheServerByReflection() {
     noClasses()
         .that()
-        .resideOutsideOfPackages("io.synod.server.internal.peers.transport", "io.synod.verification..")
+        .resideOutsideOfPackages(
+            "io.synod.server.internal.peers.transport", "io.synod.verification..")
         .and()
         .doNotHaveFullyQualifiedName("io.synod.examples.exchange.fix.FixConnection")
         .should()
@@ -372,9 +381,32 @@ class ArchitectureTest {
   /** A public package both uses its internal packages and declares types that they use. */
   @Test
   void shouldHaveNoCyclesBetweenInternalPackages() {
-    for (final String packages : List.of("server.internal.(*).(*)", "client.internal.(*)", "simulator.internal.(*)", "net.(*)", "cli.(*)", "bench.(*)", "verification.(*)", "acceptance.(*)")) {
+    for (final String packages :
+        List.of(
+            "server.internal.(*).(*)",
+            "client.internal.(*)",
+            "simulator.internal.(*)",
+            "net.(*)",
+            "cli.(*)",
+            "bench.(*)",
+            "verification.(*)",
+            "acceptance.(*)")) {
       slices().matching("io.synod." + packages + "..").should().beFreeOfCycles().check(CLASSES);
     }
+  }
+
+  @Test
+  void shouldGiveEveryClassItsOwnName() {
+    final Set<String> names = new HashSet<>();
+    assertEquals(
+        List.of(),
+        CLASSES.stream()
+            .filter(JavaClass::isTopLevelClass)
+            // SBE generates the same helper classes for every schema.
+            .filter(type -> !type.getPackageName().matches(".*[.]codec([.](?!frame).*)?"))
+            .map(JavaClass::getSimpleName)
+            .filter(name -> !name.equals("package-info") && !names.add(name))
+            .toList());
   }
 
   @Test

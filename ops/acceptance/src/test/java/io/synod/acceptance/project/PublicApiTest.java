@@ -1,12 +1,15 @@
 package io.synod.acceptance.project;
 
-import io.synod.verification.MainCode;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.synod.verification.MainCode;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -25,13 +28,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The public API consists of the packages of six libraries that have no "internal" in their names. */
+/**
+ * The public API consists of the packages of six libraries that have no "internal" in their names.
+ */
 class PublicApiTest {
   private static final Path LISTING = MainCode.PROJECT.resolve("engine/docs/reference/api.txt");
   private static final Pattern LIBRARY =
-      Pattern.compile(
-          "io[.]synod[.](admin|api|client|server|simulator|testkit)([.].*)?");
-  private static final String[] NOT_PUBLIC = {"io.synod..internal..", "io.synod.codec..", "io.synod.net..", "io.synod.paxos.."};
+      Pattern.compile("io[.]synod[.](admin|api|client|server|simulator|testkit)([.].*)?");
+
+  /** The journal's decoders are generated from a schema that any tailer may rely on. */
+  private static final DescribedPredicate<JavaClass> NOT_PUBLIC =
+      resideInAnyPackage(
+              "io.synod..internal..", "io.synod.codec..", "io.synod.net..", "io.synod.paxos..")
+          .and(resideOutsideOfPackage("io.synod.codec.journal"));
+
   private static final int MAX_TOP_LEVEL_TYPES = 63;
 
   private static final List<Class<?>> TYPES =
@@ -64,7 +74,8 @@ class PublicApiTest {
                 type ->
                     describe(type)
                         .lines()
-                        .filter(line -> line.matches(".*[.](internal|synod[.](codec|net|paxos))[.].*"))
+                        .filter(
+                            line -> line.matches(".*[.](internal|synod[.](codec|net|paxos))[.].*"))
                         .map(line -> type.getSimpleName() + ":" + line))
             .toList());
   }
@@ -81,8 +92,7 @@ class PublicApiTest {
         .that()
         .resideInAPackage("io.synod.examples..")
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(NOT_PUBLIC)
+        .dependOnClassesThat(NOT_PUBLIC)
         .check(MainCode.CLASSES);
   }
 
@@ -93,12 +103,12 @@ class PublicApiTest {
         .that()
         .haveNameNotMatching(".*Test([$].*)?")
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(NOT_PUBLIC)
+        .dependOnClassesThat(NOT_PUBLIC)
         .check(
             new ClassFileImporter()
                 .importPackages(
-                    "io.synod.examples.exchange.guide", "io.synod.examples.guide",
+                    "io.synod.examples.exchange.guide",
+                    "io.synod.examples.guide",
                     "io.synod.examples.quickstart",
                     "io.synod.examples.upgrade"));
   }

@@ -3,8 +3,8 @@ package io.synod.acceptance.system;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.cli.Synod;
 import io.synod.cli.JvmSetup;
+import io.synod.cli.Synod;
 import io.synod.server.ChildJvm;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;

@@ -12,16 +12,16 @@ import com.google.gson.JsonParser;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.synod.admin.SynodCollector;
 import io.synod.client.SynodClient;
-import io.synod.net.protocol.Endpoint;
-import io.synod.net.protocol.Greeting;
 import io.synod.examples.exchange.Venue;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Messages;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.protocol.Greeting;
 import io.synod.server.SynodNode;
-import io.synod.server.internal.clients.export.LogSubscriber;
+import io.synod.server.internal.clients.export.ExportClient;
 import io.synod.testkit.LocalCluster;
 import java.io.File;
 import java.io.IOException;
@@ -106,8 +106,8 @@ class PrometheusTest {
           call(client);
           commands.defineInstrument(Venue.SPEC);
           call(client);
-          try (LogSubscriber archiver =
-              new LogSubscriber(
+          try (ExportClient archiver =
+              new ExportClient(
                   List.of(Endpoint.parse(client.endpoints().get(0))),
                   Greeting.ANY_CLUSTER,
                   null,

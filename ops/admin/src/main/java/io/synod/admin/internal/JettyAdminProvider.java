@@ -1,9 +1,9 @@
 package io.synod.admin.internal;
 
-import io.synod.server.internal.observe.admin.AdminProvider;
-import io.synod.server.internal.observe.admin.AdminService;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.observe.admin.AdminProvider;
+import io.synod.server.internal.observe.admin.AdminService;
 
 /** The service through which synod-server finds this module and starts an {@link AdminServer}. */
 public final class JettyAdminProvider implements AdminProvider {
@@ -13,7 +13,7 @@ public final class JettyAdminProvider implements AdminProvider {
   }
 
   @Override
-  public AdminService start(final NodeConfig config, final NodeLogger log) {
-    return new AdminServer(AdminSettings.of(config), log::onAdminRequest, log::onWarning);
+  public AdminService start(final NodeConfig config, final NodeLogger logger) {
+    return new AdminServer(AdminSettings.of(config), logger::onAdminRequest, logger::onWarning);
   }
 }

@@ -3,8 +3,8 @@ package io.synod.admin.internal;
 import static org.eclipse.jetty.http.HttpStatus.BAD_GATEWAY_502;
 import static org.eclipse.jetty.http.HttpStatus.NOT_FOUND_404;
 
-import io.synod.net.socket.HostLookup;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.socket.HostLookup;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.observe.admin.AdminResponse;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.synod.server.compatibility;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.synod.client.SynodClient;
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.server.MembershipChange;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
@@ -78,7 +78,7 @@ class FixtureWriterTest {
       archive(Fixtures.STOPPED);
     }
     facts.put("certificateId", Samples.CERTIFIED.certificateId());
-    facts.put("formatVersion", ClusterTerms.HIGHEST_FORMAT_VERSION);
+    facts.put("formatVersion", AgreedSettings.HIGHEST_FORMAT_VERSION);
     write(Fixtures.FACTS, facts);
 
     Files.createDirectories(target);

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.NodeInternals;
-import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.node.startup.RestoredData;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ class FrozenFormatsTest {
       versions.add(fixtures.number("formatVersion"));
     }
     assertEquals(
-        ClusterTerms.HIGHEST_FORMAT_VERSION,
+        AgreedSettings.HIGHEST_FORMAT_VERSION,
         versions.size(),
         "add fixtures as CONTRIBUTING.md describes");
   }

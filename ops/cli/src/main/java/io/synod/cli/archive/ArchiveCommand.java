@@ -12,7 +12,7 @@ import io.synod.cli.ClusterOptions;
 import io.synod.cli.DurationConverter;
 import io.synod.cli.IdentityOption;
 import io.synod.cli.Json;
-import io.synod.cli.LogOptions;
+import io.synod.cli.LoggingOptions;
 import io.synod.cli.SnapshotVerifier;
 import io.synod.cli.StoreArguments;
 import io.synod.cli.TaskProgress;
@@ -65,8 +65,8 @@ public final class ArchiveCommand {
 
     @Mixin private ClusterOptions cluster;
     @Mixin private IdentityOption identity;
-    @Mixin private ClusterLogOptions source;
-    @Mixin private LogOptions logs;
+    @Mixin private ExportOptions source;
+    @Mixin private LoggingOptions logs;
     @Mixin private StoreArguments store;
 
     @Option(

@@ -10,7 +10,7 @@ import io.synod.cli.TaskProgress;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
 import io.synod.cli.members.SeedOptions;
-import io.synod.server.internal.clients.export.LogSubscriber;
+import io.synod.server.internal.clients.export.ExportClient;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.io.IOException;
@@ -52,7 +52,7 @@ public final class BackupCommand implements Callable<Integer> {
   private String location;
 
   @Mixin private SeedOptions seeds;
-  @Mixin private ClusterLogOptions cluster;
+  @Mixin private ExportOptions cluster;
   @Mixin private StoreArguments store;
 
   @Option(names = "--json", description = "Print one JSON object.")
@@ -62,15 +62,15 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     final boolean isStream = location.equals(Archive.STREAM);
     final PrintWriter err = spec.commandLine().getErr();
-    final Supplier<LogSubscriber> subscribers =
+    final Supplier<ExportClient> subscribers =
         cluster.subscribers(seeds.cluster(), seeds.identity(), err::println);
     final Path workDirectory = cluster.workDirectory();
     return Termination.guard(
         () -> {
           final Path file = Files.createTempFile(workDirectory, "synod-snapshot-", "");
           try (Backup backup = new Backup(location, store.options(), workDirectory);
-              LogSubscriber log = subscribers.get()) {
-            final LogSubscriber.Cluster source = log.cluster();
+              ExportClient log = subscribers.get()) {
+            final ExportClient.Cluster source = log.cluster();
             if (source.appliedThrough() == 0) {
               throw new UserException("the cluster has committed nothing yet, so it has no state");
             }

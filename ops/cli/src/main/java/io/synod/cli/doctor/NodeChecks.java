@@ -3,9 +3,9 @@ package io.synod.cli.doctor;
 import io.synod.api.Durability;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
-import io.synod.server.internal.observe.admin.AdminProvider;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.observe.admin.AdminProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -91,7 +91,7 @@ final class NodeChecks {
         idle(),
         datagrams(),
         driver(),
-        terms(),
+        agreed(),
         disks(),
         certificate(),
         adminApi());
@@ -176,7 +176,7 @@ final class NodeChecks {
             + " thread for cores, which delays every message");
   }
 
-  private Finding terms() {
+  private Finding agreed() {
     return Finding.of(
         "term.length=" + node.termLength(),
         node.termLength() <= MAX_TERM_LENGTH,

@@ -11,11 +11,11 @@ import io.synod.codec.log.EntryKind;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
+import io.synod.server.internal.replica.rsm.EntryHandler;
 import io.synod.server.internal.storage.journal.tools.JournalCorruption;
 import io.synod.server.internal.storage.journal.tools.JournalReader;
 import io.synod.server.internal.storage.journal.tools.JournalRecord;
 import io.synod.server.internal.storage.journal.tools.JournalVisitor;
-import io.synod.server.internal.replica.rsm.EntryHandler;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -199,11 +199,11 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
         change.members().stream().map(DumpCommand::describe).collect(Collectors.joining(",")));
     entry.put("phase1", change.quorums().phase1());
     entry.put("phase2", change.quorums().phase2());
-    entry.put("applicationVersion", change.terms().applicationVersion());
-    entry.put("formatVersion", change.terms().formatVersion());
-    entry.put("durability", Choice.word(change.terms().durability()));
-    entry.put("maxCommandLength", change.terms().maxCommandLength());
-    entry.put("leaseNs", change.terms().lease().durationNs());
+    entry.put("applicationVersion", change.agreed().applicationVersion());
+    entry.put("formatVersion", change.agreed().formatVersion());
+    entry.put("durability", Choice.word(change.agreed().durability()));
+    entry.put("maxCommandLength", change.agreed().maxCommandLength());
+    entry.put("leaseNs", change.agreed().lease().durationNs());
     commands.add(entry);
   }
 

@@ -109,7 +109,7 @@ public final class LatencyCommand implements Callable<Integer> {
     read(pollers);
     final LatencyRun run = new LatencyRun(startMs);
     final PrintWriter out = spec.commandLine().getOut();
-    try (IntervalLogs logs = hlog == null ? null : new IntervalLogs(hlog, startMs)) {
+    try (IntervalFiles logs = hlog == null ? null : new IntervalFiles(hlog, startMs)) {
       follow(pollers, run, logs);
     }
     out.print(json ? Json.text(StageResults.of(run)) : StageTable.of(run));
@@ -127,7 +127,7 @@ public final class LatencyCommand implements Callable<Integer> {
 
   /** Polls until the duration has passed or the user interrupts. */
   private void follow(
-      final List<LatencyPoller> pollers, final LatencyRun run, final IntervalLogs logs) {
+      final List<LatencyPoller> pollers, final LatencyRun run, final IntervalFiles logs) {
     final PrintWriter out = spec.commandLine().getOut();
     final boolean isLive = !json && Terminal.columns() > 0;
     final long startNs = System.nanoTime();

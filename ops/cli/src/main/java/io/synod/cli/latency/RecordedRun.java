@@ -33,7 +33,7 @@ record RecordedRun(
    * @throws UserException if the log cannot be read or holds no commits.
    */
   static RecordedRun read(final Path place) {
-    final Path file = Files.isDirectory(place) ? place.resolve(IntervalLogs.CLUSTER) : place;
+    final Path file = Files.isDirectory(place) ? place.resolve(IntervalFiles.CLUSTER) : place;
     FileProblem.checkReadable("run", file);
     final Map<String, Histogram> found = new TreeMap<>();
     final Map<String, List<LatencyRun.Sample>> samples = new TreeMap<>();

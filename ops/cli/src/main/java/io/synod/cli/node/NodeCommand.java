@@ -4,7 +4,7 @@ import io.synod.api.Application;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.JvmSetup;
-import io.synod.cli.LogOptions;
+import io.synod.cli.LoggingOptions;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
 import io.synod.server.NodeApplication;
@@ -12,11 +12,11 @@ import io.synod.server.SynodNode;
 import io.synod.server.common.NodeRemovedException;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.observe.health.Liveness;
 import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.node.host.Standby;
 import io.synod.server.internal.node.runtime.NativeLibraries;
 import io.synod.server.internal.node.runtime.NodeEvent;
+import io.synod.server.internal.observe.health.Liveness;
 import io.synod.server.internal.peers.transport.TransportException;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -54,7 +54,7 @@ public class NodeCommand implements Callable<Integer> {
 
   @Mixin private ApplicationOptions applications;
 
-  @Mixin private LogOptions logs;
+  @Mixin private LoggingOptions logs;
 
   @Option(
       names = "--join",

@@ -12,12 +12,12 @@ import io.synod.api.Application;
 import io.synod.cli.UserException;
 import io.synod.server.internal.node.config.ClusterMember;
 import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.storage.datadir.JournalException;
-import io.synod.server.internal.storage.datadir.StoredMembership;
 import io.synod.server.internal.node.host.Standby;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.startup.ClusterBootstrap;
 import io.synod.server.internal.node.startup.Discovery;
+import io.synod.server.internal.storage.datadir.JournalException;
+import io.synod.server.internal.storage.datadir.StoredMembership;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -94,8 +94,9 @@ public final class SupervisedSettings {
       }
     } catch (final IllegalArgumentException e) {
       // Settings that suit a running cluster need not describe a new one.
-      try (NodeLogger log = new NodeLogger()) {
-        log.onWarning("can join a cluster, but cannot take part in a bootstrap: " + e.getMessage());
+      try (NodeLogger logger = new NodeLogger()) {
+        logger.onWarning(
+            "can join a cluster, but cannot take part in a bootstrap: " + e.getMessage());
       }
       return later;
     }

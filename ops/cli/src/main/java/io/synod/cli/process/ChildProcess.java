@@ -1,7 +1,7 @@
 package io.synod.cli.process;
 
-import io.synod.cli.Synod;
 import io.synod.cli.JvmFlags;
+import io.synod.cli.Synod;
 import io.synod.cli.UserException;
 import io.synod.server.internal.node.config.EnvironmentSettings;
 import io.synod.server.internal.node.config.NodeSettings;

@@ -16,6 +16,9 @@ import io.synod.cli.TestJournal;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
+import io.synod.server.internal.replica.rsm.BatchBuilder;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.SessionTable;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import io.synod.server.internal.storage.journal.tools.JournalCorruption;
@@ -23,9 +26,6 @@ import io.synod.server.internal.storage.journal.tools.JournalReader;
 import io.synod.server.internal.storage.journal.tools.JournalRecord;
 import io.synod.server.internal.storage.journal.tools.JournalVisitor;
 import io.synod.server.internal.storage.journal.tools.UnsafeRecovery;
-import io.synod.server.internal.replica.rsm.BatchBuilder;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.SessionTable;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.IOException;
@@ -337,7 +337,7 @@ class JournalCommandTest {
             CHOSEN + 1,
             first.members(),
             first.quorums(),
-            first.terms().withApplicationVersion(2),
+            first.agreed().withApplicationVersion(2),
             0);
     final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(second));
     final BatchBuilder batch = new BatchBuilder(1024, 256);

@@ -13,18 +13,18 @@ import io.synod.archive.StoreOptions;
 import io.synod.cli.CommandRun;
 import io.synod.cli.SumMachine;
 import io.synod.cli.TestJournal;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Ballot;
-import io.synod.paxos.ClusterTerms;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
+import io.synod.server.internal.replica.rsm.BatchBuilder;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.SessionTable;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import io.synod.server.internal.storage.datadir.StoredMembership;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.RedoFile;
-import io.synod.server.internal.replica.rsm.BatchBuilder;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.SessionTable;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotSchedule;
@@ -221,10 +221,11 @@ class RestoreCommandTest {
   @Test
   void shouldKeepCertificatesRevoked() {
     final Configuration first =
-        Configuration.servers(1).withTerms(ClusterTerms.DEFAULT.withRevoked(List.of(7L)));
+        Configuration.servers(1)
+            .withAgreedSettings(AgreedSettings.DEFAULT.withRevoked(List.of(7L)));
     final Configuration second =
         first.next(
-            1, first.members(), first.quorums(), first.terms().withRevoked(List.of(7L, 8L)), 0);
+            1, first.members(), first.quorums(), first.agreed().withRevoked(List.of(7L, 8L)), 0);
     final byte[] change = ConfigurationCodec.encode(second);
     try (Archive inherited =
             Archive.create(temp + "/inherited", StoreOptions.DEFAULT, 5, "", first);
@@ -235,9 +236,9 @@ class RestoreCommandTest {
     }
 
     assertRestored(30, restore("inherited", "a"));
-    assertEquals(List.of(7L), identity("a").terms().revoked());
+    assertEquals(List.of(7L), identity("a").agreed().revoked());
     assertEquals("", restore("changed", "b").err());
-    assertEquals(List.of(7L, 8L), identity("b").terms().revoked());
+    assertEquals(List.of(7L, 8L), identity("b").agreed().revoked());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.synod.client.internal;
 
-import io.synod.net.socket.SocketStream;
 import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
@@ -8,6 +7,7 @@ import io.synod.client.internal.core.Connector;
 import io.synod.net.protocol.ByteStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
 import java.security.SecureRandom;
 import org.agrona.concurrent.SystemEpochNanoClock;

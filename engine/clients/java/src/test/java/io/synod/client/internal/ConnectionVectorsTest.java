@@ -1,10 +1,5 @@
 package io.synod.client.internal;
 
-import io.synod.net.protocol.BufferBudget;
-import io.synod.net.protocol.Greeting;
-import io.synod.net.protocol.MemoryStream;
-import io.synod.net.protocol.Service;
-import io.synod.net.protocol.FrameChannel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,11 +11,16 @@ import io.synod.client.internal.core.EgressHandler;
 import io.synod.client.internal.core.IngressPublisher;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.client.internal.feed.FeedNodes;
-import io.synod.net.protocol.Greeting.Status;
 import io.synod.codec.feed.RefusalCode;
 import io.synod.codec.frame.CommandEntry;
 import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
+import io.synod.net.protocol.BufferBudget;
+import io.synod.net.protocol.FrameChannel;
+import io.synod.net.protocol.Greeting;
+import io.synod.net.protocol.Greeting.Status;
+import io.synod.net.protocol.MemoryStream;
+import io.synod.net.protocol.Service;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeExampleTest {
-  private static final Path SETTINGS = Path.of(System.getProperty("synod.project"), "ops", "node.properties");
+  private static final Path SETTINGS =
+      Path.of(System.getProperty("synod.project"), "ops", "node.properties");
   private static final int PORT = 28_350;
 
   /** Runs the example as far as binding its port. Other tests cover a running node. */

@@ -1,7 +1,7 @@
 package io.synod.verification.disk;
 
-import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.simulator.internal.cluster.CrashSignal;
 import io.synod.simulator.internal.plan.SeededRandom;
 import java.io.IOException;

@@ -1,18 +1,18 @@
 package io.synod.verification.fuzz;
 
 import io.synod.client.internal.feed.FeedFuzzTarget;
-import io.synod.net.protocol.GreetingFuzzTarget;
 import io.synod.examples.exchange.ExchangeFuzzTarget;
+import io.synod.net.protocol.GreetingFuzzTarget;
 import io.synod.server.SettingsFuzzTarget;
-import io.synod.server.internal.peers.control.ControlFuzzTarget;
 import io.synod.server.internal.clients.feed.EventQueueFuzzTarget;
 import io.synod.server.internal.clients.frontend.EgressFuzzTarget;
 import io.synod.server.internal.clients.frontend.IngressFuzzTarget;
-import io.synod.server.internal.storage.journal.RecoveryFuzzTarget;
-import io.synod.server.internal.replica.rsm.BatchFuzzTarget;
-import io.synod.server.internal.storage.snapshot.SnapshotFuzzTarget;
+import io.synod.server.internal.peers.control.ControlFuzzTarget;
 import io.synod.server.internal.peers.transport.DatagramFuzzTarget;
 import io.synod.server.internal.peers.wire.PeerFuzzTarget;
+import io.synod.server.internal.replica.rsm.BatchFuzzTarget;
+import io.synod.server.internal.storage.journal.RecoveryFuzzTarget;
+import io.synod.server.internal.storage.snapshot.SnapshotFuzzTarget;
 import io.synod.test.FuzzTarget;
 import java.io.IOException;
 import java.nio.ByteBuffer;

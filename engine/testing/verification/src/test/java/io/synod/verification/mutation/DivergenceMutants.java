@@ -14,8 +14,7 @@ final class DivergenceMutants {
           mutant("no comparison after a start", "a node compares its state soon after it starts")
               .edit("HashSchedule", "isEnabled() ? from : NONE", "NONE")
               .failsTest(
-                  "paxos.DivergenceDetectorTest",
-                  "shouldCompareOnceAfterTheStartOfAnIdleCluster"),
+                  "paxos.DivergenceDetectorTest", "shouldCompareOnceAfterTheStartOfAnIdleCluster"),
           mutant("state hash reported for a later instance", "a state hash names its instance")
               .edit(
                   "DivergenceDetector",

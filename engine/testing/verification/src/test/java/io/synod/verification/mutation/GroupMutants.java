@@ -22,8 +22,7 @@ final class GroupMutants {
                   "RoleTransitions",
                   "isOutbid ? nowNs + candidate.syncAllowanceNs() : nowNs",
                   "nowNs")
-              .failsTest(
-                  "paxos.SlowDiskTest", "shouldGiveARivalTheTimeThatItsOwnFsyncTook"),
+              .failsTest("paxos.SlowDiskTest", "shouldGiveARivalTheTimeThatItsOwnFsyncTook"),
           mutant("claim passed on", "a node sends only confirmed configurations")
               .needs(Fault.FALSE_CLAIM)
               .edit(

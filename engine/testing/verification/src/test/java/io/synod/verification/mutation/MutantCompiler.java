@@ -29,7 +29,7 @@ import javax.tools.ToolProvider;
 final class MutantCompiler {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
   private static final List<String> PRODUCTION_MODULES =
-      List.of("codec", "engine/paxos", "engine/clients/java", "engine/server");
+      List.of("codec", "engine/net", "engine/paxos", "engine/clients/java", "engine/server");
   private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
   private static final Map<String, List<Path>> SOURCES = findSources();
 

@@ -84,7 +84,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               List.of("SnapshotManager", "SnapshotFetcher", "SnapshotServer", "LogCompactor"),
               Map.of(
                   "SnapshotManager.newest:",
-                  "only the log service calls it",
+                  "only the export service calls it",
                   "SnapshotManager.saveTo:",
                   "only the host calls it, after a divergence",
                   "SnapshotManager.onLoaded: LangUtil.rethrowUnchecked",

@@ -57,7 +57,7 @@ final class ReadMutants {
               .edit("Leader", "lease.doWork(progress);", "lease.doWork(progress, nowNs);"),
           mutant("lease without regard to drift", "clocks may run fast or slow within their bound")
               .needs(Fault.PARTITIONED_LEADER, Fault.CLOCK_DRIFT)
-              .edit("Lease", "terms.leaderNs()", "terms.durationNs()"),
+              .edit("Lease", "settings.leaderNs()", "settings.durationNs()"),
           mutant("lease confirmed by an earlier heartbeat", "a lease begins with its own heartbeat")
               .needs(Fault.PARTITIONED_LEADER)
               .edit(
@@ -66,7 +66,7 @@ final class ReadMutants {
               .needs(Fault.PARTITIONED_LEADER)
               .edit(
                   "Lease",
-                  "return isGranted && nowNs - fromNs < terms.leaderNs();",
+                  "return isGranted && nowNs - fromNs < settings.leaderNs();",
                   "return isGranted;"),
           mutant(
                   "lease read ignores reproposed values",
@@ -75,7 +75,7 @@ final class ReadMutants {
               .edit("ReplicaStatus", "appliedThrough() >= state.leader.readIndex() && ", ""),
           mutant("lease forgotten at a restart", "a restarted node honours a possible lease")
               .needs(Fault.PARTITIONED_LEADER)
-              .edit("LeaseGrant", "isGranted = terms.isOn();\n    fromNs", "fromNs"),
+              .edit("LeaseGrant", "isGranted = settings.isOn();\n    fromNs", "fromNs"),
           mutant("promise in spite of a lease", "a node that granted a lease does not promise")
               .edit("Acceptor", "leaseGrant.isGranted()", "false"),
           mutant(
@@ -109,7 +109,7 @@ final class ReadMutants {
                   "server.internal.replica.rsm.QueryApplierTest",
                   "shouldKeepEachPrincipalWhenQueriesWaitAndOvertakeEachOther"),
           mutant("lease grant shorter than the lease", "a lease grant lasts as long as the lease")
-              .edit("LeaseGrant", ">= terms.durationNs()", ">= terms.durationNs() / 4"));
+              .edit("LeaseGrant", ">= settings.durationNs()", ">= settings.durationNs() / 4"));
 
   private ReadMutants() {}
 }

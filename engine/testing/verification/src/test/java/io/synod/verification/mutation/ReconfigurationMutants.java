@@ -119,9 +119,9 @@ final class ReconfigurationMutants {
               .edit("ReplicaState", "successorAfter == configuration().instance() &&", "false &&")
               .caughtBy("did not campaign"),
           mutant(
-                  "lease terms of the old configuration kept",
+                  "lease settings of the old configuration kept",
                   "a grant lasts as long as its configuration says")
-              .edit("LeaseGrant", "terms = next;", ""),
+              .edit("LeaseGrant", "settings = next;", ""),
           mutant(
                   "configuration of an installed snapshot ignored",
                   "installing a snapshot enters its configuration")
@@ -282,9 +282,7 @@ final class ReconfigurationMutants {
                   "shouldNotVouchForASealThatCouldNotBeSynced"),
           mutant("address retired for ever", "an address is believed again when a member has it")
               .edit("Configuration", "hashes(sorted).noneMatch(hash::equals)", "true")
-              .failsTest(
-                  "paxos.ConfigurationTest",
-                  "shouldRetireAnAddressUntilAMemberHasItAgain"),
+              .failsTest("paxos.ConfigurationTest", "shouldRetireAnAddressUntilAMemberHasItAgain"),
           mutant("seal not synced", "a seal is on disk before the node takes its new roles")
               .edit(
                   "SlottedFile",

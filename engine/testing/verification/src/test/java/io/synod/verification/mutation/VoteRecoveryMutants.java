@@ -34,8 +34,7 @@ final class VoteRecoveryMutants {
           mutant(
                   "recovery ended by a leader that still reproposes",
                   "a leader reproposes before it ends a recovery")
-              .failsTest(
-                  "paxos.VoteRecoveryTest", "shouldListIncarnationsOnlyAfterReproposing")
+              .failsTest("paxos.VoteRecoveryTest", "shouldListIncarnationsOnlyAfterReproposing")
               .edit(
                   "Leader",
                   "isReproposing && !hasProposedChange() ? PeerSender.NO_INCARNATIONS"

@@ -255,7 +255,7 @@ final class RecordedRun {
             replica.status().appliedThrough() + 1,
             members,
             quorums,
-            now.terms(),
+            now.agreed(),
             replica.status().ballot()),
         successor);
     recorder.observe();

@@ -1,6 +1,5 @@
 package io.synod.client.internal.core;
 
-import io.synod.net.protocol.NodeAddress;
 import io.synod.codec.client.ClusterDecoder;
 import io.synod.codec.client.ConnectedDecoder;
 import io.synod.codec.client.KeepAliveAckDecoder;
@@ -13,6 +12,7 @@ import io.synod.codec.client.ReplyDecoder;
 import io.synod.codec.client.ReplyKind;
 import io.synod.codec.frame.ClientFrame;
 import io.synod.codec.frame.ReplyBuilder;
+import io.synod.net.protocol.NodeAddress;
 import java.util.List;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;

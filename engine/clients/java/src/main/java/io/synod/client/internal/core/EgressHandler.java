@@ -1,8 +1,8 @@
 package io.synod.client.internal.core;
 
-import io.synod.net.protocol.NodeAddress;
 import io.synod.codec.client.RejectCode;
 import io.synod.codec.client.ReplyKind;
+import io.synod.net.protocol.NodeAddress;
 import java.util.List;
 import org.agrona.DirectBuffer;
 

@@ -1,7 +1,6 @@
 package io.synod.client.internal.core;
 
 import io.synod.api.ReadConsistency;
-import io.synod.net.protocol.FrameChannel;
 import io.synod.codec.client.AuthenticateEncoder;
 import io.synod.codec.client.CommandsEncoder;
 import io.synod.codec.client.ConnectEncoder;
@@ -11,6 +10,7 @@ import io.synod.codec.client.MessageHeaderEncoder;
 import io.synod.codec.client.QueriesEncoder;
 import io.synod.codec.client.QueryConsistency;
 import io.synod.codec.frame.CommandEntry;
+import io.synod.net.protocol.FrameChannel;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

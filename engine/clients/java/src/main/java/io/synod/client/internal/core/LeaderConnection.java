@@ -1,11 +1,11 @@
 package io.synod.client.internal.core;
 
+import io.synod.codec.client.RejectCode;
+import io.synod.codec.client.ReplyKind;
 import io.synod.net.protocol.BufferBudget;
 import io.synod.net.protocol.ByteStream;
 import io.synod.net.protocol.FrameChannel;
 import io.synod.net.protocol.NodeAddress;
-import io.synod.codec.client.RejectCode;
-import io.synod.codec.client.ReplyKind;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

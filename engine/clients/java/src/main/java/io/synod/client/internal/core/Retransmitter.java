@@ -1,8 +1,8 @@
 package io.synod.client.internal.core;
 
-import io.synod.net.protocol.FrameChannel;
 import io.synod.codec.frame.ClientFrame;
 import io.synod.net.loss.ProbeTimer;
+import io.synod.net.protocol.FrameChannel;
 
 /**
  * Sends in-flight commands or queries in order, as many in each message as fit. After every new

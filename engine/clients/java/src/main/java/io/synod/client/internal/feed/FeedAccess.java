@@ -1,7 +1,7 @@
 package io.synod.client.internal.feed;
 
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.socket.SocketStream;
 import java.util.function.BiFunction;
 
 /**

@@ -2,17 +2,17 @@ package io.synod.client.internal.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.synod.net.socket.SocketStream;
-import io.synod.net.protocol.BufferBudget;
-import io.synod.net.protocol.Endpoint;
-import io.synod.net.protocol.FrameChannel;
-import io.synod.net.protocol.Greeting;
 import io.synod.codec.feed.EventDecoder;
 import io.synod.codec.feed.MembersDecoder;
 import io.synod.codec.feed.PositionDecoder;
 import io.synod.codec.feed.RefusalCode;
 import io.synod.codec.feed.RefusalDecoder;
 import io.synod.codec.frame.FeedFrame;
+import io.synod.net.protocol.BufferBudget;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.protocol.FrameChannel;
+import io.synod.net.protocol.Greeting;
+import io.synod.net.socket.SocketStream;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;

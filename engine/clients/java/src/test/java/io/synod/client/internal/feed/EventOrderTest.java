@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.net.socket.SocketStream;
-import io.synod.net.protocol.Greeting;
-import io.synod.net.protocol.Service;
 import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
+import io.synod.net.protocol.Greeting;
+import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

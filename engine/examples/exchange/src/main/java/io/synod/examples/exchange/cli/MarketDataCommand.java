@@ -1,9 +1,9 @@
 package io.synod.examples.exchange.cli;
 
+import io.synod.examples.exchange.itch.GlimpseServer;
 import io.synod.examples.exchange.itch.Network;
 import io.synod.examples.exchange.itch.Publisher;
 import io.synod.examples.exchange.itch.RequestServer;
-import io.synod.examples.exchange.itch.SnapshotServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -93,22 +93,22 @@ final class MarketDataCommand implements Callable<Integer> {
     if (ttl < 0 || ttl > 255 || maxRate < 1) {
       throw new IllegalArgumentException("--ttl must be from 0 to 255, and --max-rate positive");
     }
-    final Consumer<String> log = spec.commandLine().getErr()::println;
+    final Consumer<String> logger = spec.commandLine().getErr()::println;
     final List<Network> networks = allowed.stream().map(Network::parse).toList();
     final List<InetSocketAddress> to = destinations.stream().map(text -> parse(text)).toList();
     try (DatagramChannel live = DatagramChannel.open();
         DatagramChannel requests = DatagramChannel.open();
         ServerSocketChannel snapshots = ServerSocketChannel.open();
-        Publisher publisher = new Publisher(cluster.context(), session, live, to, log)) {
+        Publisher publisher = new Publisher(cluster.context(), session, live, to, logger)) {
       configure(live, requests, snapshots);
       final Thread server =
           new Thread(
-              new RequestServer(cluster.context(), session, requests, networks, maxRate, log),
+              new RequestServer(cluster.context(), session, requests, networks, maxRate, logger),
               "mold-requests");
       final Thread glimpse =
           new Thread(
-              new SnapshotServer(
-                  cluster::context, session, snapshots, networks, SNAPSHOT_TIMEOUT, log),
+              new GlimpseServer(
+                  cluster::context, session, snapshots, networks, SNAPSHOT_TIMEOUT, logger),
               "glimpse");
       server.start();
       glimpse.start();

@@ -21,7 +21,7 @@ public final class Account {
 
   final int index;
   final OrderStore orders = new OrderStore();
-  final ReportLog reports = new ReportLog();
+  final ReportRing reports = new ReportRing();
   final UnreportedFills unreported = new UnreportedFills();
   final Budget sweepBudget = new Budget(Budget.MATCHES);
 

@@ -154,7 +154,7 @@ public final class Book {
 
   private void addQuantity(final Order order, final int level, final long shares) {
     quantities[level] += shares;
-    hash += shares * (Hash.mix(Hash.mix(0, order.reference), order.price) | 1);
+    hash += shares * (ExchangeHash.mix(ExchangeHash.mix(0, order.reference), order.price) | 1);
   }
 
   private void openLevel(final Side side, final int level) {

@@ -103,7 +103,7 @@ final class Queries {
     if (account == null) {
       return fail(Reason.UNKNOWN_ACCOUNT);
     }
-    final ReportLog log = account.reports;
+    final ReportRing log = account.reports;
     final long from = Math.max(query.fromSequence(), log.firstSequence());
     final int count =
         (int) Math.max(0, Math.min(log.lastSequence() + 1 - from, Messages.MAX_REPORTS_PER_QUERY));

@@ -94,7 +94,7 @@ final class Reporter {
       final Order order,
       final ClientOrderId id,
       final ClientOrderId origId) {
-    final ReportLog log = account.reports;
+    final ReportRing log = account.reports;
     encoder.wrapAndApplyHeader(log.buffer(), log.claim(), header).sequence(log.lastSequence() + 1);
     return encode(order, id, origId, context.clusterTimeNs());
   }

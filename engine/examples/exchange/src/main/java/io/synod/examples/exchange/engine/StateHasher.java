@@ -1,6 +1,6 @@
 package io.synod.examples.exchange.engine;
 
-import static io.synod.examples.exchange.engine.Hash.mix;
+import static io.synod.examples.exchange.engine.ExchangeHash.mix;
 
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.InstrumentSpec;

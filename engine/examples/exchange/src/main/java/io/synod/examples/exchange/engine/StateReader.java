@@ -150,7 +150,7 @@ final class StateReader {
     budget.used = (int) get();
   }
 
-  private void readReports(final ReportLog log) {
+  private void readReports(final ReportRing log) {
     log.restore(get(), get(), get());
     for (long sequence = log.firstSequence(); sequence <= log.lastSequence(); sequence++) {
       input.read(log.buffer(), log.offset(sequence), Messages.REPORT_LENGTH);

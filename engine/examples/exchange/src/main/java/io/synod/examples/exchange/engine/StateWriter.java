@@ -100,7 +100,7 @@ final class StateWriter {
     return put(budget.instance).put(budget.used);
   }
 
-  private void writeReports(final ReportLog log) {
+  private void writeReports(final ReportRing log) {
     put(log.firstSequence()).put(log.lastSequence()).put(log.digest());
     for (long sequence = log.firstSequence(); sequence <= log.lastSequence(); sequence++) {
       output.write(log.buffer(), log.offset(sequence), Messages.REPORT_LENGTH);

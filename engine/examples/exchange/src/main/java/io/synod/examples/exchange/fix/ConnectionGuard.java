@@ -51,7 +51,7 @@ final class ConnectionGuard extends IoFilterAdapter {
 
   private final Map<String, FixSession> sessions;
   private final Map<InetAddress, Set<IoSession>> anonymous = new LinkedHashMap<>();
-  private final LimitedLog log = new LimitedLog();
+  private final LimitedLogger logger = new LimitedLogger();
   private int anonymousCount;
 
   private static final class Peer {
@@ -204,7 +204,7 @@ final class ConnectionGuard extends IoFilterAdapter {
     if (connection != null) {
       connection.refuseInput(reason);
     } else if (!socket.isClosing()) {
-      log.warn("Closing the connection from " + socket.getRemoteAddress(), reason);
+      logger.warn("Closing the connection from " + socket.getRemoteAddress(), reason);
       socket.closeNow();
     }
   }

@@ -36,7 +36,7 @@ final class FixSession implements Log {
   final SessionOptions options;
   final SessionStore store;
   private final Supplier<ClientContext> cluster;
-  private final LimitedLog log = new LimitedLog();
+  private final LimitedLogger logger = new LimitedLogger();
   private final ThreadPoolExecutor executor;
   private FixConnection latest;
   private long nextLogonNs = System.nanoTime();
@@ -134,13 +134,13 @@ final class FixSession implements Log {
 
   @Override
   public void onErrorEvent(final String text) {
-    log.warn(id.getTargetCompID(), text);
+    logger.warn(id.getTargetCompID(), text);
   }
 
   @Override
   public void onEvent(final String text) {
     if (LOG.isDebugEnabled()) {
-      LOG.debug("{}: {}", id.getTargetCompID(), LimitedLog.redact(text));
+      LOG.debug("{}: {}", id.getTargetCompID(), LimitedLogger.redact(text));
     }
   }
 

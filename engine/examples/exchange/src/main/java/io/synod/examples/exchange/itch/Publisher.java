@@ -31,18 +31,18 @@ public final class Publisher implements AutoCloseable {
    * @param session 1 to 10 letters or digits, the same for all servers of the cluster.
    * @param channel sends the packets. The caller sets its multicast options and closes it.
    * @param destinations the multicast groups or subscribers.
-   * @param log receives warnings.
+   * @param logger receives warnings.
    */
   public Publisher(
       final ClientContext cluster,
       final String session,
       final DatagramChannel channel,
       final List<InetSocketAddress> destinations,
-      final Consumer<String> log) {
+      final Consumer<String> logger) {
     packet = new MoldPacket(session);
     this.channel = channel;
     this.destinations = List.copyOf(destinations);
-    warnings = new Warnings(log);
+    warnings = new Warnings(logger);
     feed = FeedSubscriber.connect(cluster, FeedSubscriber.NOW, new Listener());
     sentNs = System.nanoTime() - HEARTBEAT_NS;
   }

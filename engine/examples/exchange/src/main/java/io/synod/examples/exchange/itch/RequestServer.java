@@ -58,7 +58,7 @@ public final class RequestServer implements Runnable {
    * @param channel a bound channel in blocking mode. Closing it ends {@link #run}.
    * @param subscribers the networks whose requests are answered.
    * @param maxRate the largest number of requests per second from one address.
-   * @param log receives warnings.
+   * @param logger receives warnings.
    */
   public RequestServer(
       final ClientContext cluster,
@@ -66,13 +66,13 @@ public final class RequestServer implements Runnable {
       final DatagramChannel channel,
       final List<Network> subscribers,
       final int maxRate,
-      final Consumer<String> log) {
+      final Consumer<String> logger) {
     response = new MoldPacket(session);
     reader = FeedReader.create(cluster);
     this.channel = channel;
     this.subscribers = List.copyOf(subscribers);
     this.maxRate = maxRate;
-    warnings = new Warnings(log);
+    warnings = new Warnings(logger);
   }
 
   /** Answers requests until the channel is closed or the thread is interrupted. */

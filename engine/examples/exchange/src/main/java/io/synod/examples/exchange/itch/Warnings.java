@@ -7,17 +7,17 @@ import java.util.function.Consumer;
 final class Warnings {
   private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-  private final Consumer<String> log;
+  private final Consumer<String> logger;
   private long warnedNs = System.nanoTime() - INTERVAL_NS;
 
-  Warnings(final Consumer<String> log) {
-    this.log = log;
+  Warnings(final Consumer<String> logger) {
+    this.logger = logger;
   }
 
   void warn(final String warning) {
     if (System.nanoTime() - warnedNs >= INTERVAL_NS) {
       warnedNs = System.nanoTime();
-      log.accept(warning);
+      logger.accept(warning);
     }
   }
 }

@@ -150,7 +150,7 @@ class FixLoadTest {
       System.setErr(original);
     }
     final long lines = log.toString(UTF_8).lines().filter(line -> line.contains("Reject")).count();
-    assertTrue(lines >= LimitedLog.LINES_PER_PERIOD && lines < 1000, "lines=" + lines);
+    assertTrue(lines >= LimitedLogger.LINES_PER_PERIOD && lines < 1000, "lines=" + lines);
   }
 
   /** The input exceeds the gateway's queues, so it has to suspend and resume reading. */

@@ -514,7 +514,7 @@ class MarketDataTest {
     final ServerSocketChannel channel = ServerSocketChannel.open().bind(loopback());
     final Thread thread =
         new Thread(
-            new SnapshotServer(
+            new GlimpseServer(
                 cluster::clientContext,
                 SESSION,
                 channel,

@@ -4,8 +4,8 @@ import io.synod.server.internal.peers.control.ControlMessage.Description;
 import org.agrona.DirectBuffer;
 
 /**
- * The messages of the log service, which {@code export.xml} describes. A buffer in a message is a
- * view, and is valid only until its connection receives the next message.
+ * The messages of the export service, which {@code export.xml} describes. A buffer in a message is
+ * a view, and is valid only until its connection receives the next message.
  */
 public sealed interface ExportMessage {
   record ExportRefusal(String reason) implements ExportMessage {}

@@ -1,16 +1,16 @@
 package io.synod.server.internal.clients.export;
 
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.peers.control.ControlMessage.Description;
 import io.synod.server.internal.clients.export.ExportMessage.ArchiveReport;
 import io.synod.server.internal.clients.export.ExportMessage.ExportStatus;
 import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.peers.control.ControlMessage.Description;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
@@ -65,10 +65,10 @@ final class MemberWatch implements AutoCloseable {
     }
 
     /** Opens a connection, on which the node's status has been received. */
-    LogConnection connect() throws IOException {
-      final LogConnection connection =
-          new LogConnection(
-              SocketStream.connect(routes.get(route), Service.LOG, id, clusterId, tls),
+    ExportConnection connect() throws IOException {
+      final ExportConnection connection =
+          new ExportConnection(
+              SocketStream.connect(routes.get(route), Service.EXPORT, id, clusterId, tls),
               MAX_FRAME_LENGTH);
       try {
         connection.awaitStatus(ANSWER_TIMEOUT_NS);
@@ -91,7 +91,7 @@ final class MemberWatch implements AutoCloseable {
     private void run() {
       while (!isDropped) {
         if (!isSeed() || members().allMatch(node -> node.isTried && node.status == null)) {
-          try (LogConnection connection = connect()) {
+          try (ExportConnection connection = connect()) {
             exchange(connection);
           } catch (final IOException e) {
             status = null;
@@ -100,12 +100,12 @@ final class MemberWatch implements AutoCloseable {
             isTried = isTried || route == 0;
           }
         }
-        LockSupport.parkNanos(route == 0 && !isDropped ? LogConnection.HEARTBEAT_NS : 0);
+        LockSupport.parkNanos(route == 0 && !isDropped ? ExportConnection.HEARTBEAT_NS : 0);
       }
     }
 
     /** Sends the last report once more after the node is dropped. */
-    private void exchange(final LogConnection connection) throws IOException {
+    private void exchange(final ExportConnection connection) throws IOException {
       boolean isLast = false;
       while (true) {
         final ExportStatus received = connection.status();
@@ -116,7 +116,7 @@ final class MemberWatch implements AutoCloseable {
         if (isSeed() || isLast) {
           return;
         }
-        LockSupport.parkNanos(isDropped ? 0 : LogConnection.HEARTBEAT_NS);
+        LockSupport.parkNanos(isDropped ? 0 : ExportConnection.HEARTBEAT_NS);
         isLast = isDropped;
         connection.send(report);
         connection.awaitStatus(ANSWER_TIMEOUT_NS);

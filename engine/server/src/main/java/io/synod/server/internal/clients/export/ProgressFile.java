@@ -1,8 +1,8 @@
 package io.synod.server.internal.clients.export;
 
-import io.synod.server.internal.replica.group.ArchiveProgress;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.replica.group.ArchiveProgress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ public final class ProgressFile implements AutoCloseable {
   private final Path file;
   private final ArchiveProgress progress;
   private final long maxLagMs;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private ThreadWorker thread;
   private byte[] saved = {};
   private volatile boolean isClosed;
@@ -41,10 +41,10 @@ public final class ProgressFile implements AutoCloseable {
       final Path dataDirectory,
       final ArchiveProgress progress,
       final long maxLagMs,
-      final ErrorLog log) {
+      final ErrorLogger logger) {
     this.progress = progress;
     this.maxLagMs = maxLagMs;
-    this.log = log;
+    this.logger = logger;
     file = dataDirectory.resolve(NAME);
     try {
       if (maxLagMs == 0) {
@@ -128,7 +128,7 @@ public final class ProgressFile implements AutoCloseable {
   }
 
   private void warn(final IOException cause) {
-    log.onWarning(
+    logger.onWarning(
         "cannot use " + file + " (" + cause + "), so a restart may hide the archive's lag");
   }
 }

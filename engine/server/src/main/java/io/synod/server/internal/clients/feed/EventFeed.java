@@ -4,17 +4,17 @@ import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
 import io.synod.client.internal.feed.FeedAccess;
 import io.synod.client.internal.feed.FeedNodes;
-import io.synod.net.protocol.Service;
 import io.synod.codec.frame.EventMessage;
-import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
+import io.synod.net.protocol.Service;
 import io.synod.server.internal.clients.feed.EventQueue.OutOfSpaceException;
 import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.SideFunction;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.EventSink;
-import io.synod.server.internal.node.runtime.ErrorLog;
-import io.synod.server.internal.node.runtime.SideFunction;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class EventFeed implements AutoCloseable {
   private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
   private static final long MAX_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final EventMessage message = new EventMessage();
   private final EventBuffer buffer;
   private final Listener listener;
@@ -74,14 +74,14 @@ public final class EventFeed implements AutoCloseable {
   /**
    * Opens the queue and starts the feed's thread, or does so later if that is not possible now.
    *
-   * @param log receives warnings and errors.
+   * @param logger receives warnings and errors.
    */
   public EventFeed(
       final FeedSettings settings,
       final Listener listener,
       final FeedAdmission admission,
-      final ErrorLog log) {
-    this(settings, listener, admission, FreeSpaceProbe.SYSTEM, log);
+      final ErrorLogger logger) {
+    this(settings, listener, admission, FreeSpaceProbe.SYSTEM, logger);
   }
 
   EventFeed(
@@ -89,8 +89,8 @@ public final class EventFeed implements AutoCloseable {
       final Listener listener,
       final FeedAdmission admission,
       final FreeSpaceProbe freeSpace,
-      final ErrorLog log) {
-    this.log = log;
+      final ErrorLogger logger) {
+    this.logger = logger;
     this.listener = listener;
     this.admission = admission;
     sources =
@@ -100,13 +100,14 @@ public final class EventFeed implements AutoCloseable {
     requests = new EventRequests(sources);
     buffer = new EventBuffer(this::lacks);
     members = settings.members();
-    storage = new SideFunction("its event feed", () -> open(settings, freeSpace), log::onWarning);
+    storage =
+        new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
   }
 
   /** Until this succeeds, the buffer keeps the first events, and later ones must be fetched. */
   private void open(final FeedSettings settings, final FreeSpaceProbe freeSpace) {
     try {
-      queue = new EventQueue(settings, freeSpace, log::onWarning);
+      queue = new EventQueue(settings, freeSpace, logger::onWarning);
     } catch (final RuntimeException e) {
       buffer.longestWait(0);
       throw new IllegalStateException(
@@ -118,7 +119,13 @@ public final class EventFeed implements AutoCloseable {
     try {
       server =
           new FeedServer(
-              listener, admission, settings.connectionLimit(), queue, opened, () -> members, log);
+              listener,
+              admission,
+              settings.connectionLimit(),
+              queue,
+              opened,
+              () -> members,
+              logger);
     } catch (final IOException e) {
       queue.close();
       throw new IllegalStateException(e.getMessage() + "; raise the limit on open files", e);
@@ -201,7 +208,7 @@ public final class EventFeed implements AutoCloseable {
     } catch (final RuntimeException | Error e) {
       problem =
           "the event feed stores no more events until the node is restarted: " + e.getMessage();
-      log.onError(problem, e);
+      logger.onError(problem, e);
     }
     buffer.longestWait(0);
   }
@@ -254,7 +261,7 @@ public final class EventFeed implements AutoCloseable {
     if (!isWaitingForSpace) {
       isWaitingForSpace = true;
       problem = "the event feed is paused: " + e.getMessage();
-      log.onWarning(problem);
+      logger.onWarning(problem);
     }
   }
 
@@ -288,7 +295,7 @@ public final class EventFeed implements AutoCloseable {
 
     @Override
     public void onLost(final long from, final long through) {
-      log.onWarning(
+      logger.onWarning(
           "the event feed lacks the events "
               + from
               + " to "

@@ -3,7 +3,7 @@ package io.synod.server.internal.clients.feed;
 import io.synod.api.Authoriser;
 import io.synod.net.protocol.ClientName;
 import io.synod.net.tls.Identity;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -20,7 +20,7 @@ public final class FeedAdmission {
 
   private final Authoriser authoriser;
   private final Predicate<Identity> isAccepted;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final Queue<Runnable> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
 
   /** Spares the node's thread the queue's lock. */
@@ -33,10 +33,10 @@ public final class FeedAdmission {
    * @param isAccepted false for a revoked certificate or a removed member. Any thread may call it.
    */
   public FeedAdmission(
-      final Authoriser authoriser, final Predicate<Identity> isAccepted, final ErrorLog log) {
+      final Authoriser authoriser, final Predicate<Identity> isAccepted, final ErrorLogger logger) {
     this.authoriser = authoriser;
     this.isAccepted = isAccepted;
-    this.log = log;
+    this.logger = logger;
   }
 
   /** Makes at most one decision. Only the node's thread may call this. */
@@ -98,7 +98,7 @@ public final class FeedAdmission {
           authoriser.rejectionReason(
               Authoriser.Operation.FEED, principal, new UnsafeBuffer(new byte[0]), 0, 0));
     } catch (final RuntimeException e) {
-      log.onWarning("rejected a subscriber, because the authoriser threw " + e);
+      logger.onWarning("rejected a subscriber, because the authoriser threw " + e);
       return Optional.of("the node's authoriser failed; see the node's log");
     }
   }

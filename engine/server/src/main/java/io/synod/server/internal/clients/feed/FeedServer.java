@@ -2,17 +2,17 @@ package io.synod.server.internal.clients.feed;
 
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.FeedNodes;
-import io.synod.net.socket.SocketStream;
-import io.synod.net.protocol.ClientName;
-import io.synod.net.protocol.FrameChannel;
-import io.synod.net.protocol.Service;
 import io.synod.codec.feed.RefusalCode;
 import io.synod.codec.feed.RequestDecoder;
 import io.synod.codec.frame.FeedFrame;
+import io.synod.net.protocol.ClientName;
+import io.synod.net.protocol.FrameChannel;
+import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.clients.feed.Subscriber.State;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.clients.listener.SelectorLoop;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.FairShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ final class FeedServer extends SelectorLoop {
   private final FeedAdmission admission;
   private final EventOrder order;
   private final Supplier<FeedMembers> members;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final int limit;
   private final EventPage live;
   private final EventPage history;
@@ -75,15 +75,15 @@ final class FeedServer extends SelectorLoop {
       final EventQueue queue,
       final EventOrder order,
       final Supplier<FeedMembers> members,
-      final ErrorLog log)
+      final ErrorLogger logger)
       throws IOException {
-    super("synod-feed-server", log);
+    super("synod-feed-server", logger);
     this.listener = listener;
     this.admission = admission;
     this.limit = limit;
     this.order = order;
     this.members = members;
-    this.log = log;
+    this.logger = logger;
     live = new EventPage(queue);
     history = new EventPage(queue);
   }
@@ -329,7 +329,7 @@ final class FeedServer extends SelectorLoop {
       }
     } catch (final IllegalStateException e) {
       refuse(subscriber, RefusalCode.UNAVAILABLE, "the node cannot read its events; see its log");
-      log.onWarning(e.getMessage());
+      logger.onWarning(e.getMessage());
       return;
     }
     subscriber.pageEnd = subscriber.pageEnd == 0 ? page.end() : subscriber.pageEnd;
@@ -378,7 +378,7 @@ final class FeedServer extends SelectorLoop {
           reason
               .substring(0, Math.min(reason.length(), MAX_REASON_LENGTH))
               .replaceAll("\\p{Cntrl}", "?");
-      log.onWarning(
+      logger.onWarning(
           "refused a subscriber of the event feed at "
               + subscriber.stream.remoteHost()
               + ": "

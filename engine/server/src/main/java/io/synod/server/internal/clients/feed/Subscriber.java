@@ -1,9 +1,9 @@
 package io.synod.server.internal.clients.feed;
 
-import io.synod.net.socket.SocketStream;
+import io.synod.codec.frame.FeedFrame;
 import io.synod.net.protocol.BufferBudget;
 import io.synod.net.protocol.FrameChannel;
-import io.synod.codec.frame.FeedFrame;
+import io.synod.net.socket.SocketStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

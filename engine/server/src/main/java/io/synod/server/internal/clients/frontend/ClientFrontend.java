@@ -1,9 +1,9 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.net.protocol.ByteStream;
 import io.synod.codec.client.Durability;
 import io.synod.codec.client.RejectCode;
-import io.synod.paxos.ClusterTerms;
+import io.synod.net.protocol.ByteStream;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.observe.latency.CommitTracer;
 import io.synod.server.internal.replica.rsm.CommandApplier;
@@ -218,12 +218,13 @@ public final class ClientFrontend implements AutoCloseable {
   }
 
   /**
-   * Adopts the terms of the effective configuration. A change ends the leadership, so clients with
-   * a session are admitted again and learn the new terms.
+   * Adopts the settings of the effective configuration. A change ends the leadership, so clients
+   * with a session are admitted again and learn the new settings.
    */
-  public void onTerms(final ClusterTerms terms) {
-    control.onTerms(terms.maxCommandLength(), Durability.valueOf(terms.durability().name()));
-    ingress.maxCommandLength(terms.maxCommandLength());
+  public void onAgreedSettings(final AgreedSettings agreed) {
+    control.onAgreedSettings(
+        agreed.maxCommandLength(), Durability.valueOf(agreed.durability().name()));
+    ingress.maxCommandLength(agreed.maxCommandLength());
   }
 
   /** Starts to admit clients with sessions. */

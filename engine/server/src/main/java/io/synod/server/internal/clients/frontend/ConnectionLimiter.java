@@ -1,7 +1,7 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.net.protocol.ByteQueue;
 import io.synod.codec.client.RejectCode;
+import io.synod.net.protocol.ByteQueue;
 import io.synod.server.internal.clients.frontend.ClientConnection.State;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

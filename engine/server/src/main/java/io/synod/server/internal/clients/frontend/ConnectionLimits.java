@@ -1,7 +1,7 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.net.protocol.ClientName;
 import io.synod.codec.frame.ClientFrame;
+import io.synod.net.protocol.ClientName;
 import java.util.concurrent.TimeUnit;
 
 /** Limits on clients that the frontend, the listener and the memory budget share. */

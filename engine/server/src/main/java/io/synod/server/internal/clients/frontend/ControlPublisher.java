@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.net.protocol.NodeAddress;
 import io.synod.codec.client.ClusterEncoder;
 import io.synod.codec.client.ConnectedEncoder;
 import io.synod.codec.client.Durability;
@@ -10,6 +9,7 @@ import io.synod.codec.client.MessageHeaderEncoder;
 import io.synod.codec.client.RejectCode;
 import io.synod.codec.client.RejectedEncoder;
 import io.synod.codec.frame.ClientFrame;
+import io.synod.net.protocol.NodeAddress;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.internal.replica.rsm.ClientSession;
@@ -51,7 +51,7 @@ final class ControlPublisher {
     this.connections = connections;
     this.counts = counts;
     members = list(settings.members());
-    onTerms(settings.maxCommandLength(), Durability.valueOf(settings.durability().name()));
+    onAgreedSettings(settings.maxCommandLength(), Durability.valueOf(settings.durability().name()));
   }
 
   /** Converts an application's text to US-ASCII and truncates it, so that it can be sent. */
@@ -61,8 +61,8 @@ final class ControlPublisher {
         ascii, 0, Math.min(ascii.length, MAX_REASON_LENGTH), StandardCharsets.US_ASCII);
   }
 
-  /** Sets the agreed terms that a client learns when it is admitted. */
-  void onTerms(final int commandLength, final Durability level) {
+  /** Sets the agreed settings that a client learns when it is admitted. */
+  void onAgreedSettings(final int commandLength, final Durability level) {
     maxCommandLength = commandLength;
     durability = level;
   }

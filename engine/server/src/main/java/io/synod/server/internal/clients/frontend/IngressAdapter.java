@@ -1,7 +1,5 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.net.protocol.ClientName;
-import io.synod.net.protocol.FrameChannel;
 import io.synod.codec.client.AuthenticateDecoder;
 import io.synod.codec.client.CommandsDecoder;
 import io.synod.codec.client.ConnectDecoder;
@@ -11,6 +9,8 @@ import io.synod.codec.client.QueriesDecoder;
 import io.synod.codec.client.QueryConsistency;
 import io.synod.codec.client.RejectCode;
 import io.synod.codec.frame.ClientFrame;
+import io.synod.net.protocol.ClientName;
+import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.CommandRun;
 import io.synod.server.internal.replica.rsm.QueryApplier;

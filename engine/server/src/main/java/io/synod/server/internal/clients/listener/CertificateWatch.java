@@ -2,7 +2,7 @@ package io.synod.server.internal.clients.listener;
 
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
@@ -12,14 +12,14 @@ final class CertificateWatch {
   private static final long RELOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final TlsContext tls;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private Identity own;
   private long reloadedNs = System.nanoTime() - RELOAD_INTERVAL_NS;
   private volatile String warning = "";
 
-  CertificateWatch(final TlsContext tls, final ErrorLog log) {
+  CertificateWatch(final TlsContext tls, final ErrorLogger logger) {
     this.tls = tls;
-    this.log = log;
+    this.logger = logger;
     own = tls.own();
   }
 
@@ -39,11 +39,12 @@ final class CertificateWatch {
     tls.reload();
     if (!own.equals(tls.own())) {
       own = tls.own();
-      log.onInfo(NodeEvent.Kind.START, "uses a new certificate, which expires at {}", tls.expiry());
+      logger.onInfo(
+          NodeEvent.Kind.START, "uses a new certificate, which expires at {}", tls.expiry());
     }
     final String latest = tls.warning(Instant.now());
     if (!latest.isEmpty() && !latest.equals(warning)) {
-      log.onWarning(latest);
+      logger.onWarning(latest);
     }
     warning = latest;
   }

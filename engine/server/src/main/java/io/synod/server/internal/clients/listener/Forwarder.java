@@ -1,9 +1,9 @@
 package io.synod.server.internal.clients.listener;
 
-import io.synod.net.socket.Dialer;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
+import io.synod.net.socket.Dialer;
 import io.synod.server.internal.node.runtime.FairShare;
 import java.io.EOFException;
 import java.io.IOException;
@@ -68,7 +68,7 @@ final class Forwarder extends SelectorLoop {
   private volatile long count;
 
   Forwarder(final Port port) throws IOException {
-    super("synod-forwarder", port.log);
+    super("synod-forwarder", port.logger);
     this.port = port;
   }
 

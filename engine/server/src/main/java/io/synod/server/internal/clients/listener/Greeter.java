@@ -1,9 +1,9 @@
 package io.synod.server.internal.clients.listener;
 
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.node.runtime.FairShare;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
@@ -77,7 +77,7 @@ final class Greeter extends SelectorLoop {
 
   Greeter(final Port port, final ServerSocketChannel server, final Forwarder forwarder)
       throws IOException {
-    super("synod-listener", port.log);
+    super("synod-listener", port.logger);
     this.port = port;
     this.server = server;
     this.forwarder = forwarder;
@@ -152,7 +152,7 @@ final class Greeter extends SelectorLoop {
       } catch (final IOException e) {
         // The connection stays in the backlog, so the selector would report it without a pause.
         serverKey.interestOps(0);
-        port.log.onWarning(
+        port.logger.onWarning(
             "cannot accept connections for now: "
                 + e.getMessage()
                 + "; if the process has too many open files, raise its limit (ulimit -n)");

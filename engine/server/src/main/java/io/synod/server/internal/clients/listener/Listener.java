@@ -1,13 +1,13 @@
 package io.synod.server.internal.clients.listener;
 
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.node.runtime.ErrorLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -41,9 +41,9 @@ public final class Listener implements AutoCloseable {
       final TlsContext tls,
       final ListenerLimits limits,
       final int adminPort,
-      final ErrorLog log)
+      final ErrorLogger logger)
       throws IOException {
-    port = new Port(tls, limits, adminPort, log);
+    port = new Port(tls, limits, adminPort, logger);
     server = ServerSocketChannel.open();
     try {
       server.setOption(StandardSocketOptions.SO_REUSEADDR, true);

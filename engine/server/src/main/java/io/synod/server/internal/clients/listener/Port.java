@@ -1,11 +1,11 @@
 package io.synod.server.internal.clients.listener;
 
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
@@ -24,7 +24,7 @@ final class Port {
 
   final ListenerLimits limits;
   final int adminPort;
-  final ErrorLog log;
+  final ErrorLogger logger;
   final Map<Service, Consumer<SocketStream>> handlers = new ConcurrentHashMap<>();
   final Set<Service> declined = ConcurrentHashMap.newKeySet();
 
@@ -49,7 +49,7 @@ final class Port {
 
     @Override
     public void onBanned(final Identity peer) {
-      log.onWarning(
+      logger.onWarning(
           "refuses the certificate of "
               + peer
               + " until it restarts, because its holder tried to stall the node with TLS key updates; revoke it with synod cert revoke");
@@ -63,12 +63,16 @@ final class Port {
     }
   }
 
-  Port(final TlsContext tls, final ListenerLimits limits, final int adminPort, final ErrorLog log) {
+  Port(
+      final TlsContext tls,
+      final ListenerLimits limits,
+      final int adminPort,
+      final ErrorLogger logger) {
     this.tls = tls;
-    certificates = tls == null ? null : new CertificateWatch(tls, log);
+    certificates = tls == null ? null : new CertificateWatch(tls, logger);
     this.limits = limits;
     this.adminPort = adminPort;
-    this.log = log;
+    this.logger = logger;
   }
 
   ByteBuffer welcome(final Greeting.Status status) {
@@ -78,7 +82,7 @@ final class Port {
   /** Counts a refusal and logs it. The log throttles messages that begin with the same cause. */
   void onRefused(final String cause, final SocketChannel channel, final String detail) {
     refused.incrementAndGet();
-    log.onWarning(
+    logger.onWarning(
         "refused "
             + cause
             + " from "

@@ -1,6 +1,6 @@
 package io.synod.server.internal.clients.listener;
 
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.channels.Selector;
@@ -20,13 +20,13 @@ public abstract class SelectorLoop implements AutoCloseable {
 
   protected final Selector selector = Selector.open();
 
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final ThreadWorker thread;
   private volatile boolean isRunning = true;
   private long tickNs = System.nanoTime();
 
-  protected SelectorLoop(final String name, final ErrorLog log) throws IOException {
-    this.log = log;
+  protected SelectorLoop(final String name, final ErrorLogger logger) throws IOException {
+    this.logger = logger;
     thread = new ThreadWorker(name);
   }
 
@@ -61,7 +61,7 @@ public abstract class SelectorLoop implements AutoCloseable {
           onTick(nowNs);
         }
       } catch (final IOException | RuntimeException | LinkageError | OutOfMemoryError e) {
-        log.onError("could not serve its TCP port, and keeps trying", e);
+        logger.onError("could not serve its TCP port, and keeps trying", e);
         LockSupport.parkNanos(PAUSE_NS);
       }
     }

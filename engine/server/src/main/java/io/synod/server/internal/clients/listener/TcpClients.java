@@ -1,7 +1,7 @@
 package io.synod.server.internal.clients.listener;
 
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.ByteStream;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.clients.frontend.ClientConnection;
 import io.synod.server.internal.clients.frontend.ClientFrontend;

@@ -1,7 +1,7 @@
 package io.synod.server.internal.node.config;
 
-import io.synod.net.protocol.Endpoint;
 import io.synod.codec.frame.ReplyBuilder;
+import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.Member;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
@@ -53,7 +53,7 @@ final class ConfigChecks {
     if (config.driverMode() == DriverMode.EXTERNAL && config.aeronDirectory().isEmpty()) {
       problems.add("driver.mode=external needs aeron.dir, the directory of that driver");
     }
-    if (config.driverMode() == DriverMode.EXTERNAL && config.sealsDatagrams()) {
+    if (config.driverMode() == DriverMode.EXTERNAL && config.encryptsDatagrams()) {
       problems.add(
           "driver.mode=external cannot encrypt the datagrams between members, which TLS promises: use another driver.mode, or set network.encrypted=true on every node if the network does that");
     }

@@ -4,14 +4,14 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.WarmUpWorkload;
-import io.synod.net.protocol.Endpoint;
-import io.synod.net.tls.TlsContext;
-import io.synod.net.tls.PrivateFile;
 import io.synod.codec.peer.AcceptEncoder;
 import io.synod.codec.peer.MessageHeaderEncoder;
-import io.synod.paxos.ClusterTerms;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.tls.PrivateFile;
+import io.synod.net.tls.TlsContext;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
-import io.synod.paxos.LeaseTerms;
+import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.ReplicaSettings;
@@ -73,7 +73,7 @@ public final class NodeConfig {
 
     private EpochNanoClock wallClock;
     private WarmUpWorkload warmUpWorkload;
-    private int highestFormatVersion = ClusterTerms.HIGHEST_FORMAT_VERSION;
+    private int highestFormatVersion = AgreedSettings.HIGHEST_FORMAT_VERSION;
 
     /**
      * Adds the settings of a file.
@@ -216,7 +216,8 @@ public final class NodeConfig {
             quorum(NodeSettings.QUORUM_PHASE1),
             quorum(NodeSettings.QUORUM_PHASE2));
     final Configuration origin =
-        new Configuration(1, protocolMembers(), quorums).withTerms(bootstrapTerms(defaultVersion));
+        new Configuration(1, protocolMembers(), quorums)
+            .withAgreedSettings(bootstrapSettings(defaultVersion));
     return new NodeIdentity(clusterId(), origin.member(nodeId()), origin, origin);
   }
 
@@ -319,21 +320,21 @@ public final class NodeConfig {
    * @throws IllegalArgumentException if the node cannot run under the configuration, for example
    *     because its format version is too new for this build.
    */
-  public NodeConfig supporting(final Configuration agreed) {
-    final ClusterTerms terms = agreed.terms();
+  public NodeConfig supporting(final Configuration effective) {
+    final AgreedSettings agreed = effective.agreed();
     final NodeConfig copy = new NodeConfig(this);
     if (durability() == Durability.REPLICATED
-        && terms.durability() == io.synod.codec.peer.Durability.DURABLE) {
+        && agreed.durability() == io.synod.codec.peer.Durability.DURABLE) {
       copy.values.put(NodeSettings.DURABILITY.name(), Durability.DURABLE);
     }
     // After a change, clients may still resend commands that an earlier limit allowed.
-    if (agreed.number() > 1 || capabilities().lengthShortfall(terms) != null) {
+    if (effective.number() > 1 || capabilities().lengthShortfall(agreed) != null) {
       copy.values.put(
           NodeSettings.MAX_COMMAND_LENGTH.name(),
-          (long) Math.max(maxCommandLength(), Capabilities.commandCapacityFor(terms)));
+          (long) Math.max(maxCommandLength(), Capabilities.commandCapacityFor(agreed)));
     }
     final List<String> problems = new ArrayList<>();
-    final String shortfall = copy.capabilities().shortfall(terms);
+    final String shortfall = copy.capabilities().shortfall(agreed);
     if (shortfall != null) {
       problems.add("node " + nodeId() + " " + shortfall);
     }
@@ -497,7 +498,7 @@ public final class NodeConfig {
    * covers field values and not the encoding. It omits addresses, which do not affect safety.
    */
   public static int fingerprint(final Configuration origin, final String application) {
-    final ClusterTerms terms = origin.terms();
+    final AgreedSettings agreed = origin.agreed();
     final List<Object> shared = new ArrayList<>();
     for (final Member member : origin.members()) {
       shared.addAll(
@@ -507,13 +508,13 @@ public final class NodeConfig {
         List.of(
             origin.quorums().phase1(),
             origin.quorums().phase2(),
-            terms.lease().durationNs(),
-            terms.lease().driftPercent(),
-            terms.durability().value(),
-            terms.maxCommandLength(),
-            terms.maxValueLength(),
-            terms.applicationVersion(),
-            terms.formatVersion(),
+            agreed.lease().durationNs(),
+            agreed.lease().driftPercent(),
+            agreed.durability().value(),
+            agreed.maxCommandLength(),
+            agreed.maxValueLength(),
+            agreed.applicationVersion(),
+            agreed.formatVersion(),
             application));
     if (origin.requestId() != 0) {
       // The cluster was restored, and its nodes must also agree on the backup.
@@ -524,10 +525,10 @@ public final class NodeConfig {
     return (int) checksum.getValue();
   }
 
-  private ClusterTerms bootstrapTerms(final int defaultVersion) {
+  private AgreedSettings bootstrapSettings(final int defaultVersion) {
     final int statedVersion = getInt(NodeSettings.APPLICATION_VERSION);
-    return new ClusterTerms(
-        new LeaseTerms(
+    return new AgreedSettings(
+        new LeaseSettings(
             TimeUnit.MILLISECONDS.toNanos(leaseMs()), getInt(NodeSettings.LEASE_DRIFT_PERCENT)),
         io.synod.codec.peer.Durability.valueOf(durability().name()),
         maxCommandLength(),
@@ -578,11 +579,11 @@ public final class NodeConfig {
             + MessageHeaderEncoder.ENCODED_LENGTH
             + AcceptEncoder.BLOCK_LENGTH
             + AcceptEncoder.valueHeaderLength();
-    return mtu() - headerLength - (sealsDatagrams() ? NodeSettings.SEAL_LENGTH : 0);
+    return mtu() - headerLength - (encryptsDatagrams() ? NodeSettings.ENCRYPTION_OVERHEAD : 0);
   }
 
   /** Returns true if the datagrams between members are encrypted and authenticated. */
-  public boolean sealsDatagrams() {
+  public boolean encryptsDatagrams() {
     return tls() != null && !get(NodeSettings.NETWORK_ENCRYPTED);
   }
 

@@ -10,7 +10,7 @@ import static io.synod.server.internal.node.config.Setting.text;
 
 import io.synod.api.Durability;
 import io.synod.codec.frame.ClientFrame;
-import io.synod.paxos.LeaseTerms;
+import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
@@ -43,7 +43,7 @@ public final class NodeSettings {
   public static final int MIN_MTU = 1_024;
 
   /** With TLS, this much of mtu is set aside for a datagram's nonce and tag, and for alignment. */
-  public static final int SEAL_LENGTH = 32;
+  public static final int ENCRYPTION_OVERHEAD = 32;
 
   private static final long KIB = 1024;
   private static final long MIB = 1024 * KIB;
@@ -228,7 +228,7 @@ public final class NodeSettings {
 
   public static final Setting<Long> LEASE_DRIFT_PERCENT =
       add(
-          number("lease.drift.percent", "percent", 1L, 0, LeaseTerms.MAX_DRIFT_PERCENT),
+          number("lease.drift.percent", "percent", 1L, 0, LeaseSettings.MAX_DRIFT_PERCENT),
           "How much faster or slower any node's monotonic clock may run. If a clock drifts"
               + " more, lease reads may be stale. Bootstrap every node with the same value, and"
               + " change it later with synod settings set.");
@@ -275,7 +275,7 @@ public final class NodeSettings {
       add(
           flag("network.encrypted", false),
           "States that the network between the members is encrypted and admits nobody else, as with"
-              + " WireGuard. The members then do not seal their datagrams although they use TLS."
+              + " WireGuard. The members then do not encrypt their datagrams although they use TLS."
               + " TLS with driver.mode=external requires this. Use the same value on every node.");
   public static final Setting<Boolean> DRIVER_TUNING =
       add(

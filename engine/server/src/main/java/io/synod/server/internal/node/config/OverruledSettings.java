@@ -1,7 +1,7 @@
 package io.synod.server.internal.node.config;
 
 import io.synod.paxos.Configuration;
-import io.synod.paxos.LeaseTerms;
+import io.synod.paxos.LeaseSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +25,7 @@ public final class OverruledSettings {
   /** Returns one line for each setting that disagrees with a configuration. */
   public static List<String> find(final NodeConfig config, final Configuration latest) {
     final OverruledSettings found = new OverruledSettings(config);
-    final LeaseTerms lease = latest.terms().lease();
+    final LeaseSettings lease = latest.agreed().lease();
     found.compare(
         NodeSettings.LEASE_MS, TimeUnit.NANOSECONDS.toMillis(lease.durationNs()), SETTINGS);
     if (lease.durationNs() > 0) {

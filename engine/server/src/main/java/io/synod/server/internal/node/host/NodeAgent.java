@@ -4,48 +4,48 @@ import com.sun.management.ThreadMXBean;
 import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
 import io.synod.api.StateMachine;
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.common.StateDivergedException;
+import io.synod.server.internal.clients.export.ProgressFile;
+import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.clients.listener.TcpClients;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.storage.datadir.Directories;
-import io.synod.server.internal.storage.datadir.Disk;
-import io.synod.server.internal.storage.datadir.SafetyStop;
+import io.synod.server.internal.node.runtime.AutoIdleStrategy;
+import io.synod.server.internal.node.runtime.NodeEvent.Kind;
+import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.node.startup.MemberService;
+import io.synod.server.internal.node.startup.PackageSettings;
+import io.synod.server.internal.observe.metrics.ApplicationMetrics;
+import io.synod.server.internal.observe.metrics.CountersFile;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.peers.transport.AeronRuntime;
+import io.synod.server.internal.peers.transport.MemberAccess;
+import io.synod.server.internal.peers.transport.PeerTransport;
+import io.synod.server.internal.peers.transport.TransportSettings;
 import io.synod.server.internal.replica.group.DivergenceException;
 import io.synod.server.internal.replica.group.Environment;
 import io.synod.server.internal.replica.group.Interceptor;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.group.TransferCoordinator;
-import io.synod.server.internal.clients.listener.TcpClients;
+import io.synod.server.internal.replica.membership.ConfigurationDiff;
+import io.synod.server.internal.replica.membership.MembershipWatch;
+import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.SafetyStop;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
-import io.synod.server.internal.clients.listener.Listener;
-import io.synod.server.internal.clients.export.ProgressFile;
-import io.synod.server.internal.replica.membership.ConfigurationDiff;
-import io.synod.server.internal.replica.membership.MembershipWatch;
-import io.synod.server.internal.observe.metrics.ApplicationMetrics;
-import io.synod.server.internal.observe.metrics.CountersFile;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.node.runtime.AutoIdleStrategy;
-import io.synod.server.internal.node.runtime.NodeEvent.Kind;
-import io.synod.server.internal.node.runtime.NodeLogger;
-import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotManager;
-import io.synod.server.internal.node.startup.MemberService;
-import io.synod.server.internal.node.startup.PackageSettings;
-import io.synod.server.internal.peers.transport.AeronRuntime;
-import io.synod.server.internal.peers.transport.MemberAccess;
-import io.synod.server.internal.peers.transport.PeerTransport;
-import io.synod.server.internal.peers.transport.TransportSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -82,7 +82,7 @@ public final class NodeAgent implements Agent {
   private final StateMachine stateMachine;
   private final BiFunction<JournalSettings, RecoveryProgress, Journal> journals;
   private final Listener listener;
-  private final NodeLogger log;
+  private final NodeLogger logger;
   private final Runnable warmUp;
   private final SafetyStop safetyStop;
   private final NodeLatency latency;
@@ -129,7 +129,7 @@ public final class NodeAgent implements Agent {
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
       final Listener listener,
-      final NodeLogger log,
+      final NodeLogger logger,
       final Runnable warmUp) {
     this.listener = listener;
     this.warmUp = warmUp;
@@ -137,9 +137,9 @@ public final class NodeAgent implements Agent {
     this.journals = journals;
     this.stateMachine = stateMachine;
     applicationMetrics = ApplicationMetrics.of(stateMachine);
-    this.log = log;
+    this.logger = logger;
     safetyStop = new SafetyStop(config.dataDirectory());
-    latency = new NodeLatency(config, log);
+    latency = new NodeLatency(config, logger);
     isDurable = config.durability() == Durability.DURABLE;
   }
 
@@ -160,11 +160,11 @@ public final class NodeAgent implements Agent {
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
       warmUp.run();
-      feed = new NodeFeed(config, listener, log);
+      feed = new NodeFeed(config, listener, logger);
       final SnapshotDirectory snapshots = openSnapshots();
       final TransportSettings transport = PackageSettings.transport(config);
-      runtime = AeronRuntime.launch(transport, log);
-      peers = new PeerTransport(runtime, new NodeAccess(), log);
+      runtime = AeronRuntime.launch(transport, logger);
+      peers = new PeerTransport(runtime, new NodeAccess(), logger);
       tcpClients = new TcpClients(feed.admission()::refusal);
       group =
           new ReplicaGroup(
@@ -180,7 +180,7 @@ public final class NodeAgent implements Agent {
               config.dataDirectory(),
               group.archive(),
               config.get(NodeSettings.ARCHIVE_MAX_LAG_MS),
-              log);
+              logger);
       group.start(System.nanoTime());
       journal.prepareSeal();
       startStorageCheck();
@@ -393,7 +393,7 @@ public final class NodeAgent implements Agent {
     final long stallMs = TimeUnit.NANOSECONDS.toMillis(nowNs - progressNs);
     progressNs = nowNs;
     if (stallMs >= config.electionTimeoutMs()) {
-      log.onInfo(
+      logger.onInfo(
           Kind.PAUSE,
           "did not run its duty cycle for {} ms, which exceeds election.timeout.ms",
           stallMs);
@@ -415,7 +415,7 @@ public final class NodeAgent implements Agent {
   }
 
   private void logRecovery(final long startNs) {
-    log.onInfo(
+    logger.onInfo(
         Kind.RECOVERY,
         "started in {} ms: the recovered log is chosen through instance {} and ends"
             + " at {}; configuration {}: {}",
@@ -490,7 +490,7 @@ public final class NodeAgent implements Agent {
     try {
       return CountersFile.create(config.dataDirectory().resolve(COUNTERS_FILE_NAME));
     } catch (final UncheckedIOException e) {
-      log.onWarning(
+      logger.onWarning(
           e.getMessage()
               + " ("
               + e.getCause()
@@ -505,7 +505,7 @@ public final class NodeAgent implements Agent {
             config.dataDirectory().resolve(SnapshotManager.DIRECTORY),
             config.clusterId(),
             config.snapshotRetainCount());
-    directory.findNewest(log::onWarning);
+    directory.findNewest(logger::onWarning);
     return directory;
   }
 
@@ -522,7 +522,7 @@ public final class NodeAgent implements Agent {
         feed.events(),
         metrics,
         latency.tracer(),
-        log,
+        logger,
         Interceptor.NONE);
   }
 
@@ -562,7 +562,7 @@ public final class NodeAgent implements Agent {
     metrics.register(Metric.JOURNAL_WRITTEN_BYTES, journal::appendedBytes);
     metrics.register(Metric.JOURNAL_SEGMENTS, journal::segments);
     metrics.register(Metric.JOURNAL_RECYCLED_SEGMENTS, journal::recycledSegments);
-    metrics.register(Metric.LOG_EVENTS_DROPPED, log::dropped);
+    metrics.register(Metric.LOG_EVENTS_DROPPED, logger::dropped);
     metrics.register(Metric.DISK_FREE_BYTES, journal::freeBytes);
     if (config.self().member().isLearner()) {
       applicationMetrics.registerWith(metrics);

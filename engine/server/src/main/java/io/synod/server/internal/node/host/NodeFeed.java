@@ -4,16 +4,16 @@ import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.clients.feed.EventFeed;
 import io.synod.server.internal.clients.feed.FeedAdmission;
 import io.synod.server.internal.clients.feed.FeedMembers;
 import io.synod.server.internal.clients.feed.FeedSettings;
 import io.synod.server.internal.clients.listener.Listener;
-import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.startup.MemberService;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.replica.rsm.EventSink;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,17 +28,17 @@ public final class NodeFeed implements AutoCloseable {
   private volatile Configuration newest;
 
   /** Opens the feed if it is enabled. */
-  NodeFeed(final NodeConfig config, final Listener listener, final NodeLogger log) {
+  NodeFeed(final NodeConfig config, final Listener listener, final NodeLogger logger) {
     this.config = config;
     newest = config.latestConfiguration();
-    admission = new FeedAdmission(config.authoriser(), this::isAccepted, log);
+    admission = new FeedAdmission(config.authoriser(), this::isAccepted, logger);
     feed =
         config.hasFeed()
             ? new EventFeed(
                 settings(config, NodeListener.feedRoom(config, listener.limits())),
                 listener,
                 admission,
-                log)
+                logger)
             : null;
     if (feed == null) {
       listener.decline(Service.FEED);

@@ -1,11 +1,11 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.server.internal.observe.admin.AdminProvider;
-import io.synod.server.internal.observe.admin.AdminService;
-import io.synod.server.internal.observe.admin.AdminSource;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.runtime.SideFunction;
+import io.synod.server.internal.observe.admin.AdminProvider;
+import io.synod.server.internal.observe.admin.AdminService;
+import io.synod.server.internal.observe.admin.AdminSource;
 import org.agrona.CloseHelper;
 
 /** A node's HTTP server, which starts as soon as its port and address are usable. */
@@ -15,11 +15,11 @@ final class NodeHttp implements AdminService {
   private String notReadyReason = "is starting";
   private AdminSource node;
 
-  NodeHttp(final NodeConfig config, final NodeLogger log) {
+  NodeHttp(final NodeConfig config, final NodeLogger logger) {
     final AdminProvider provider = AdminProvider.find().orElseThrow();
     opening =
         new SideFunction(
-            "its HTTP server", () -> onStarted(provider.start(config, log)), log::onWarning);
+            "its HTTP server", () -> onStarted(provider.start(config, logger)), logger::onWarning);
   }
 
   @Override

@@ -5,15 +5,15 @@ import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.storage.journal.Journal;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.observe.latency.CommitTimes;
 import io.synod.server.internal.observe.latency.CommitTracer;
 import io.synod.server.internal.observe.latency.HiccupMeter;
 import io.synod.server.internal.observe.latency.LatencyEvent;
-import io.synod.server.internal.observe.latency.LatencyEventLog;
+import io.synod.server.internal.observe.latency.LatencyEventRing;
 import io.synod.server.internal.observe.latency.LatencyStats;
 import io.synod.server.internal.observe.latency.StageHistograms;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.storage.journal.Journal;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
@@ -36,7 +36,7 @@ final class NodeLatency implements AutoCloseable {
   private final long startedMs = System.currentTimeMillis();
   private final long gapNs;
   private final long hiccupSleepNs;
-  private final LatencyEventLog latencyEvents;
+  private final LatencyEventRing latencyEvents;
   private final CommitTimes times;
   private ReplicaStatus replica;
   private Journal journal;
@@ -49,7 +49,7 @@ final class NodeLatency implements AutoCloseable {
   private long snapshotStartNs;
 
   /** Creates the tracer. No thread runs before {@link #start}. */
-  NodeLatency(final NodeConfig config, final ErrorLog log) {
+  NodeLatency(final NodeConfig config, final ErrorLogger logger) {
     nodeId = config.nodeId();
     gapNs =
         switch (config.idleStrategy()) {
@@ -62,7 +62,7 @@ final class NodeLatency implements AutoCloseable {
         config.idleStrategy() == IdleStrategyType.SLEEP
             ? 10 * HiccupMeter.SLEEP_NS
             : HiccupMeter.SLEEP_NS;
-    latencyEvents = new LatencyEventLog(nodeId, log);
+    latencyEvents = new LatencyEventRing(nodeId, logger);
     times =
         new CommitTimes(
             nodeId,

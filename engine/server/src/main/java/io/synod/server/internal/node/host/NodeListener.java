@@ -4,14 +4,14 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.storage.datadir.StoredMembership;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.clients.listener.ListenerLimits;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.startup.EndpointCheck;
+import io.synod.server.internal.storage.datadir.StoredMembership;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class NodeListener {
    *
    * @throws IllegalStateException if the port is not available.
    */
-  static Listener open(final NodeConfig config, final ErrorLog log) {
+  static Listener open(final NodeConfig config, final ErrorLogger logger) {
     checkCertificate(config);
     final int subscribers = subscribers(config);
     final int clients =
@@ -46,7 +46,7 @@ final class NodeListener {
         ListenerLimits.of(
             wanted, Math.max(MIN_SILENCE_MS, config.get(NodeSettings.SESSION_TIMEOUT_MS)));
     if (clientRoom(config, limits) < config.sessionLimit()) {
-      log.onWarning(
+      logger.onWarning(
           "can serve only "
               + clientRoom(config, limits)
               + " clients although session.limit="
@@ -56,7 +56,7 @@ final class NodeListener {
     final int adminPort = config.hasHttp() ? EndpointCheck.httpPort(config) : 0;
     try {
       final Endpoint address = config.networkTap().listenAddress(config.bindAddress());
-      return new Listener(address, config.tls(), limits, adminPort, log);
+      return new Listener(address, config.tls(), limits, adminPort, logger);
     } catch (final IOException e) {
       throw EndpointCheck.cannotListen(config, "TCP", config.bindAddress(), e);
     }

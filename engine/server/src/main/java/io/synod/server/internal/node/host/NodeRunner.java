@@ -5,43 +5,43 @@ import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.observe.admin.AdminProvider;
-import io.synod.server.internal.observe.admin.AdminService;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.clients.export.ExportServer;
+import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.OverruledSettings;
 import io.synod.server.internal.node.config.WarmUpMode;
-import io.synod.server.internal.peers.control.ControlServer;
-import io.synod.server.internal.storage.datadir.StoredMembership;
-import io.synod.server.internal.observe.health.HostState;
-import io.synod.server.internal.observe.health.Liveness;
-import io.synod.server.internal.observe.health.NodeWarnings;
-import io.synod.server.internal.storage.journal.Journal;
-import io.synod.server.internal.storage.journal.JournalSettings;
-import io.synod.server.internal.storage.journal.RecoveryProgress;
-import io.synod.server.internal.observe.latency.LatencyInterval;
-import io.synod.server.internal.observe.latency.LatencyStats;
-import io.synod.server.internal.observe.latency.Stage;
-import io.synod.server.internal.clients.listener.Listener;
-import io.synod.server.internal.clients.export.LogServer;
-import io.synod.server.internal.replica.membership.ChangeRequest;
-import io.synod.server.internal.replica.membership.MembershipWatch;
-import io.synod.server.internal.replica.membership.Memberships;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.replica.rsm.DeterminismChecker;
-import io.synod.server.internal.replica.rsm.SupportedVersions;
 import io.synod.server.internal.node.runtime.NativeLibraries;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
-import io.synod.server.internal.storage.snapshot.SnapshotManager;
 import io.synod.server.internal.node.startup.ConfigurationSearch;
 import io.synod.server.internal.node.startup.EndpointCheck;
 import io.synod.server.internal.node.startup.MemberService;
 import io.synod.server.internal.node.startup.MemoryBudget;
 import io.synod.server.internal.node.startup.NodeEntry;
 import io.synod.server.internal.node.startup.PackageSettings;
+import io.synod.server.internal.observe.admin.AdminProvider;
+import io.synod.server.internal.observe.admin.AdminService;
+import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.observe.health.HostState;
+import io.synod.server.internal.observe.health.Liveness;
+import io.synod.server.internal.observe.health.NodeWarnings;
+import io.synod.server.internal.observe.latency.LatencyInterval;
+import io.synod.server.internal.observe.latency.LatencyStats;
+import io.synod.server.internal.observe.latency.Stage;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.peers.transport.PeerTransport;
+import io.synod.server.internal.replica.membership.ChangeRequest;
+import io.synod.server.internal.replica.membership.MembershipWatch;
+import io.synod.server.internal.replica.membership.Memberships;
+import io.synod.server.internal.replica.rsm.DeterminismChecker;
+import io.synod.server.internal.replica.rsm.SupportedVersions;
+import io.synod.server.internal.storage.datadir.StoredMembership;
+import io.synod.server.internal.storage.journal.Journal;
+import io.synod.server.internal.storage.journal.JournalSettings;
+import io.synod.server.internal.storage.journal.RecoveryProgress;
+import io.synod.server.internal.storage.snapshot.SnapshotManager;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private final NodeConfig config;
   private final Map<String, String> settings;
   private final NodeAgent agent;
-  private final NodeLogger log;
+  private final NodeLogger logger;
 
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -88,7 +88,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private ConfigurationSearch search;
   private ControlServer control;
-  private LogServer logServer;
+  private ExportServer exportServer;
   private volatile boolean hasLeft;
 
   private volatile boolean isRunning = true;
@@ -98,17 +98,17 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final NodeConfig validated,
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
-      final NodeLogger log) {
-    this.log = log;
+      final NodeLogger logger) {
+    this.logger = logger;
     try {
       final NodeConfig named = enter(withDefaultsOf(stateMachine, withAvailableHttp(validated)));
-      log.identify(named.nodeId());
+      logger.identify(named.nodeId());
       NativeLibraries.load();
       config = named.withIndexableJournalBytes(new MemoryBudget(named, stateMachine).check());
       settings = config.asText();
       // The ports are checked before anything is written, so a failed start can be repeated.
-      EndpointCheck.check(config, log);
-      NodeListener.followRevocations(config, () -> config.latestConfiguration().terms().revoked());
+      EndpointCheck.check(config, logger);
+      NodeListener.followRevocations(config, () -> config.latestConfiguration().agreed().revoked());
       openPort(config).identify(config.nodeId(), config.clusterId());
       agent =
           new NodeAgent(
@@ -118,14 +118,14 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                   : stateMachine,
               journals,
               listener,
-              log,
+              logger,
               this::warmUp);
       listen(config, RECOVERING);
       logStart();
-      NodeWarnings.atStart(PackageSettings.health(config)).forEach(log::onWarning);
-      OverruledSettings.find(config, config.latestConfiguration()).forEach(log::onWarning);
+      NodeWarnings.atStart(PackageSettings.health(config)).forEach(logger::onWarning);
+      OverruledSettings.find(config, config.latestConfiguration()).forEach(logger::onWarning);
     } catch (final RuntimeException | Error e) {
-      CloseHelper.quietCloseAll(adminServer, listener, log);
+      CloseHelper.quietCloseAll(adminServer, listener, logger);
       throw e;
     }
   }
@@ -138,11 +138,11 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
    * @throws IllegalStateException if a port or the core is not available.
    */
   static void checkStart(
-      final NodeConfig validated, final StateMachine stateMachine, final NodeLogger log) {
+      final NodeConfig validated, final StateMachine stateMachine, final NodeLogger logger) {
     final NodeConfig config = withDefaultsOf(stateMachine, validated);
     new MemoryBudget(config, stateMachine).check();
     NodeListener.checkCertificate(config);
-    EndpointCheck.check(config, log);
+    EndpointCheck.check(config, logger);
     if (config.cpu() >= 0) {
       final BitSet allowedCores = Affinity.getAffinity();
       pin(config);
@@ -159,7 +159,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return NodeEntry.resolve(
         settings,
         text -> {
-          log.onEvent(
+          logger.onEvent(
               NodeEvent.Level.WARN,
               NodeEvent.Kind.START,
               "the node at {} {}",
@@ -171,7 +171,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private Listener openPort(final NodeConfig settings) {
     if (listener == null) {
-      listener = NodeListener.open(settings, log);
+      listener = NodeListener.open(settings, logger);
     }
     return listener;
   }
@@ -185,15 +185,15 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       // Before the first start, a fault is a mistake in the settings, and no vote is at stake.
       adminServer =
           StoredMembership.exists(settings.dataDirectory())
-              ? new NodeHttp(settings, log)
-              : AdminProvider.find().orElseThrow().start(settings, log);
+              ? new NodeHttp(settings, logger)
+              : AdminProvider.find().orElseThrow().start(settings, logger);
     }
     adminServer.notReady(notReadyReason);
   }
 
   private void warmUp() {
     if (config.warmUp() != WarmUpMode.OFF) {
-      WarmUp.run(config, log, () -> !isRunning, progress -> listen(config, progress));
+      WarmUp.run(config, logger, () -> !isRunning, progress -> listen(config, progress));
       listen(config, RECOVERING);
     }
   }
@@ -207,7 +207,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     } else {
       cause = config.isJoining() ? "is joining" : "is starting without data in";
     }
-    log.onInfo(
+    logger.onInfo(
         NodeEvent.Kind.START,
         "{} cluster {}: address={} application={} data.dir={}",
         cause,
@@ -230,7 +230,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       }
       return config;
     }
-    log.onWarning(
+    logger.onWarning(
         "synod-admin is not on the class path, so this node runs as with http.port=off: it has no"
             + " admin API or metrics; add the dependency"
             + " io.synod:synod-admin, or set http.port=off");
@@ -245,7 +245,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
             .withDefaultApplicationName(NodeConfig.applicationNameOf(machine.getClass()))
             .withDefaultApplicationVersion(versions.max());
     if (config.bootstrap() && config.hasIdentity() && config.self().member().isLearner()) {
-      final int version = config.configuration().terms().applicationVersion();
+      final int version = config.configuration().agreed().applicationVersion();
       if (!versions.contains(version)) {
         throw new IllegalArgumentException(
             "application.version="
@@ -291,13 +291,13 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final NodeConfig config,
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
-      final NodeLogger log) {
-    final NodeRunner node = new NodeRunner(config, stateMachine, journals, log);
+      final NodeLogger logger) {
+    final NodeRunner node = new NodeRunner(config, stateMachine, journals, logger);
     try {
       node.agent.onStart();
     } catch (final RuntimeException | Error e) {
       // The agent has closed itself.
-      CloseHelper.quietCloseAll(node.adminServer, node.log);
+      CloseHelper.quietCloseAll(node.adminServer, node.logger);
       throw e;
     }
     try {
@@ -329,7 +329,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     } catch (final RuntimeException | Error e) {
       if (failure == null) {
         onFailure(e);
-        log.flush();
+        logger.flush();
       }
       throw e;
     }
@@ -351,7 +351,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   /** Returns the log, which is closed with the node. */
   public NodeLogger log() {
-    return log;
+    return logger;
   }
 
   public CompletableFuture<Void> terminationFuture() {
@@ -440,7 +440,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public List<NodeEvent> events(final long after) {
-    return log.events(after);
+    return logger.events(after);
   }
 
   @Override
@@ -490,8 +490,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public void close() {
-    try (log) {
-      CloseHelper.closeAll(control, logServer, search, adminServer);
+    try (logger) {
+      CloseHelper.closeAll(control, exportServer, search, adminServer);
       final boolean wasRunning = isRunning;
       isRunning = false;
       if (thread != null) {
@@ -510,14 +510,14 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private void onFailure(final Throwable cause) {
     failure = cause;
-    log.onError("has failed and is stopping; it does not vote until it is restarted", cause);
+    logger.onError("has failed and is stopping; it does not vote until it is restarted", cause);
   }
 
   private void logStop() {
     if (hasLeft) {
-      log.onInfo(NodeEvent.Kind.MEMBERSHIP, "{}", removal());
+      logger.onInfo(NodeEvent.Kind.MEMBERSHIP, "{}", removal());
     } else if (failure == null) {
-      log.onInfo(NodeEvent.Kind.START, "is shutting down on request");
+      logger.onInfo(NodeEvent.Kind.START, "is shutting down on request");
     }
   }
 
@@ -552,10 +552,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       agent.onClose();
     } catch (final RuntimeException | Error e) {
       failed = failed == null ? e : failed;
-      log.onError("did not close cleanly", e);
+      logger.onError("did not close cleanly", e);
     }
     // The process may exit as soon as the node has ended.
-    log.flush();
+    logger.flush();
     if (failed == null) {
       ended.complete(null);
     } else {
@@ -585,7 +585,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       if (!StoredMembership.exists(config.dataDirectory())) {
         throw e;
       }
-      log.onWarning("runs unpinned: " + e.getMessage());
+      logger.onWarning("runs unpinned: " + e.getMessage());
       return false;
     }
   }
@@ -633,19 +633,19 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     final MemberService service =
         new MemberService(config, watch(), agent.peers(), () -> notReadyReason().isEmpty());
     control = new ControlServer(service);
-    logServer =
-        new LogServer(
+    exportServer =
+        new ExportServer(
             agent.group(),
             config.dataDirectory().resolve(SnapshotManager.DIRECTORY),
             service::describe,
             agent.feed().admission()::refusal,
             agent.archiveProgress());
-    listener.serve(Service.LOG, logServer::accept);
+    listener.serve(Service.EXPORT, exportServer::accept);
     listener.serve(Service.MEMBER, control::accept);
     if (config.hasHttp()) {
       adminServer.serve(this);
     }
-    search = new ConfigurationSearch(config, agent.group(), ended::isDone, log);
+    search = new ConfigurationSearch(config, agent.group(), ended::isDone, logger);
   }
 
   private static String describe(final Throwable failure) {

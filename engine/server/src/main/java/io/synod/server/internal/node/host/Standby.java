@@ -2,19 +2,19 @@ package io.synod.server.internal.node.host;
 
 import io.synod.api.StateMachine;
 import io.synod.net.protocol.Service;
-import io.synod.server.internal.observe.admin.AdminProvider;
-import io.synod.server.internal.observe.admin.AdminService;
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.peers.control.ControlServer;
-import io.synod.server.internal.storage.datadir.JournalException;
-import io.synod.server.internal.storage.datadir.StoredMembership;
 import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.startup.ClusterBootstrap;
 import io.synod.server.internal.node.startup.Discovery;
 import io.synod.server.internal.node.startup.NodeEntry;
 import io.synod.server.internal.node.startup.WaitingMember;
+import io.synod.server.internal.observe.admin.AdminProvider;
+import io.synod.server.internal.observe.admin.AdminService;
+import io.synod.server.internal.peers.control.ControlServer;
+import io.synod.server.internal.storage.datadir.JournalException;
+import io.synod.server.internal.storage.datadir.StoredMembership;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -65,11 +65,11 @@ public final class Standby {
     final WaitingMember member = new WaitingMember(bootstrapConfig);
     final Discovery discovery = new Discovery(config);
     long remindedNs = System.nanoTime() - REMINDER_INTERVAL_NS;
-    try (NodeLogger log = new NodeLogger();
+    try (NodeLogger logger = new NodeLogger();
         ControlServer control = new ControlServer(member);
-        Listener listener = NodeListener.open(bootstrapConfig, log);
+        Listener listener = NodeListener.open(bootstrapConfig, logger);
         AdminService http =
-            hasHttp ? AdminProvider.find().orElseThrow().start(config, log) : null) {
+            hasHttp ? AdminProvider.find().orElseThrow().start(config, logger) : null) {
       if (hasHttp) {
         http.notReady(WAITING);
       }
@@ -78,7 +78,7 @@ public final class Standby {
         return false;
       }
       if (stateMachines != null) {
-        NodeRunner.checkStart(bootstrapConfig, stateMachines.get(), log);
+        NodeRunner.checkStart(bootstrapConfig, stateMachines.get(), logger);
       }
       listener.identify(0, config.clusterId());
       listener.serve(Service.MEMBER, control::accept);
@@ -89,7 +89,7 @@ public final class Standby {
         }
         if (System.nanoTime() - remindedNs >= REMINDER_INTERVAL_NS) {
           remindedNs = System.nanoTime();
-          log.onInfo(NodeEvent.Kind.START, "the node at {} {}", config.address(), WAITING);
+          logger.onInfo(NodeEvent.Kind.START, "the node at {} {}", config.address(), WAITING);
         }
       } while (!member.awaitOrder(POLL_INTERVAL_MS));
       return true;
@@ -100,10 +100,10 @@ public final class Standby {
   public static void stayRemoved(final NodeConfig settings) {
     final NodeConfig config = NodeEntry.withStoredIdentity(settings);
     final boolean hasHttp = config.hasHttp();
-    try (NodeLogger log = new NodeLogger()) {
-      log.identify(config.nodeId());
-      log.onWarning(REMOVED);
-      try (AdminService http = hasHttp ? new NodeHttp(config, log) : null) {
+    try (NodeLogger logger = new NodeLogger()) {
+      logger.identify(config.nodeId());
+      logger.onWarning(REMOVED);
+      try (AdminService http = hasHttp ? new NodeHttp(config, logger) : null) {
         if (hasHttp) {
           http.notReady(REMOVED);
         }

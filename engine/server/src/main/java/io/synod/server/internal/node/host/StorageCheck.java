@@ -1,8 +1,8 @@
 package io.synod.server.internal.node.host;
 
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.NodeManifest;
-import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -47,7 +47,7 @@ public final class WarmUp {
   private final NodeConfig config;
   private final boolean hasTls;
   private final WarmUpWorkload workload;
-  private final NodeLogger log;
+  private final NodeLogger logger;
   private final Consumer<String> progress;
   private final long startNs = System.nanoTime();
   private volatile boolean mustStop;
@@ -58,12 +58,12 @@ public final class WarmUp {
   private WarmUp(
       final NodeConfig config,
       final boolean hasTls,
-      final NodeLogger log,
+      final NodeLogger logger,
       final Consumer<String> progress) {
     this.config = config;
     this.hasTls = hasTls;
     this.progress = progress;
-    this.log = log;
+    this.logger = logger;
     final boolean hasOwn = config.warmUpWorkload() != null && config.self().member().isLearner();
     workload = hasOwn ? config.warmUpWorkload() : new EchoWorkload();
   }
@@ -78,21 +78,21 @@ public final class WarmUp {
    */
   public static void run(
       final NodeConfig config,
-      final NodeLogger log,
+      final NodeLogger logger,
       final BooleanSupplier isCancelled,
       final Consumer<String> progress) {
-    new WarmUp(config, config.tls() != null, log, progress).supervise(isCancelled);
+    new WarmUp(config, config.tls() != null, logger, progress).supervise(isCancelled);
   }
 
   /** Runs the warm-up of a JVM that has only clients, and so no member's certificate. */
   public static void runForClients(
-      final NodeConfig config, final boolean hasTls, final NodeLogger log) {
-    new WarmUp(config, hasTls, log, progress -> {}).supervise(() -> false);
+      final NodeConfig config, final boolean hasTls, final NodeLogger logger) {
+    new WarmUp(config, hasTls, logger, progress -> {}).supervise(() -> false);
   }
 
   private void supervise(final BooleanSupplier isCancelled) {
     if (isNeeded()) {
-      log.onInfo(Kind.START, "skips its warm-up, because {}", NO_QUORUM);
+      logger.onInfo(Kind.START, "skips its warm-up, because {}", NO_QUORUM);
       return;
     }
     reportProgress();
@@ -111,9 +111,9 @@ public final class WarmUp {
     // them later would pause the running node.
     System.gc();
     if (failure != null) {
-      log.onWarning("starts without a complete warm-up, which has failed: " + failure);
+      logger.onWarning("starts without a complete warm-up, which has failed: " + failure);
     } else {
-      log.onInfo(
+      logger.onInfo(
           Kind.START,
           "ended its warm-up after {} ms and {} commands, because {}",
           elapsedMs(),
@@ -158,7 +158,7 @@ public final class WarmUp {
             pass,
             PASSES,
             commands());
-    log.onInfo(Kind.START, "{}", text);
+    logger.onInfo(Kind.START, "{}", text);
     progress.accept(text);
   }
 

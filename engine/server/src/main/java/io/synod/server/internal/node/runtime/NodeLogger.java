@@ -14,9 +14,9 @@ import org.slf4j.helpers.NOPLogger;
  * A node's log. Any thread may report an event, which only adds it to an {@link EventRing}. A
  * thread of the logger writes the events to SLF4J, so an appender that blocks or throws cannot
  * delay the node. If that thread falls behind by a whole ring, it logs how many events it has lost.
- * Repeated warnings and errors are summarised by a {@link LogThrottle}.
+ * Repeated warnings and errors are summarised by a {@link LoggingThrottle}.
  */
-public final class NodeLogger implements ErrorLog, AutoCloseable {
+public final class NodeLogger implements ErrorLogger, AutoCloseable {
   private static final Logger ADMIN_LOG = LoggerFactory.getLogger("io.synod.admin");
   private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long FLUSH_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -32,7 +32,7 @@ public final class NodeLogger implements ErrorLog, AutoCloseable {
   private final Logger logger;
   private final long flushTimeoutNs;
   private final EventRing ring = new EventRing();
-  private final LogThrottle throttle = new LogThrottle();
+  private final LoggingThrottle throttle = new LoggingThrottle();
   private final ThreadWorker writer = new ThreadWorker("synod-log");
   private volatile int nodeId;
   private volatile long written;

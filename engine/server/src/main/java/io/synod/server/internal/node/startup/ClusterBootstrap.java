@@ -97,7 +97,7 @@ public final class ClusterBootstrap {
         onClosed(member, sinceNs == null ? System.nanoTime() : sinceNs);
       }
     }
-    if (tickets.values().stream().map(Ticket::terms).distinct().count() > 1) {
+    if (tickets.values().stream().map(Ticket::agreed).distinct().count() > 1) {
       obstacles.add(
           "the members differ in their application, roles, quorums, durability, leases, maximum"
               + " lengths, format version or restored state, so give them the same settings, release and source");

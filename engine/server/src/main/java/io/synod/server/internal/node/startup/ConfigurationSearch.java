@@ -5,13 +5,13 @@ import io.synod.net.tls.Identity;
 import io.synod.paxos.Member;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.peers.control.ControlMessage.Describe;
 import io.synod.server.internal.peers.control.ControlMessage.Description;
 import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.membership.MembershipWatch;
-import io.synod.server.internal.node.runtime.NodeLogger;
-import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +28,7 @@ public final class ConfigurationSearch implements AutoCloseable {
   private final NodeConfig config;
   private final ReplicaGroup group;
   private final BooleanSupplier hasEnded;
-  private final NodeLogger log;
+  private final NodeLogger logger;
   private final ThreadWorker worker;
 
   /** The ignored nodes that have been reported. */
@@ -39,11 +39,11 @@ public final class ConfigurationSearch implements AutoCloseable {
       final NodeConfig config,
       final ReplicaGroup group,
       final BooleanSupplier hasEnded,
-      final NodeLogger log) {
+      final NodeLogger logger) {
     this.hasEnded = hasEnded;
     this.config = config;
     this.group = group;
-    this.log = log;
+    this.logger = logger;
     worker = new ThreadWorker("synod-discovery-" + config.nodeId());
     worker.start(this::run);
   }
@@ -99,7 +99,7 @@ public final class ConfigurationSearch implements AutoCloseable {
         }
       } else if ((answer.isRunning() || answer.isOfOtherCluster(config))
           && strangers.add(answer.node())) {
-        log.onWarning(
+        logger.onWarning(
             "ignores the node at "
                 + answer.node()
                 + ", which has another cluster id, application or bootstrap configuration, or was"
@@ -113,7 +113,7 @@ public final class ConfigurationSearch implements AutoCloseable {
     if (answer.description() != null
         && answer.description().latest().number() > group.membership().view().latest().number()
         && strangers.add(answer.node())) {
-      log.onWarning(
+      logger.onWarning(
           "ignores the newer configuration of the node at "
               + answer.node()
               + ", because a member with that address was removed; if it was added again and this node finds no other member, "

@@ -1,21 +1,21 @@
 package io.synod.server.internal.node.startup;
 
-import io.synod.net.socket.BlockingStream;
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.BlockingStream;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.peers.control.ControlClient;
 import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.peers.control.ControlMessage.Describe;
 import io.synod.server.internal.peers.control.ControlMessage.Description;
 import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
-import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;

@@ -27,11 +27,11 @@ public final class EndpointCheck {
    *
    * @throws IllegalStateException if the port cannot be bound.
    */
-  public static void check(final NodeConfig config, final NodeLogger log) {
+  public static void check(final NodeConfig config, final NodeLogger logger) {
     final Endpoint self = config.bindAddress();
     final InetAddress host = new InetSocketAddress(self.host(), 0).getAddress();
     if (!config.bind().reason().isEmpty()) {
-      log.onWarning(
+      logger.onWarning(
           String.format(
                   Locale.ROOT,
                   "listens on all interfaces (%s) because its advertised host %s; set bind.address to",

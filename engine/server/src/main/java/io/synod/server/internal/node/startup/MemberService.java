@@ -11,8 +11,8 @@ import io.synod.server.internal.peers.control.ControlMessage.Link;
 import io.synod.server.internal.peers.control.ControlMessage.Refusal;
 import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
 import io.synod.server.internal.peers.control.ControlServer;
-import io.synod.server.internal.replica.membership.MembershipWatch;
 import io.synod.server.internal.peers.transport.PeerTransport;
+import io.synod.server.internal.replica.membership.MembershipWatch;
 import java.util.function.BooleanSupplier;
 
 /**

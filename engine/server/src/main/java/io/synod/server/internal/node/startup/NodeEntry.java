@@ -36,24 +36,24 @@ public final class NodeEntry {
   private static final long REMINDER_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
   private final NodeConfig config;
-  private final Consumer<String> log;
+  private final Consumer<String> logger;
   private String reported = "";
   private long reportedNs;
 
-  private NodeEntry(final NodeConfig config, final Consumer<String> log) {
+  private NodeEntry(final NodeConfig config, final Consumer<String> logger) {
     this.config = config;
-    this.log = log;
+    this.logger = logger;
   }
 
   /**
    * Returns the settings with the node's identity and the cluster's agreed settings.
    *
-   * @param log is told what a joining node is waiting for, in words that follow the node's name.
+   * @param logger is told what a joining node is waiting for, in words that follow the node's name.
    * @throws NodeRemovedException if the directory records the node's removal.
    * @throws IllegalArgumentException if the settings contradict the cluster.
    * @throws IllegalStateException if the thread is interrupted, or the node must not bootstrap.
    */
-  public static NodeConfig resolve(final NodeConfig config, final Consumer<String> log) {
+  public static NodeConfig resolve(final NodeConfig config, final Consumer<String> logger) {
     SafetyStop.check(config.dataDirectory());
     if (StoredMembership.exists(config.dataDirectory())) {
       // The journal refuses a second bootstrap.
@@ -61,13 +61,13 @@ public final class NodeEntry {
     }
     try {
       if (config.isJoining()) {
-        return new NodeEntry(config, log).join();
+        return new NodeEntry(config, logger).join();
       }
       if (config.bootstrap()) {
         checkBootstrap(config);
         return config;
       }
-      return config.self().member().takesPart() ? config : new NodeEntry(config, log).rejoin();
+      return config.self().member().takesPart() ? config : new NodeEntry(config, logger).rejoin();
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting to enter the cluster", e);
@@ -333,7 +333,7 @@ public final class NodeEntry {
     if (!text.equals(reported) || nowNs - reportedNs >= REMINDER_INTERVAL_NS) {
       reported = text;
       reportedNs = nowNs;
-      log.accept(text);
+      logger.accept(text);
     }
   }
 }

@@ -4,23 +4,23 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.PrivateFile;
 import io.synod.paxos.Member;
 import io.synod.paxos.ReplicaSettings;
+import io.synod.server.internal.clients.frontend.ConnectionLimits;
+import io.synod.server.internal.clients.frontend.FrontendSettings;
 import io.synod.server.internal.node.config.HostNames;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.node.config.OverruledSettings;
 import io.synod.server.internal.node.config.Profile;
+import io.synod.server.internal.observe.health.HealthSettings;
+import io.synod.server.internal.peers.transport.TransportSettings;
+import io.synod.server.internal.peers.wire.WireConfig;
+import io.synod.server.internal.replica.group.GroupConfig;
 import io.synod.server.internal.storage.datadir.Enrollment;
 import io.synod.server.internal.storage.datadir.Host;
 import io.synod.server.internal.storage.datadir.StoredMembership;
-import io.synod.server.internal.clients.frontend.ConnectionLimits;
-import io.synod.server.internal.clients.frontend.FrontendSettings;
-import io.synod.server.internal.replica.group.GroupConfig;
-import io.synod.server.internal.observe.health.HealthSettings;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.server.internal.storage.snapshot.SnapshotSettings;
-import io.synod.server.internal.peers.transport.TransportSettings;
-import io.synod.server.internal.peers.wire.WireConfig;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
@@ -81,7 +81,7 @@ public final class PackageSettings {
         config.termLength(),
         config.maxValueLength(),
         config.get(NodeSettings.CRASH_HINTS),
-        config.sealsDatagrams(),
+        config.encryptsDatagrams(),
         config.profile() == Profile.SMALL
             ? TransportSettings.Limits.SMALL
             : TransportSettings.Limits.DEFAULT);
@@ -172,8 +172,8 @@ public final class PackageSettings {
         config.snapshotIntervalBytes(),
         TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.SNAPSHOT_INTERVAL_MS)),
         SnapshotSettings.PART_LENGTH,
-        // The receiver's buffers may be shorter than this node's, but not than the first terms.
-        Math.min(SnapshotSettings.CHUNK_LENGTH, config.configuration().terms().maxValueLength()),
+        // The receiver's buffers may be shorter than this node's, but not than the first settings.
+        Math.min(SnapshotSettings.CHUNK_LENGTH, config.configuration().agreed().maxValueLength()),
         SnapshotSettings.RETRY_NS,
         config.diskReserveBytes(),
         config.applicationName());

@@ -1,14 +1,14 @@
 package io.synod.server.internal.node.startup;
 
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.VoteStore;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeIdentity;
+import io.synod.server.internal.node.runtime.HostLimits;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
-import io.synod.server.internal.node.runtime.HostLimits;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotManager;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
@@ -70,7 +70,7 @@ public final class RestoredData {
             .withDefaultApplicationVersion(origin.applicationVersion());
     checkVersions(named, origin);
     final Configuration last = origin.change() == null ? former : origin.change();
-    final List<Long> revoked = last == null ? List.of() : last.terms().revoked();
+    final List<Long> revoked = last == null ? List.of() : last.agreed().revoked();
     return write(restoredFrom(named, origin, revoked), origin, snapshot, progress, approval);
   }
 
@@ -171,8 +171,9 @@ public final class RestoredData {
             .putLong(backup.stateHash());
     // The version bits of a UUID keep the id from being 0, which means that there is no backup.
     final long backupId = UUID.nameUUIDFromBytes(fields.array()).getMostSignificantBits();
-    final ClusterTerms terms = config.configuration().terms().withRevoked(revoked);
-    final Configuration first = config.configuration().withTerms(terms).restoredFrom(backupId);
+    final AgreedSettings agreed = config.configuration().agreed().withRevoked(revoked);
+    final Configuration first =
+        config.configuration().withAgreedSettings(agreed).restoredFrom(backupId);
     return config.withIdentity(
         new NodeIdentity(config.clusterId(), first.member(config.nodeId()), first, first));
   }
@@ -187,13 +188,13 @@ public final class RestoredData {
               origin.application(),
               config.applicationName()));
     }
-    if (config.configuration().terms().formatVersion() < origin.formatVersion()) {
+    if (config.configuration().agreed().formatVersion() < origin.formatVersion()) {
       throw new IllegalArgumentException(
           "the backup has format version "
               + origin.formatVersion()
               + ", so the new cluster cannot start at an older one: remove format.version");
     }
-    final int version = config.configuration().terms().applicationVersion();
+    final int version = config.configuration().agreed().applicationVersion();
     if (version != origin.applicationVersion()) {
       throw new IllegalArgumentException(
           "the backup has application version "

@@ -32,10 +32,11 @@ public final class WaitingMember implements ControlServer.Handler {
     this.config = config;
     // The application's version is omitted, because its default needs a state machine.
     final Configuration origin = config.configuration();
-    final int terms =
+    final int agreed =
         NodeConfig.fingerprint(
-            origin.withTerms(origin.terms().withApplicationVersion(1)), config.applicationName());
-    ticket = new Ticket(UUID.randomUUID().toString(), config.nodeId(), membersOf(config), terms);
+            origin.withAgreedSettings(origin.agreed().withApplicationVersion(1)),
+            config.applicationName());
+    ticket = new Ticket(UUID.randomUUID().toString(), config.nodeId(), membersOf(config), agreed);
   }
 
   @Override

@@ -29,5 +29,5 @@ public interface AdminProvider {
    *
    * @throws IllegalStateException if a port is in use or an address is not local.
    */
-  AdminService start(NodeConfig config, NodeLogger log);
+  AdminService start(NodeConfig config, NodeLogger logger);
 }

@@ -25,7 +25,7 @@ public final class ApplicationCheck {
   private final int nodeId;
   private int[] memberIds;
   private final PeerEncoder encoder;
-  private final Consumer<String> log;
+  private final Consumer<String> logger;
   private String[] mismatches;
   private long[] mismatchNs;
   private volatile List<String> warnings = List.of();
@@ -39,12 +39,12 @@ public final class ApplicationCheck {
       final Configuration members,
       final int nodeId,
       final PeerEncoder encoder,
-      final Consumer<String> log) {
+      final Consumer<String> logger) {
     this.application = application;
 
     this.nodeId = nodeId;
     this.encoder = encoder;
-    this.log = log;
+    this.logger = logger;
     reconfigure(members);
   }
 
@@ -94,7 +94,7 @@ public final class ApplicationCheck {
             + ", so its messages are dropped: run one application with one application.name on"
             + " every node";
     if (mismatches[index] == null) {
-      log.accept(mismatch);
+      logger.accept(mismatch);
     }
     update(index, mismatch);
   }

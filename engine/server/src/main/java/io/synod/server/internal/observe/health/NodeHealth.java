@@ -6,11 +6,11 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.ReplicaStatus;
-import io.synod.server.internal.storage.journal.LogStore;
-import io.synod.server.internal.replica.rsm.PeerClocks;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.node.runtime.NodeEvent.Level;
+import io.synod.server.internal.replica.rsm.PeerClocks;
+import io.synod.server.internal.storage.journal.LogStore;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -25,7 +25,7 @@ public final class NodeHealth {
   private final int nodeId;
   private final BooleanSupplier isLoading;
   private final LongSupplier snapshotProgress;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final PeerContact contact;
   private final Readiness readiness;
 
@@ -51,15 +51,15 @@ public final class NodeHealth {
       final LogStore journal,
       final BooleanSupplier isLoading,
       final LongSupplier snapshotProgress,
-      final ErrorLog log) {
+      final ErrorLogger logger) {
     this.replica = replica;
     this.journal = journal;
     this.isLoading = isLoading;
     this.snapshotProgress = snapshotProgress;
-    this.log = log;
+    this.logger = logger;
     nodeId = settings.nodeId();
-    contact = new PeerContact(nodeId, log);
-    readiness = new Readiness(new ReplicaProbe(), contact, settings.electionTimeoutNs(), log);
+    contact = new PeerContact(nodeId, logger);
+    readiness = new Readiness(new ReplicaProbe(), contact, settings.electionTimeoutNs(), logger);
   }
 
   public Readiness readiness() {
@@ -90,7 +90,7 @@ public final class NodeHealth {
     // After a pause of the whole process, the check is overdue although the disk works.
     if (!readiness.isResuming() && !fault.equals(readiness.storageFault())) {
       readiness.storageFault(fault);
-      log.onWarning(fault.isEmpty() ? "can use its storage again" : fault);
+      logger.onWarning(fault.isEmpty() ? "can use its storage again" : fault);
     }
   }
 
@@ -117,8 +117,8 @@ public final class NodeHealth {
 
   /**
    * Returns true if this node could replace the leader, as far as it can tell. Only {@link
-   * io.synod.server.internal.replica.membership.ClusterHealth} also knows whether the voters that it
-   * reaches are ready.
+   * io.synod.server.internal.replica.membership.ClusterHealth} also knows whether the voters that
+   * it reaches are ready.
    */
   public boolean canTakeOver() {
     return self != null
@@ -181,7 +181,7 @@ public final class NodeHealth {
       return;
     }
     isRecovering = replica.isRecoveringVotes();
-    log.onEvent(
+    logger.onEvent(
         isRecovering ? Level.WARN : Level.INFO,
         Kind.RECOVERY,
         isRecovering
@@ -195,7 +195,7 @@ public final class NodeHealth {
       return;
     }
     isCorrupt = isCorruptNow;
-    log.onWarning(
+    logger.onWarning(
         isCorrupt ? describeCorruption(replica.firstFaulty()) : "its journal is repaired");
   }
 
@@ -204,11 +204,11 @@ public final class NodeHealth {
     hasCapacity = journal.hasCapacity();
     final String now = journal.outOfSpaceReason();
     if (!now.isEmpty() && outOfSpaceReason.isEmpty()) {
-      log.onWarning(
+      logger.onWarning(
           "cannot create the next segment of its journal, and stops voting when the current one is full; it resumes by itself once this is resolved: "
               + now);
     } else if (now.isEmpty() && !outOfSpaceReason.isEmpty()) {
-      log.onWarning("can extend its journal again");
+      logger.onWarning("can extend its journal again");
     }
     outOfSpaceReason = now;
   }

@@ -1,9 +1,9 @@
 package io.synod.server.internal.observe.health;
 
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.storage.datadir.Host;
-import io.synod.server.internal.replica.membership.MembershipWatch;
 import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.replica.membership.MembershipWatch;
+import io.synod.server.internal.storage.datadir.Host;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

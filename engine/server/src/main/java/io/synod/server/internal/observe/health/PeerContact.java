@@ -2,10 +2,10 @@ package io.synod.server.internal.observe.health;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.replica.rsm.PeerClocks;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.node.runtime.NodeEvent.Level;
+import io.synod.server.internal.replica.rsm.PeerClocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -47,13 +47,13 @@ public final class PeerContact {
   }
 
   private final int nodeId;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private Peer[] peers = {};
   private volatile List<Member> down = List.of();
 
-  PeerContact(final int nodeId, final ErrorLog log) {
+  PeerContact(final int nodeId, final ErrorLogger logger) {
     this.nodeId = nodeId;
-    this.log = log;
+    this.logger = logger;
   }
 
   void reconfigure(final Configuration latest) {
@@ -80,7 +80,7 @@ public final class PeerContact {
     if (peer.isDown) {
       peer.isDown = false;
       publish();
-      log.onInfo(Kind.QUORUM, "has contact with node {} after {} ms", from, ms(peer.silenceNs));
+      logger.onInfo(Kind.QUORUM, "has contact with node {} after {} ms", from, ms(peer.silenceNs));
     }
     peer.wasHeard = true;
     peer.silenceNs = 0;
@@ -98,7 +98,7 @@ public final class PeerContact {
         peer.isDown = true;
         publish();
         // The nodes of a cluster rarely start at the same time.
-        log.onEvent(
+        logger.onEvent(
             peer.wasHeard ? Level.WARN : Level.INFO,
             Kind.QUORUM,
             "has had no contact with node {} at {} for {} ms",

@@ -3,7 +3,7 @@ package io.synod.server.internal.observe.health;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.node.runtime.NodeEvent.Level;
 import java.util.ArrayList;
@@ -104,7 +104,7 @@ public final class Readiness {
 
   private final Probe node;
   private final PeerContact contact;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final long graceNs;
   private volatile Configuration configuration;
   private volatile State state = State.STARTING;
@@ -131,10 +131,10 @@ public final class Readiness {
       final Probe node,
       final PeerContact contact,
       final long electionTimeoutNs,
-      final ErrorLog log) {
+      final ErrorLogger logger) {
     this.node = node;
     this.contact = contact;
-    this.log = log;
+    this.logger = logger;
     graceNs = Math.max(MIN_GRACE_NS, GRACE_TIMEOUTS * electionTimeoutNs);
   }
 
@@ -235,16 +235,16 @@ public final class Readiness {
     final boolean wasReady = state == State.READY;
     state = next;
     if (next == State.READY) {
-      log.onInfo(Kind.RECOVERY, "became ready at instance {}", node.position());
+      logger.onInfo(Kind.RECOVERY, "became ready at instance {}", node.position());
     } else if (wasReady && next == State.BEHIND) {
-      log.onEvent(
+      logger.onEvent(
           Level.WARN,
           Kind.RECOVERY,
           "is not ready: it is {} instances and more than {} s behind",
           lag,
           TimeUnit.NANOSECONDS.toSeconds(MAX_LAG_NS));
     } else if (wasReady) {
-      log.onInfo(Kind.RECOVERY, "is not ready: it {}", next.text);
+      logger.onInfo(Kind.RECOVERY, "is not ready: it {}", next.text);
     }
   }
 
@@ -270,7 +270,7 @@ public final class Readiness {
       leaderlessNs += elapsedNs;
       if (!isQuorumLost && leaderlessNs >= graceNs) {
         isQuorumLost = true;
-        log.onEvent(hadLeader ? Level.WARN : Level.INFO, Kind.QUORUM, "{}", quorumLoss());
+        logger.onEvent(hadLeader ? Level.WARN : Level.INFO, Kind.QUORUM, "{}", quorumLoss());
       }
       isReturning = (!hadLeader || isQuorumLost) && node.position() > 0;
       return;
@@ -281,7 +281,7 @@ public final class Readiness {
     }
     if (isQuorumLost) {
       isQuorumLost = false;
-      log.onInfo(
+      logger.onInfo(
           Kind.QUORUM,
           "has a quorum: node {} is the leader, after {} ms without one",
           leaderId,

@@ -32,7 +32,7 @@ public final class HiccupMeter implements AutoCloseable {
 
   private final long sleepNs;
   private final StageHistograms histograms;
-  private final LatencyEventLog latencyEvents;
+  private final LatencyEventRing latencyEvents;
   private final ThreadWorker worker;
   private final NotificationListener collections = (notification, none) -> onGc(notification);
   private volatile boolean isRunning = true;
@@ -45,7 +45,7 @@ public final class HiccupMeter implements AutoCloseable {
       final int nodeId,
       final long sleepNs,
       final StageHistograms histograms,
-      final LatencyEventLog latencyEvents) {
+      final LatencyEventRing latencyEvents) {
     this.sleepNs = sleepNs;
     this.histograms = histograms;
     this.latencyEvents = latencyEvents;

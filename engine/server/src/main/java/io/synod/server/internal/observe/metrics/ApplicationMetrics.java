@@ -27,7 +27,7 @@ public final class ApplicationMetrics implements MetricRegistry {
   private final Map<String, Family> families = new HashMap<>();
 
   private final Map<String, AtomicLong> series = new LinkedHashMap<>();
-  private boolean isSealed;
+  private boolean isFrozen;
 
   private ApplicationMetrics() {}
 
@@ -39,7 +39,7 @@ public final class ApplicationMetrics implements MetricRegistry {
   public static ApplicationMetrics of(final StateMachine machine) {
     final ApplicationMetrics metrics = new ApplicationMetrics();
     machine.registerMetrics(metrics);
-    metrics.isSealed = true;
+    metrics.isFrozen = true;
     return metrics;
   }
 
@@ -71,7 +71,7 @@ public final class ApplicationMetrics implements MetricRegistry {
 
   private AtomicLong add(final Family family, final boolean isCounter, final String labelValue) {
     final String name = family.name();
-    if (isSealed) {
+    if (isFrozen) {
       throw new IllegalStateException(
           "the metric " + name + " must be created in StateMachine.registerMetrics");
     }

@@ -17,7 +17,7 @@ public final class AesGcm {
   static final int NONCE_LENGTH = 12;
   static final int TAG_LENGTH = 16;
 
-  /** The result of {@link #open} if the tag is wrong. */
+  /** The result of {@link #decrypt} if the tag is wrong. */
   static final int REJECTED = -1;
 
   private static final String TRANSFORMATION = "AES/GCM/NoPadding";
@@ -68,23 +68,23 @@ public final class AesGcm {
   /**
    * Encrypts a text and appends its tag.
    *
-   * @param sealed starts with the nonce, and receives the result after it.
+   * @param encrypted starts with the nonce, and receives the result after it.
    * @return the length of the nonce, the cipher text and the tag.
    */
-  int seal(final byte[] plain, final int length, final byte[] sealed) {
+  int encrypt(final byte[] plain, final int length, final byte[] encrypted) {
     try {
-      cipher.init(Cipher.ENCRYPT_MODE, key, nonceOf(sealed));
-      return NONCE_LENGTH + cipher.doFinal(plain, 0, length, sealed, NONCE_LENGTH);
+      cipher.init(Cipher.ENCRYPT_MODE, key, nonceOf(encrypted));
+      return NONCE_LENGTH + cipher.doFinal(plain, 0, length, encrypted, NONCE_LENGTH);
     } catch (final GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  /** Reverses {@link #seal}, and returns the length of the plain text or {@link #REJECTED}. */
-  int open(final byte[] sealed, final int length, final byte[] plain) {
+  /** Reverses {@link #encrypt}, and returns the length of the plain text or {@link #REJECTED}. */
+  int decrypt(final byte[] encrypted, final int length, final byte[] plain) {
     try {
-      cipher.init(Cipher.DECRYPT_MODE, key, nonceOf(sealed));
-      return cipher.doFinal(sealed, NONCE_LENGTH, length - NONCE_LENGTH, plain, 0);
+      cipher.init(Cipher.DECRYPT_MODE, key, nonceOf(encrypted));
+      return cipher.doFinal(encrypted, NONCE_LENGTH, length - NONCE_LENGTH, plain, 0);
     } catch (final AEADBadTagException e) {
       return REJECTED;
     } catch (final GeneralSecurityException e) {
@@ -92,22 +92,23 @@ public final class AesGcm {
     }
   }
 
-  private static GCMParameterSpec nonceOf(final byte[] sealed) {
-    return new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, sealed, 0, NONCE_LENGTH);
+  private static GCMParameterSpec nonceOf(final byte[] encrypted) {
+    return new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, encrypted, 0, NONCE_LENGTH);
   }
 
   private static boolean passesSelfTest(final Provider provider) {
     final byte[] expected = HexFormat.of().parseHex("00".repeat(NONCE_LENGTH) + KNOWN_ANSWER);
-    final byte[] sealed = new byte[expected.length];
+    final byte[] encrypted = new byte[expected.length];
     final byte[] plain = new byte[expected.length];
     final int length = expected.length - NONCE_LENGTH - TAG_LENGTH;
     try {
       final AesGcm gcm = new AesGcm(provider, new byte[KEY_LENGTH]);
-      gcm.seal(plain, length, sealed);
+      gcm.encrypt(plain, length, encrypted);
       final boolean isCorrect =
-          Arrays.equals(sealed, expected) && gcm.open(sealed, sealed.length, plain) == length;
-      sealed[sealed.length - 1] ^= 1;
-      return isCorrect && gcm.open(sealed, sealed.length, plain) == REJECTED;
+          Arrays.equals(encrypted, expected)
+              && gcm.decrypt(encrypted, encrypted.length, plain) == length;
+      encrypted[encrypted.length - 1] ^= 1;
+      return isCorrect && gcm.decrypt(encrypted, encrypted.length, plain) == REJECTED;
     } catch (final RuntimeException e) {
       return false;
     }

@@ -19,7 +19,7 @@ final class Association {
   private static final class Lane {
     final AesGcm gcm;
     final ReplayWindow window = new ReplayWindow();
-    long sealed;
+    long encrypted;
 
     Lane(final AesGcm gcm) {
       this.gcm = gcm;
@@ -33,7 +33,7 @@ final class Association {
   private final Lane[] lanes = new Lane[DatagramCipher.LANES];
 
   /** Whether the peer has used this key. */
-  volatile boolean hasOpened;
+  volatile boolean hasDecrypted;
 
   Association(
       final Provider provider,
@@ -48,31 +48,34 @@ final class Association {
     }
   }
 
-  /** Returns the number of datagrams that have been sealed. */
-  long sealedCount() {
+  /** Returns the number of datagrams that have been encrypted. */
+  long encryptedCount() {
     long count = 0;
     for (final Lane lane : lanes) {
       synchronized (lane) {
-        count += lane.sealed;
+        count += lane.encrypted;
       }
     }
     return count;
   }
 
-  /** Seals a datagram under the next counter of a lane, and returns its new length. */
-  int seal(final int laneId, final byte[] plain, final int length, final UnsafeBuffer sealed) {
+  /** Encrypts a datagram under the next counter of a lane, and returns its new length. */
+  int encrypt(
+      final int laneId, final byte[] plain, final int length, final UnsafeBuffer encrypted) {
     final Lane lane = lanes[laneId];
     synchronized (lane) {
-      final long counter = (long) laneId << LANE_SHIFT | ++lane.sealed;
-      sealed.putInt(0, id, ByteOrder.LITTLE_ENDIAN);
-      sealed.putLong(COUNTER_OFFSET, counter, ByteOrder.LITTLE_ENDIAN);
-      return lane.gcm.seal(plain, length, sealed.byteArray());
+      final long counter = (long) laneId << LANE_SHIFT | ++lane.encrypted;
+      encrypted.putInt(0, id, ByteOrder.LITTLE_ENDIAN);
+      encrypted.putLong(COUNTER_OFFSET, counter, ByteOrder.LITTLE_ENDIAN);
+      return lane.gcm.encrypt(plain, length, encrypted.byteArray());
     }
   }
 
-  /** Returns the length of the plain text, or a negative result of {@link DatagramCipher#open}. */
-  int open(final UnsafeBuffer sealed, final int length, final byte[] plain) {
-    final long counter = sealed.getLong(COUNTER_OFFSET, ByteOrder.LITTLE_ENDIAN);
+  /**
+   * Returns the length of the plain text, or a negative result of {@link DatagramCipher#decrypt}.
+   */
+  int decrypt(final UnsafeBuffer encrypted, final int length, final byte[] plain) {
+    final long counter = encrypted.getLong(COUNTER_OFFSET, ByteOrder.LITTLE_ENDIAN);
     if (counter >>> LANE_SHIFT >= lanes.length) {
       return DatagramCipher.FORGED;
     }
@@ -81,12 +84,12 @@ final class Association {
       if (!lane.window.isNew(counter)) {
         return DatagramCipher.REPLAYED;
       }
-      final int plainLength = lane.gcm.open(sealed.byteArray(), length, plain);
+      final int plainLength = lane.gcm.decrypt(encrypted.byteArray(), length, plain);
       if (plainLength == AesGcm.REJECTED) {
         return DatagramCipher.FORGED;
       }
       lane.window.add(counter);
-      hasOpened = true;
+      hasDecrypted = true;
       return plainLength;
     }
   }

@@ -5,14 +5,14 @@ import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Seals and opens the datagrams of one socket. One thread at a time may use an instance.
+ * Encrypts and decrypts the datagrams of one socket. One thread at a time may use an instance.
  *
- * <p>A sealed datagram consists of the association id (32 bits), a counter (64 bits), the cipher
- * text and the tag. The first two are little-endian and form the nonce. Every transmission takes a
- * new counter, even if it repeats the bytes of an earlier one.
+ * <p>An encrypted datagram consists of the association id (32 bits), a counter (64 bits), the
+ * cipher text and the tag. The first two are little-endian and form the nonce. Every transmission
+ * takes a new counter, even if it repeats the bytes of an earlier one.
  */
 public final class DatagramCipher {
-  /** The number of bytes by which a sealed datagram is longer than its plain text. */
+  /** The number of bytes by which an encrypted datagram is longer than its plain text. */
   public static final int OVERHEAD = AesGcm.NONCE_LENGTH + AesGcm.TAG_LENGTH;
 
   /** The lane of data, padding, heartbeats and the set-up of streams. */
@@ -27,7 +27,7 @@ public final class DatagramCipher {
   /** The datagram names no key that this node has offered. */
   public static final int UNKNOWN_KEY = -1;
 
-  /** The datagram is damaged, or was not sealed with the key that it names. */
+  /** The datagram is damaged, or was not encrypted with the key that it names. */
   public static final int FORGED = -2;
 
   /** The datagram's counter has been received before, or is too old to tell. */
@@ -41,7 +41,7 @@ public final class DatagramCipher {
 
   // Providers are fastest with arrays, and sockets with direct buffers.
   private final byte[] plain = new byte[MAX_LENGTH];
-  private final UnsafeBuffer sealed = new UnsafeBuffer(new byte[MAX_LENGTH]);
+  private final UnsafeBuffer encrypted = new UnsafeBuffer(new byte[MAX_LENGTH]);
   private final ByteBuffer output = ByteBuffer.allocateDirect(MAX_LENGTH);
 
   public DatagramCipher(final KeyRing keys) {
@@ -49,38 +49,39 @@ public final class DatagramCipher {
   }
 
   /**
-   * Seals the remaining bytes of a buffer, whose position does not change.
+   * Encrypts the remaining bytes of a buffer, whose position does not change.
    *
    * @return the datagram, which is valid until the next call, or null if the peer has no key.
    */
-  public ByteBuffer seal(final int peerId, final int lane, final ByteBuffer datagram) {
+  public ByteBuffer encrypt(final int peerId, final int lane, final ByteBuffer datagram) {
     final Association key = keys.outbound(peerId);
     if (key == null) {
       return null;
     }
     datagram.get(datagram.position(), plain, 0, datagram.remaining());
-    final int length = key.seal(lane, plain, datagram.remaining(), sealed);
-    return output.clear().put(sealed.byteArray(), 0, length).flip();
+    final int length = key.encrypt(lane, plain, datagram.remaining(), encrypted);
+    return output.clear().put(encrypted.byteArray(), 0, length).flip();
   }
 
   /**
-   * Replaces a received datagram by its plain text. A datagram that does not open changes nothing.
+   * Replaces a received datagram by its plain text. A datagram that does not decrypt changes
+   * nothing.
    *
    * @param datagram holds the bytes before its position, both before and after the call.
-   * @return the id of the peer that has sealed it, or {@link #UNKNOWN_KEY}, {@link #FORGED} or
+   * @return the id of the peer that has encrypted it, or {@link #UNKNOWN_KEY}, {@link #FORGED} or
    *     {@link #REPLAYED}.
    */
-  public int open(final ByteBuffer datagram) {
+  public int decrypt(final ByteBuffer datagram) {
     final int length = datagram.position();
     if (length < OVERHEAD) {
       return UNKNOWN_KEY;
     }
-    datagram.get(0, sealed.byteArray(), 0, length);
-    final Association key = keys.inbound(sealed.getInt(0, ByteOrder.LITTLE_ENDIAN));
+    datagram.get(0, encrypted.byteArray(), 0, length);
+    final Association key = keys.inbound(encrypted.getInt(0, ByteOrder.LITTLE_ENDIAN));
     if (key == null) {
       return UNKNOWN_KEY;
     }
-    final int plainLength = key.open(sealed, length, plain);
+    final int plainLength = key.decrypt(encrypted, length, plain);
     if (plainLength < 0) {
       return plainLength;
     }

@@ -1,7 +1,7 @@
 package io.synod.server.internal.peers.cipher;
 
 /**
- * What a member sends to a peer over TLS, so that the peer can seal datagrams for it.
+ * What a member sends to a peer over TLS, so that the peer can encrypt datagrams for it.
  *
  * @param associationId selects the key at the receiver of a datagram.
  */

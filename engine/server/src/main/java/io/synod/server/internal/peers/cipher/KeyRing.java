@@ -49,7 +49,8 @@ public final class KeyRing {
         if (keys.size() == MAX_INBOUND_KEYS) {
           // Offers that get lost must not displace the key that the peer still uses.
           final boolean isOldestInUse =
-              keys.get(0).hasOpened && keys.stream().skip(1).noneMatch(each -> each.hasOpened);
+              keys.get(0).hasDecrypted
+                  && keys.stream().skip(1).noneMatch(each -> each.hasDecrypted);
           keys.remove(isOldestInUse ? 1 : 0);
         }
         keys.add(new Association(provider, peerId, offer, isTrusted));
@@ -58,23 +59,23 @@ public final class KeyRing {
       }
     }
 
-    /** Seals all further datagrams to the peer with a key that it has just offered. */
+    /** Encrypts all further datagrams to the peer with a key that it has just offered. */
     public void accept(final KeyOffer offer, final BooleanSupplier isTrusted) {
       synchronized (KeyRing.this) {
         outbound = new Association(provider, peerId, offer, isTrusted);
       }
     }
 
-    /** Returns true if datagrams to the peer can be sealed. */
-    public boolean canSeal() {
+    /** Returns true if datagrams to the peer can be encrypted. */
+    public boolean canEncrypt() {
       return outbound != null;
     }
 
-    /** Returns true if there is no key for sealing, or if it has reached one of two limits. */
+    /** Returns true if there is no key for encrypting, or if it has reached one of two limits. */
     public boolean needsKey(final long maxDatagrams, final long maxAgeNs) {
       final Association key = outbound;
       return key == null
-          || key.sealedCount() >= maxDatagrams
+          || key.encryptedCount() >= maxDatagrams
           || System.nanoTime() - key.createdNs >= maxAgeNs;
     }
 

@@ -1,2 +1,2 @@
-/** Seals the datagrams between members with AES-GCM, and holds their keys. */
+/** Encrypts the datagrams between members with AES-GCM, and holds their keys. */
 package io.synod.server.internal.peers.cipher;

@@ -4,7 +4,6 @@ import static io.synod.codec.frame.MessageBounds.flag;
 import static io.synod.codec.frame.MessageBounds.require;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.synod.net.protocol.Endpoint;
 import io.synod.codec.control.BootstrapDecoder;
 import io.synod.codec.control.BootstrapEncoder;
 import io.synod.codec.control.ControlRefusalDecoder;
@@ -24,6 +23,7 @@ import io.synod.codec.control.UnlistedDecoder;
 import io.synod.codec.control.UnlistedEncoder;
 import io.synod.codec.frame.Bytes;
 import io.synod.codec.frame.MessageBounds;
+import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.server.internal.peers.cipher.KeyOffer;
@@ -140,7 +140,7 @@ public final class ControlCodec {
   }
 
   private static int write(final Ticket ticket, final TicketEncoder out) {
-    out.settingsChecksum(ticket.terms()).nodeId(ticket.nodeId());
+    out.settingsChecksum(ticket.agreed()).nodeId(ticket.nodeId());
     return out.ticketId(ticket.id()).members(ticket.members()).limit();
   }
 

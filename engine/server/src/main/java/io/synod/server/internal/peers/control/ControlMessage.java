@@ -66,9 +66,9 @@ public sealed interface ControlMessage {
    * @param id is different for every process, so an order has no effect on a later one.
    * @param nodeId keeps a stale DNS record from making one process stand in for another member.
    * @param members the setting {@code members}, without the roles.
-   * @param terms a checksum of the other settings on which all members must agree.
+   * @param agreed a checksum of the other settings on which all members must agree.
    */
-  record Ticket(String id, int nodeId, String members, int terms) implements ControlMessage {}
+  record Ticket(String id, int nodeId, String members, int agreed) implements ControlMessage {}
 
   /** The answer to a request that is not allowed or not understood, with the remedy. */
   record Refusal(String reason) implements ControlMessage {}

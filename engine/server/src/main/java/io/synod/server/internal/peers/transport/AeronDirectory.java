@@ -3,7 +3,7 @@ package io.synod.server.internal.peers.transport;
 import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.HostLimits;
 import io.synod.server.internal.node.runtime.OwnedDirectory;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ final class AeronDirectory {
    * @param listener is warned if shared memory has too little free space.
    * @throws TransportException if the directory cannot be used.
    */
-  static OwnedDirectory of(final TransportSettings settings, final ErrorLog listener) {
+  static OwnedDirectory of(final TransportSettings settings, final ErrorLogger listener) {
     try {
       if (settings.aeronDirectory() != null) {
         return named(settings.aeronDirectory().toAbsolutePath().normalize());
@@ -55,7 +55,7 @@ final class AeronDirectory {
     return directory;
   }
 
-  private static Path parent(final long neededBytes, final ErrorLog listener) {
+  private static Path parent(final long neededBytes, final ErrorLogger listener) {
     final Path memory = OwnedDirectory.memory();
     final Path temporary = HostLimits.parentWithSpace(neededBytes);
     final long freeBytes = memory.toFile().getUsableSpace();

@@ -10,14 +10,14 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.synod.server.common.DriverMode;
-import io.synod.server.internal.peers.cipher.AesGcm;
-import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.node.config.NetworkTap;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.node.runtime.OwnedDirectory;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.peers.cipher.AesGcm;
+import io.synod.server.internal.peers.cipher.KeyRing;
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ public final class AeronRuntime implements AutoCloseable {
   private final DriverDutyCycle dutyCycle;
   private final Aeron aeron;
   private final ClientErrors errors;
-  private final LogBufferWorker worker;
+  private final TermBufferWorker worker;
 
   private AeronRuntime(
       final TransportSettings settings,
@@ -73,7 +73,7 @@ public final class AeronRuntime implements AutoCloseable {
     this.guard = guard;
     this.aeron = aeron;
     this.errors = errors;
-    worker = new LogBufferWorker(guard, "synod-buffers-" + settings.nodeId());
+    worker = new TermBufferWorker(guard, "synod-buffers-" + settings.nodeId());
     final AgentInvoker conductor = aeron.conductorAgentInvoker();
     dutyCycle =
         settings.driverMode() == DriverMode.INVOKER
@@ -87,7 +87,7 @@ public final class AeronRuntime implements AutoCloseable {
    * @param listener receives Aeron's errors.
    * @throws TransportException if the driver cannot be started or reached.
    */
-  public static AeronRuntime launch(final TransportSettings settings, final ErrorLog listener) {
+  public static AeronRuntime launch(final TransportSettings settings, final ErrorLogger listener) {
     final int socketBufferBytes =
         grantedSocketBuffer(settings.limits().socketBufferBytes(), listener);
     final ClientErrors errors = new ClientErrors(listener);
@@ -229,7 +229,7 @@ public final class AeronRuntime implements AutoCloseable {
     return guard.keys();
   }
 
-  LogBufferWorker worker() {
+  TermBufferWorker worker() {
     return worker;
   }
 
@@ -251,7 +251,7 @@ public final class AeronRuntime implements AutoCloseable {
       final EmbeddedDriverClock clock,
       final int socketBufferBytes,
       final Path directory,
-      final ErrorLog listener) {
+      final ErrorLogger listener) {
     final MediaDriver.Context context =
         new MediaDriver.Context()
             .aeronDirectoryName(directory.toString())
@@ -310,7 +310,7 @@ public final class AeronRuntime implements AutoCloseable {
     }
   }
 
-  private static void checkVersion(final ErrorLog listener) {
+  private static void checkVersion(final ErrorLogger listener) {
     if (!aeronVersion().startsWith(TESTED_VERSION)) {
       listener.onWarning(
           "runs Aeron "
@@ -321,14 +321,14 @@ public final class AeronRuntime implements AutoCloseable {
     }
   }
 
-  private static KeyRing keyRing(final TransportSettings settings, final ErrorLog listener) {
-    if (!settings.isSealed()) {
+  private static KeyRing keyRing(final TransportSettings settings, final ErrorLogger listener) {
+    if (!settings.isEncrypted()) {
       return null;
     }
     final Provider provider = AesGcm.chooseProvider(listener::onWarning);
     listener.onInfo(
         NodeEvent.Kind.START,
-        "seals its datagrams with AES-GCM of the security provider {}",
+        "encrypts its datagrams with AES-GCM of the security provider {}",
         provider.getName());
     return new KeyRing(provider);
   }
@@ -379,7 +379,7 @@ public final class AeronRuntime implements AutoCloseable {
   }
 
   /** Returns the length, at most the wanted one, that a UDP socket gets for both of its buffers. */
-  private static int grantedSocketBuffer(final int wanted, final ErrorLog listener) {
+  private static int grantedSocketBuffer(final int wanted, final ErrorLogger listener) {
     try (DatagramChannel channel = DatagramChannel.open()) {
       channel.setOption(SO_RCVBUF, wanted).setOption(SO_SNDBUF, wanted);
       final int granted = Math.min(channel.getOption(SO_RCVBUF), channel.getOption(SO_SNDBUF));

@@ -3,7 +3,7 @@ package io.synod.server.internal.peers.transport;
 import io.synod.codec.frame.DropReason;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.wire.DecoderListener;
 import io.synod.server.internal.peers.wire.MessageKind;
 import java.util.EnumSet;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class ArrivalCounter implements DecoderListener {
   private final TransportSettings settings;
   private final TransportCounts counts;
-  private final ErrorLog listener;
+  private final ErrorLogger listener;
   private final int[] nodeIds = new int[Configuration.MAX_MEMBERS];
   private final List<EnumSet<DropReason>> told =
       Stream.generate(() -> EnumSet.noneOf(DropReason.class))
@@ -26,7 +26,7 @@ final class ArrivalCounter implements DecoderListener {
           .toList();
 
   ArrivalCounter(
-      final TransportSettings settings, final TransportCounts counts, final ErrorLog listener) {
+      final TransportSettings settings, final TransportCounts counts, final ErrorLogger listener) {
     this.settings = settings;
     this.counts = counts;
     this.listener = listener;

@@ -3,7 +3,7 @@ package io.synod.server.internal.peers.transport;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.TimeoutException;
 import io.synod.server.common.DriverMode;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.agrona.ErrorHandler;
@@ -17,7 +17,7 @@ final class ClientErrors implements ErrorHandler {
   private final ErrorReporter reporter;
   private TimeoutException end;
 
-  ClientErrors(final ErrorLog listener) {
+  ClientErrors(final ErrorLogger listener) {
     reporter = new ErrorReporter("Aeron's client", listener);
   }
 

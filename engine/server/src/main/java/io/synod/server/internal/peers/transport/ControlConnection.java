@@ -1,17 +1,17 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.net.protocol.Endpoint;
 import io.synod.net.socket.BlockingStream;
 import io.synod.net.socket.SocketStream;
-import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Member;
-import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.node.config.HostNames;
+import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.peers.control.ControlClient;
 import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.peers.control.ControlMessage.Link;
 import io.synod.server.internal.peers.control.ControlMessage.Refusal;
-import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
@@ -55,7 +55,7 @@ final class ControlConnection implements AutoCloseable {
   private final ByteBuffer ignored = ByteBuffer.allocate(1);
   private final AtomicBoolean hasHint = new AtomicBoolean();
 
-  /** Null if datagrams are not sealed. */
+  /** Null if datagrams are not encrypted. */
   private final KeyRing.Link keys;
 
   private SocketStream answered;
@@ -70,7 +70,7 @@ final class ControlConnection implements AutoCloseable {
   /**
    * Creates a connection that calls the peer after {@link #start} and {@link #moveTo}.
    *
-   * @param keyRing null if datagrams are not sealed.
+   * @param keyRing null if datagrams are not encrypted.
    */
   ControlConnection(
       final TransportSettings settings,
@@ -103,9 +103,9 @@ final class ControlConnection implements AutoCloseable {
     return connection != null;
   }
 
-  /** Returns true if datagrams must be sealed, but there is no key for them. */
+  /** Returns true if datagrams must be encrypted, but there is no key for them. */
   boolean lacksKey() {
-    return keys != null && !keys.canSeal();
+    return keys != null && !keys.canEncrypt();
   }
 
   /** Why the last call has failed, or an empty string. */
@@ -255,7 +255,7 @@ final class ControlConnection implements AutoCloseable {
     }
     if ((keys == null) != (link.offer() == null)) {
       throw new ProtocolException(
-          "only one of the two nodes seals datagrams: use the same network.encrypted on all nodes");
+          "only one of the two nodes encrypts datagrams: use the same network.encrypted on all nodes");
     }
     if (keys != null) {
       keys.accept(link.offer(), trustIn(shown));

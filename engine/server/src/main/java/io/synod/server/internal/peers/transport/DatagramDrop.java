@@ -5,7 +5,7 @@ public enum DatagramDrop {
   /** With TLS: the datagram names no key of this node. A restarted node sees a few of these. */
   UNKNOWN_KEY,
 
-  /** With TLS: the tag is wrong, or a member has sealed a frame of another member's stream. */
+  /** With TLS: the tag is wrong, or a member has encrypted a frame of another member's stream. */
   FORGED,
 
   /** With TLS: the datagram has been received before, or is too old to tell. */

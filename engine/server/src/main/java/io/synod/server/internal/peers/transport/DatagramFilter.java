@@ -8,8 +8,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Every datagram of one socket passes through this class. It checks the structure of those that
- * arrive. With TLS it also seals and opens them, and admits a frame only from the peer at the other
- * end of the frame's stream, so that no member can speak for another.
+ * arrive. With TLS it also encrypts and decrypts them, and admits a frame only from the peer at the
+ * other end of the frame's stream, so that no member can speak for another.
  */
 final class DatagramFilter {
   /** The end of the streams that a socket serves. */
@@ -42,13 +42,13 @@ final class DatagramFilter {
     if (guard.tap().dropsDatagrams()) {
       return false;
     }
-    final int sealer = cipher == null ? 0 : cipher.open(datagram);
+    final int sender = cipher == null ? 0 : cipher.decrypt(datagram);
     final DatagramDrop drop =
-        switch (sealer) {
+        switch (sender) {
           case DatagramCipher.UNKNOWN_KEY -> DatagramDrop.UNKNOWN_KEY;
           case DatagramCipher.FORGED -> DatagramDrop.FORGED;
           case DatagramCipher.REPLAYED -> DatagramDrop.REPLAYED;
-          default -> check(datagram, sealer);
+          default -> check(datagram, sender);
         };
     if (drop != null) {
       guard.onDropped(drop);
@@ -69,10 +69,10 @@ final class DatagramFilter {
         Frames.type(frames, 0) == HeaderFlyweight.HDR_TYPE_RTTM
             ? DatagramCipher.PROBE_LANE
             : side == Side.SENDER ? DatagramCipher.DATA_LANE : DatagramCipher.FEEDBACK_LANE;
-    return cipher.seal(peerOfStream(), lane, datagram);
+    return cipher.encrypt(peerOfStream(), lane, datagram);
   }
 
-  private DatagramDrop check(final ByteBuffer datagram, final int sealer) {
+  private DatagramDrop check(final ByteBuffer datagram, final int sender) {
     frames.wrap(datagram);
     final int length = datagram.position();
     if (!(side == Side.SENDER
@@ -80,7 +80,7 @@ final class DatagramFilter {
         : Frames.isValidForReceiver(frames, length))) {
       return DatagramDrop.MALFORMED;
     }
-    return cipher == null || sealer == peerOfStream() ? null : DatagramDrop.FORGED;
+    return cipher == null || sender == peerOfStream() ? null : DatagramDrop.FORGED;
   }
 
   private int peerOfStream() {

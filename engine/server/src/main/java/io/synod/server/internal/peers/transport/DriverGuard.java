@@ -8,9 +8,9 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.exceptions.AeronEvent;
 import io.aeron.exceptions.AeronException;
-import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.node.config.NetworkTap;
 import io.synod.server.internal.node.runtime.HostLimits;
+import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.peers.wire.PeerStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import org.agrona.concurrent.status.CountersReader;
  *
  * <p>Aeron trusts the lengths, offsets and term sizes in the frames that it receives. The sockets
  * of a guarded driver ({@link ReceiveEndpoint}, {@link SendEndpoint}) validate each datagram first,
- * and its log buffers are reserved before use ({@link ReservingLogFactory}). This class holds their
+ * and its log buffers are reserved before use ({@link TermBufferFactory}). This class holds their
  * limits and counters. It is thread-safe. With an external driver it has no effect.
  */
 public final class DriverGuard {
@@ -42,14 +42,14 @@ public final class DriverGuard {
   private final AtomicLong rejected = new AtomicLong();
 
   private MediaDriver.Context context;
-  private ReservingLogFactory logs;
+  private TermBufferFactory logs;
   private boolean hasReportedTermLength;
 
   /**
    * Creates the guard of a driver that has not been launched.
    *
    * @param maxTermLength the largest term length that a sender may ask for.
-   * @param keys seal and open all datagrams, or null without TLS.
+   * @param keys encrypt and decrypt all datagrams, or null without TLS.
    */
   public DriverGuard(final int maxTermLength, final KeyRing keys, final NetworkTap tap) {
     this.maxTermLength = maxTermLength;
@@ -99,7 +99,7 @@ public final class DriverGuard {
    */
   MediaDriver.Context configure(final MediaDriver.Context driverContext) {
     context = driverContext;
-    logs = new ReservingLogFactory(context);
+    logs = new TermBufferFactory(context);
     AeronInternals.logFactory(context, logs);
     // This is the only callback between the creation of an image's log buffer and its first use.
     final CongestionControlSupplier standard = new DefaultCongestionControlSupplier();
@@ -118,7 +118,7 @@ public final class DriverGuard {
   }
 
   /** Returns the log factory, or null if the driver is external. */
-  ReservingLogFactory logs() {
+  TermBufferFactory logs() {
     return logs;
   }
 

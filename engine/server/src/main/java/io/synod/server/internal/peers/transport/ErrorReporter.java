@@ -1,7 +1,7 @@
 package io.synod.server.internal.peers.transport;
 
 import io.aeron.exceptions.AeronException;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.ErrorHandler;
@@ -12,9 +12,9 @@ final class ErrorReporter implements ErrorHandler {
 
   private final Set<String> seen = ConcurrentHashMap.newKeySet();
   private final String where;
-  private final ErrorLog listener;
+  private final ErrorLogger listener;
 
-  ErrorReporter(final String where, final ErrorLog listener) {
+  ErrorReporter(final String where, final ErrorLogger listener) {
     this.where = where;
     this.listener = listener;
   }

@@ -39,7 +39,7 @@ final class InboundStream {
   private final int mtu;
   private final ReceivedRanges received;
 
-  private volatile ReservedLog log;
+  private volatile ReservedTermBuffers log;
   private volatile long correlationId = Aeron.NULL_VALUE;
   private PublicationImage image;
 
@@ -69,7 +69,7 @@ final class InboundStream {
   }
 
   /** Called by the driver's conductor when it has created the log buffer. */
-  void bind(final long imageCorrelationId, final ReservedLog imageLog) {
+  void bind(final long imageCorrelationId, final ReservedTermBuffers imageLog) {
     log = imageLog;
     correlationId = imageCorrelationId;
   }

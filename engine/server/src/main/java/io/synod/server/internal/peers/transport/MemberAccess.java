@@ -1,7 +1,7 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Member;
 

@@ -169,7 +169,7 @@ final class PathProbe implements AutoCloseable {
     frame.echoTimestampNs(number++);
     bytes.clear().limit(length);
     final ByteBuffer datagram =
-        cipher == null ? bytes : cipher.seal(peerId, DatagramCipher.PROBE_LANE, bytes);
+        cipher == null ? bytes : cipher.encrypt(peerId, DatagramCipher.PROBE_LANE, bytes);
     if (datagram == null) {
       throw new SocketTimeoutException("there is no key yet");
     }
@@ -184,7 +184,7 @@ final class PathProbe implements AutoCloseable {
       do {
         socket.receive(packet);
         received.clear().position(packet.getLength());
-        final boolean isAuthentic = cipher == null || cipher.open(received) == peerId;
+        final boolean isAuthentic = cipher == null || cipher.decrypt(received) == peerId;
         final long answered = answer.echoTimestampNs();
         if (isAuthentic && received.position() == SHORT && answered >= first && answered < number) {
           return answered;

@@ -2,7 +2,7 @@ package io.synod.server.internal.peers.transport;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.wire.PeerDecoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ final class PeerAdapter implements AutoCloseable {
   private final AeronRuntime runtime;
   private final PeerChannels channels;
 
-  private final ErrorLog listener;
+  private final ErrorLogger listener;
   private final TransportCounts counts;
   private final long pollIntervalNs;
   private PeerReceiver[] receivers = {};
@@ -36,7 +36,7 @@ final class PeerAdapter implements AutoCloseable {
       final AeronRuntime runtime,
       final PeerChannels channels,
       final TransportCounts counts,
-      final ErrorLog listener) {
+      final ErrorLogger listener) {
     this.runtime = runtime;
     this.channels = channels;
     final TransportSettings settings = runtime.settings();

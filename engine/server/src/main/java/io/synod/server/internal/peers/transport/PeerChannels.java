@@ -108,7 +108,7 @@ final class PeerChannels {
         new ChannelUriStringBuilder()
             .media("udp")
             .endpoint(HostNames.format(remote.getAddress()) + ":" + remote.getPort())
-            .mtu(route.mtu() - settings.sealBytes())
+            .mtu(route.mtu() - settings.encryptionOverhead())
             .publicationWindowLength(windowLength(termBytes))
             .termLength(termBytes)
             .socketSndbufLength(socketBufferBytes)

@@ -1,7 +1,7 @@
 package io.synod.server.internal.peers.transport;
 
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.transport.PeerMonitor.Activity;
 import io.synod.server.internal.peers.transport.PeerMonitor.Route;
 import io.synod.server.internal.peers.wire.PeerStream;
@@ -52,7 +52,7 @@ final class PeerLink implements AutoCloseable {
       final int peerCount,
       final MemberAccess access,
       final TransportCounts counts,
-      final ErrorLog listener) {
+      final ErrorLogger listener) {
     this.channels = channels;
     this.peer = peer;
     this.peerCount = peerCount;

@@ -2,12 +2,12 @@ package io.synod.server.internal.peers.transport;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.Member;
-import io.synod.server.internal.peers.cipher.DatagramCipher;
-import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.node.config.HostNames;
 import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.peers.cipher.DatagramCipher;
+import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.peers.wire.PeerStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,7 +46,7 @@ final class PeerMonitor implements AutoCloseable {
   private static final int MAX_LOGGED = 16;
 
   private final TransportSettings settings;
-  private final ErrorLog listener;
+  private final ErrorLogger listener;
   private final Activity activity;
   private final ControlConnection connection;
   private final int peerId;
@@ -96,7 +96,7 @@ final class PeerMonitor implements AutoCloseable {
       final Member peer,
       final Activity activity,
       final ControlConnection connection,
-      final ErrorLog listener) {
+      final ErrorLogger listener) {
     this.settings = settings;
     peerId = peer.id();
     this.activity = activity;
@@ -198,7 +198,7 @@ final class PeerMonitor implements AutoCloseable {
               peerId,
               listenEndpoint),
           GRACE_INTERVALS);
-    } else if (settings.isSealed() && !connection.failure().isEmpty()) {
+    } else if (settings.isEncrypted() && !connection.failure().isEmpty()) {
       onFault(
           "keeps its present keys for node "
               + peerId

@@ -8,7 +8,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.BufferClaim;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.transport.PeerChannels.Channel;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +22,11 @@ import org.agrona.concurrent.status.CountersReader;
  */
 final class PeerPublication implements AutoCloseable {
   private final Aeron aeron;
-  private final LogBufferWorker buffers;
+  private final TermBufferWorker buffers;
   private final int streamId;
   private final long retryNs;
   private final TransportCounts counts;
-  private final ErrorLog listener;
+  private final ErrorLogger listener;
 
   private Channel channel;
   private CompletableFuture<Void> buffer;
@@ -50,7 +50,7 @@ final class PeerPublication implements AutoCloseable {
       final int streamId,
       final long retryNs,
       final TransportCounts counts,
-      final ErrorLog listener) {
+      final ErrorLogger listener) {
     aeron = runtime.aeron();
     buffers = runtime.worker();
     this.streamId = streamId;

@@ -1,7 +1,7 @@
 package io.synod.server.internal.peers.transport;
 
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.PeerDecoder;
 import io.synod.server.internal.peers.wire.PeerStream;
@@ -77,7 +77,7 @@ final class PeerReceiver implements AutoCloseable {
   }
 
   /** Tries again to open an endpoint that could not be opened, and warns once. */
-  void retry(final ErrorLog listener) {
+  void retry(final ErrorLogger listener) {
     final String failure = failure();
     if (!failure.isEmpty() && !wasWarned) {
       listener.onWarning(failure);

@@ -2,14 +2,14 @@ package io.synod.server.internal.peers.transport;
 
 import io.aeron.DirectBufferVector;
 import io.aeron.logbuffer.BufferClaim;
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Member;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.peers.control.ControlMessage.Link;
 import io.synod.server.internal.peers.control.ControlMessage.Refusal;
-import io.synod.server.internal.node.runtime.ErrorLog;
 import io.synod.server.internal.peers.wire.DecoderListener;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.PeerDecoder;
@@ -51,7 +51,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   private final MemberAccess access;
   private final TransportSettings settings;
   private final PeerChannels channels;
-  private final ErrorLog listener;
+  private final ErrorLogger listener;
   private final List<PeerLink> retiring = new ArrayList<>();
   private final PeerAdapter adapter;
   private final ArrivalCounter arrivals;
@@ -80,7 +80,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
    * @param runtime stays open when the transport closes.
    */
   public PeerTransport(
-      final AeronRuntime runtime, final MemberAccess access, final ErrorLog listener) {
+      final AeronRuntime runtime, final MemberAccess access, final ErrorLogger listener) {
     this.access = access;
     this.runtime = runtime;
     this.listener = listener;

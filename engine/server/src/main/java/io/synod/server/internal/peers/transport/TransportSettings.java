@@ -1,7 +1,7 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.net.protocol.Endpoint;
 import io.synod.codec.peer.Durability;
+import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.common.DriverMode;
@@ -23,7 +23,7 @@ import java.util.List;
  * @param driverIdle the idle strategy of the media driver's own threads.
  * @param termBytes the term length of the streams that carry values.
  * @param crashHints whether the loss of a connection to a peer counts as a sign of its crash.
- * @param isSealed whether the node seals its datagrams.
+ * @param isEncrypted whether the node encrypts its datagrams.
  */
 public record TransportSettings(
     long clusterId,
@@ -42,7 +42,7 @@ public record TransportSettings(
     int termBytes,
     int maxValueBytes,
     boolean crashHints,
-    boolean isSealed,
+    boolean isEncrypted,
     Limits limits) {
 
   /**
@@ -100,7 +100,7 @@ public record TransportSettings(
   }
 
   /** The number of bytes by which Aeron's datagrams must be shorter than those on the wire. */
-  int sealBytes() {
-    return isSealed ? NodeSettings.SEAL_LENGTH : 0;
+  int encryptionOverhead() {
+    return isEncrypted ? NodeSettings.ENCRYPTION_OVERHEAD : 0;
   }
 }

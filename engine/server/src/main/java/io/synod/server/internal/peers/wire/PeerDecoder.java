@@ -33,9 +33,9 @@ import io.synod.codec.peer.SnapshotChunkDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.StateHashRequestDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.ClockHandler;
-import io.synod.paxos.ClusterTerms;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.Member;
@@ -302,7 +302,7 @@ public final class PeerDecoder {
    */
   private boolean isTooWeak(final MessageKind kind) {
     return kind == MessageKind.ACCEPTED
-        && !ClusterTerms.satisfies(sender.durability(), agreedDurability);
+        && !AgreedSettings.satisfies(sender.durability(), agreedDurability);
   }
 
   private boolean dispatch(

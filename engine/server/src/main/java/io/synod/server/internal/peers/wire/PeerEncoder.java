@@ -621,7 +621,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   }
 
   private boolean commit(final DirectBuffer value, final int valueOffset, final int length) {
-    checksum.seal(buffer, offset, headLength, value, valueOffset, length);
+    checksum.write(buffer, offset, headLength, value, valueOffset, length);
     return output.commit(kind, value, valueOffset, length);
   }
 }

@@ -1,12 +1,12 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.paxos.Replica;
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.replica.rsm.PeerClocks;
-import io.synod.server.internal.node.runtime.ErrorLog;
-import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.peers.wire.PeerNetwork;
+import io.synod.server.internal.replica.rsm.PeerClocks;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,7 +24,7 @@ final class CrashDetector {
   private final PeerNetwork peers;
   private final PeerClocks clocks;
   private final long minIntervalNs;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
 
   private int suspect = Replica.NO_LEADER;
   private long suspectedNs;
@@ -39,11 +39,11 @@ final class CrashDetector {
       final PeerNetwork peers,
       final PeerClocks clocks,
       final long electionTimeoutNs,
-      final ErrorLog log) {
+      final ErrorLogger logger) {
     this.replica = replica;
     this.peers = peers;
     this.clocks = clocks;
-    this.log = log;
+    this.logger = logger;
     minIntervalNs = electionTimeoutNs / PINGS_PER_ELECTION_TIMEOUT;
   }
 
@@ -79,7 +79,8 @@ final class CrashDetector {
     if (from == suspect && originNs - suspectedNs >= 0) {
       refutedHints++;
       suspect = Replica.NO_LEADER;
-      log.onInfo(Kind.ROLE, "ignored a false crash hint: its leader, node {}, has answered", from);
+      logger.onInfo(
+          Kind.ROLE, "ignored a false crash hint: its leader, node {}, has answered", from);
     }
   }
 
@@ -96,7 +97,7 @@ final class CrashDetector {
       clocks.ping(suspect);
     } else {
       replica.onLeaderCrashed();
-      log.onInfo(
+      logger.onInfo(
           Kind.ROLE,
           "lost its leader: the host of node {} reported a crash, and the node has not answered"
               + " for {} ms",

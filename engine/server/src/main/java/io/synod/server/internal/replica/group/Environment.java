@@ -1,14 +1,14 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.server.internal.clients.frontend.ClientTransport;
-import io.synod.server.internal.storage.journal.LogStore;
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.observe.latency.CommitTracer;
 import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.replica.rsm.EventSink;
-import io.synod.server.internal.node.runtime.ErrorLog;
-import io.synod.server.internal.node.runtime.Worker;
-import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.peers.wire.PeerNetwork;
+import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.storage.journal.LogStore;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import java.util.random.RandomGenerator;
 import org.agrona.concurrent.EpochNanoClock;
 import org.agrona.concurrent.NanoClock;
@@ -35,5 +35,5 @@ public record Environment(
     EventSink events,
     Metrics metrics,
     CommitTracer tracer,
-    ErrorLog log,
+    ErrorLogger log,
     Interceptor interceptor) {}

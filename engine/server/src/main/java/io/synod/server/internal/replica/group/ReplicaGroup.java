@@ -11,21 +11,26 @@ import io.synod.paxos.TransitionCause;
 import io.synod.paxos.ValueView;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.node.config.Capabilities;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
+import io.synod.server.internal.node.config.Capabilities;
+import io.synod.server.internal.node.runtime.AdminCommandQueue;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.observe.health.ApplicationCheck;
 import io.synod.server.internal.observe.health.NodeHealth;
 import io.synod.server.internal.observe.health.PeerMetrics;
-import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.observe.latency.CommitTracer;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.peers.wire.MemberReport;
+import io.synod.server.internal.peers.wire.PeerDecoder;
+import io.synod.server.internal.peers.wire.PeerEncoder;
+import io.synod.server.internal.peers.wire.PeerNetwork;
+import io.synod.server.internal.replica.membership.CapabilityCheck;
 import io.synod.server.internal.replica.membership.ChangeCoordinator;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.replica.membership.MemberSurvey;
 import io.synod.server.internal.replica.membership.MembershipWatch;
 import io.synod.server.internal.replica.membership.PeerSelection;
-import io.synod.server.internal.replica.membership.TermsCheck;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.ClusterClock;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.CommandProposer;
@@ -33,14 +38,9 @@ import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.replica.rsm.PeerClocks;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.TimerService;
-import io.synod.server.internal.node.runtime.AdminCommandQueue;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotManager;
-import io.synod.server.internal.peers.wire.MemberReport;
-import io.synod.server.internal.peers.wire.PeerDecoder;
-import io.synod.server.internal.peers.wire.PeerEncoder;
-import io.synod.server.internal.peers.wire.PeerNetwork;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +77,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final LogStore store;
   private final Metrics metrics;
   private final CommitTracer tracer;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final Replica replica;
   private final ClientFrontend frontend;
   private final CommandApplier applier;
@@ -93,14 +93,14 @@ public final class ReplicaGroup implements AutoCloseable {
   private final TransferCoordinator transfer;
   private final ChangeCoordinator changes;
   private final NodeHealth health;
-  private final RoleLog roles;
+  private final RoleLogger roles;
   private final CrashDetector crashes;
   private final PeerEncoder encoder;
   private final PeerDecoder decoder;
   private final PeerSelection peerSelection;
   private final MembershipWatch membership;
   private final ApplicationCheck applicationCheck;
-  private final TermsCheck termsCheck;
+  private final CapabilityCheck capabilityCheck;
   private final ReplicaMetrics replicaMetrics;
   private final PeerMetrics peerMetrics;
   private long peerDivergedInstance;
@@ -119,7 +119,7 @@ public final class ReplicaGroup implements AutoCloseable {
     store = env.store();
     metrics = env.metrics();
     tracer = env.tracer();
-    log = env.log();
+    logger = env.log();
 
     final Configuration members = config.replica().configuration();
     final Interceptor interceptor = env.interceptor();
@@ -128,16 +128,16 @@ public final class ReplicaGroup implements AutoCloseable {
     replica =
         new Replica(
             config.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
-    termsCheck = new TermsCheck(nodeId, config.capabilities(), config.latest());
+    capabilityCheck = new CapabilityCheck(nodeId, config.capabilities(), config.latest());
 
-    frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, log::onWarning);
+    frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, logger::onWarning);
     applier = createApplier(stateMachine, env);
-    applier.warnings(log::onWarning);
+    applier.warnings(logger::onWarning);
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
 
     clusterClock =
         new ClusterClock(
-            peerClocks, config.maxClockSkewNs(), applier::clusterTimeNs, log::onWarning);
+            peerClocks, config.maxClockSkewNs(), applier::clusterTimeNs, logger::onWarning);
     proposer = createProposer();
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
     snapshots = createSnapshotManager(stateMachine, env);
@@ -152,10 +152,10 @@ public final class ReplicaGroup implements AutoCloseable {
             store,
             snapshots::isLoading,
             snapshots::progress,
-            log);
-    roles = new RoleLog(replica.status(), config.replica().electionTimeoutNs(), log);
+            logger);
+    roles = new RoleLogger(replica.status(), config.replica().electionTimeoutNs(), logger);
     crashes =
-        new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), log);
+        new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), logger);
     decoder =
         new PeerDecoder(
             config.wire(),
@@ -165,7 +165,7 @@ public final class ReplicaGroup implements AutoCloseable {
             this::onClockProbe,
             peers.decoderListener());
     applicationCheck =
-        new ApplicationCheck(config.application(), members, nodeId, encoder, log::onWarning);
+        new ApplicationCheck(config.application(), members, nodeId, encoder, logger::onWarning);
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
     changes =
@@ -173,9 +173,14 @@ public final class ReplicaGroup implements AutoCloseable {
             config.replica(), config.preferredLeaders(), config.locator(), replica, survey);
     transfer =
         new TransferCoordinator(
-            config.replica(), config.preferredLeaders(), replica, survey, peers::isConnected, log);
+            config.replica(),
+            config.preferredLeaders(),
+            replica,
+            survey,
+            peers::isConnected,
+            logger);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
-    membership = new MembershipWatch(nodeId, replica, metrics, log);
+    membership = new MembershipWatch(nodeId, replica, metrics, logger);
     frontend.start(applier, proposer, queries, clusterClock);
     replicaMetrics = new ReplicaMetrics(metrics, replica.status());
     peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());
@@ -185,7 +190,7 @@ public final class ReplicaGroup implements AutoCloseable {
   /** Recovers the replica from the store, and starts to load the newest snapshot. */
   public void start(final long nowNs) {
 
-    replica.sealCheck(termsCheck::checkFormat);
+    replica.sealCheck(capabilityCheck::checkFormat);
     final long restoredThrough = snapshots.restore();
     replica.start(nowNs, restoredThrough, applier.configuration());
     membership.start(config.latest(), nowNs);
@@ -193,7 +198,7 @@ public final class ReplicaGroup implements AutoCloseable {
     peerSelection.doWork(nowNs);
     queries.start();
     frontend.isCatchingUp(membership.isCatchingUp());
-    final int version = replica.status().confirmedConfiguration().terms().applicationVersion();
+    final int version = replica.status().confirmedConfiguration().agreed().applicationVersion();
     if (isLearner && version > applier.supportedVersions().max()) {
       // The node would otherwise stop only after it has replayed the log up to the activation.
       applier.supportedVersions().check(version, "the log");
@@ -377,10 +382,10 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private void onReconfigured() {
     final Configuration latest = replica.status().latestConfiguration();
-    termsCheck.checkFormat(replica.status().confirmedConfiguration());
-    termsCheck.checkEffective(replica.status().configuration());
-    decoder.agreedDurability(replica.status().configuration().terms().durability());
-    frontend.onTerms(replica.status().configuration().terms());
+    capabilityCheck.checkFormat(replica.status().confirmedConfiguration());
+    capabilityCheck.checkEffective(replica.status().configuration());
+    decoder.agreedDurability(replica.status().configuration().agreed().durability());
+    frontend.onAgreedSettings(replica.status().configuration().agreed());
     encoder.reconfigure(latest);
     decoder.reconfigure(latest);
     // Clients never return to an earlier configuration, so they must not hear a false one.
@@ -465,7 +470,7 @@ public final class ReplicaGroup implements AutoCloseable {
         encoder,
         env.workers(),
         snapshotRequests::poll,
-        log);
+        logger);
   }
 
   private CommandApplier createApplier(final StateMachine stateMachine, final Environment env) {
@@ -480,7 +485,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private CommandProposer createProposer() {
     // Every node holds values of the first configuration's length, whatever its own mtu is.
-    final int maxLength = config.replica().configuration().terms().maxValueLength();
+    final int maxLength = config.replica().configuration().agreed().maxValueLength();
     return new CommandProposer(
         replica,
         clusterClock,
@@ -637,13 +642,13 @@ public final class ReplicaGroup implements AutoCloseable {
     @Override
     public void onPeersDiverged(final long instance, final String description) {
       peerDivergedInstance = instance;
-      log.onWarning(description + "; this node agrees with the majority and continues");
+      logger.onWarning(description + "; this node agrees with the majority and continues");
     }
 
     @Override
     public void onUndecided(final long instance, final String description) {
       peerDivergedInstance = instance;
-      log.onWarning(
+      logger.onWarning(
           description
               + "; an upgrade, a membership change or a missing hash prevents a majority,"
               + " so this node continues until a later comparison decides");

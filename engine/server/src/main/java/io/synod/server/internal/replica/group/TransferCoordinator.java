@@ -3,11 +3,11 @@ package io.synod.server.internal.replica.group;
 import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaSettings;
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.replica.membership.ClusterHealth;
 import io.synod.server.internal.replica.membership.HealthProbe;
 import io.synod.server.internal.replica.membership.MemberSurvey;
-import io.synod.server.internal.node.runtime.ErrorLog;
-import io.synod.server.internal.node.runtime.NodeEvent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ public final class TransferCoordinator {
   private final Replica replica;
   private final MemberSurvey survey;
   private final IntPredicate isConnected;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final int[] preferred;
 
   private final long aliveNs;
@@ -78,8 +78,8 @@ public final class TransferCoordinator {
       final Replica replica,
       final MemberSurvey survey,
       final IntPredicate isConnected,
-      final ErrorLog log) {
-    this.log = log;
+      final ErrorLogger logger) {
+    this.logger = logger;
     nodeId = settings.nodeId();
     electionTimeoutNs = settings.electionTimeoutNs();
     heartbeatIntervalNs = settings.heartbeatIntervalNs();
@@ -192,7 +192,7 @@ public final class TransferCoordinator {
         if (request.isForPreferred) {
           checks.remove(successor);
         }
-        log.onInfo(
+        logger.onInfo(
             NodeEvent.Kind.ROLE,
             "is transferring leadership to node {} {}",
             successor,
@@ -216,7 +216,7 @@ public final class TransferCoordinator {
     if (leader == ANY) {
       reject(request, "has resigned, but no new leader is known yet");
     } else if (leader == nodeId) {
-      log.onInfo(
+      logger.onInfo(
           NodeEvent.Kind.ROLE,
           "remains leader: the leadership transfer to node {} failed",
           transferee);

@@ -4,7 +4,7 @@ import static io.synod.server.internal.replica.membership.Rejections.invalid;
 import static io.synod.server.internal.replica.membership.Rejections.notReady;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.common.MembershipChangeException;
@@ -49,10 +49,10 @@ record ChangeCheck(
     }
     // A revocation needs no support, and must not wait for a member that is down or stolen.
     final boolean needsSupport =
-        !next.terms().withRevoked(current.terms().revoked()).equals(current.terms());
+        !next.agreed().withRevoked(current.agreed().revoked()).equals(current.agreed());
     for (final Member member : next.members()) {
       if (needsSupport || plan.mustCatchUp().contains(member.id())) {
-        requireSupport(member, next.terms());
+        requireSupport(member, next.agreed());
       }
     }
     final ClusterHealth health = nextHealth();
@@ -151,7 +151,7 @@ record ChangeCheck(
     }
   }
 
-  private void requireSupport(final Member member, final ClusterTerms terms) {
+  private void requireSupport(final Member member, final AgreedSettings agreed) {
     if (current.indexOf(member.id()) < 0) {
       throw invalid(
           "a new member cannot confirm that it supports a new version or setting: add it in a"
@@ -164,7 +164,7 @@ record ChangeCheck(
               + " it, or run synod members remove %1$d",
           member.id());
     }
-    final int version = terms.applicationVersion();
+    final int version = agreed.applicationVersion();
     if (member.isLearner()
         && (version < report.minApplicationVersion() || version > report.maxApplicationVersion())) {
       throw notReady(
@@ -172,7 +172,7 @@ record ChangeCheck(
               + " supports version %d",
           member.id(), report.minApplicationVersion(), report.maxApplicationVersion(), version);
     }
-    if (terms.lease().durationNs() > report.electionTimeoutNs()) {
+    if (agreed.lease().durationNs() > report.electionTimeoutNs()) {
       throw notReady(
           "node %d has election.timeout.ms=%d, and a longer lease would delay failover: choose a"
               + " shorter lease, or restart the node with a longer timeout",
@@ -184,7 +184,7 @@ record ChangeCheck(
                 report.maxCommandLength(),
                 report.maxValueLength(),
                 report.maxFormatVersion())
-            .shortfall(terms);
+            .shortfall(agreed);
     if (shortfall != null) {
       throw notReady("node %d %s", member.id(), shortfall);
     }

@@ -5,7 +5,7 @@ import static io.synod.server.internal.replica.membership.Rejections.notReady;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity;
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.Member;
@@ -37,7 +37,7 @@ final class ChangePlanner {
   private final Reports reports;
   private final Map<Integer, Member> members = new TreeMap<>();
   private final Set<Integer> mustCatchUp = new TreeSet<>();
-  private ClusterTerms terms;
+  private AgreedSettings agreed;
   private Edit.QuorumSizes quorumSizes;
   private int highestId;
   private boolean hasNewAddress;
@@ -56,7 +56,7 @@ final class ChangePlanner {
     this.current = current;
     this.reports = reports;
     current.members().forEach(this::put);
-    terms = current.terms();
+    agreed = current.agreed();
     highestId = current.highestId();
   }
 
@@ -106,15 +106,15 @@ final class ChangePlanner {
     } else if (edit instanceof Edit.QuorumSizes sizes) {
       quorumSizes = sizes;
     } else if (edit instanceof Edit.Setting setting) {
-      terms = AgreedSettings.with(terms, setting.name(), setting.value());
+      agreed = AgreedSettingNames.with(agreed, setting.name(), setting.value());
     } else if (edit instanceof Edit.Revoke revoke) {
       revoke(revoke.certificate(), revoke.undo());
     } else if (edit instanceof Edit.ApplicationVersion next) {
-      checkNotLower("application", terms.applicationVersion(), next.version());
-      terms = terms.withApplicationVersion(next.version());
+      checkNotLower("application", agreed.applicationVersion(), next.version());
+      agreed = agreed.withApplicationVersion(next.version());
     } else if (edit instanceof Edit.FormatVersion next) {
-      checkNotLower("format", terms.formatVersion(), next.version());
-      terms = terms.withFormatVersion(next.version());
+      checkNotLower("format", agreed.formatVersion(), next.version());
+      agreed = agreed.withFormatVersion(next.version());
     }
   }
 
@@ -139,9 +139,10 @@ final class ChangePlanner {
       throw invalid("a certificate's id has 16 hexadecimal digits: see synod cert list");
     }
     final long certificate = HexFormat.fromHexDigitsToLong(id);
-    final Stream<Long> others = terms.revoked().stream().filter(each -> each != certificate);
-    terms =
-        terms.withRevoked((undo ? others : Stream.concat(others, Stream.of(certificate))).toList());
+    final Stream<Long> others = agreed.revoked().stream().filter(each -> each != certificate);
+    agreed =
+        agreed.withRevoked(
+            (undo ? others : Stream.concat(others, Stream.of(certificate))).toList());
   }
 
   private void promote(final Member member) {
@@ -315,20 +316,20 @@ final class ChangePlanner {
     final Quorums quorums = quorums((int) nextMembers.stream().filter(Member::isAcceptor).count());
     if (Set.copyOf(nextMembers).equals(Set.copyOf(current.members()))
         && quorums.equals(current.quorums())
-        && terms.equals(current.terms())) {
+        && agreed.equals(current.agreed())) {
       return new Plan(null, Set.of(), true);
     }
-    final Configuration next = current.next(instance, nextMembers, quorums, terms, requestId);
+    final Configuration next = current.next(instance, nextMembers, quorums, agreed, requestId);
     if (hasNewAddress) {
       checkPorts(next);
       checkAddressesAreFree(next);
     }
     final int length = ConfigurationCodec.encode(next).length;
-    if (length > current.terms().maxValueLength()) {
+    if (length > current.agreed().maxValueLength()) {
       throw invalid(
           "the configuration takes %d bytes, but a value of the log may take only %d: raise"
               + " max.command.length first",
-          length, current.terms().maxValueLength());
+          length, current.agreed().maxValueLength());
     }
     return new Plan(next, mustCatchUp, isLastStep);
   }

@@ -5,10 +5,10 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.node.runtime.ErrorLog;
-import io.synod.server.internal.node.runtime.NodeEvent;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -85,8 +85,8 @@ public final class MembershipWatch {
     /** Returns the revoked certificates. A peer's claim can add to them, but not undo one. */
     public List<Long> revoked() {
       return confirmed.number() == latest.number()
-          ? confirmed.terms().revoked()
-          : Stream.concat(confirmed.terms().revoked().stream(), latest.terms().revoked().stream())
+          ? confirmed.agreed().revoked()
+          : Stream.concat(confirmed.agreed().revoked().stream(), latest.agreed().revoked().stream())
               .toList();
     }
   }
@@ -99,7 +99,7 @@ public final class MembershipWatch {
 
   private final int nodeId;
   private final Replica replica;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final AtomicReference<Discovered> discovered = new AtomicReference<>();
 
   private final AtomicReference<Member> caller = new AtomicReference<>();
@@ -118,8 +118,8 @@ public final class MembershipWatch {
   private long catchUpTarget;
 
   public MembershipWatch(
-      final int nodeId, final Replica replica, final Metrics metrics, final ErrorLog log) {
-    this.log = log;
+      final int nodeId, final Replica replica, final Metrics metrics, final ErrorLogger logger) {
+    this.logger = logger;
     this.nodeId = nodeId;
     this.replica = replica;
     metrics.register(Metric.CONFIGURATION, () -> replica.status().configuration().number());
@@ -264,7 +264,7 @@ public final class MembershipWatch {
     final boolean isSettled = settledNumber == latest.number();
     final boolean hasChanged = view != null && view.effective().number() != effective.number();
     if (hasChanged) {
-      log.onInfo(
+      logger.onInfo(
           NodeEvent.Kind.MEMBERSHIP,
           "applied membership configuration {} after instance {}: {}",
           effective.number(),
@@ -277,7 +277,7 @@ public final class MembershipWatch {
         || !view.latest().equals(latest)
         || view.isSettled() != isSettled) {
       if (replica.status().hasForeignDisk() && (view == null || !view.hasForeignDisk())) {
-        log.onWarning(describeForeignDisk(nodeId));
+        logger.onWarning(describeForeignDisk(nodeId));
       }
       view =
           new View(

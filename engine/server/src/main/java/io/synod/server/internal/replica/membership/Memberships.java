@@ -36,10 +36,10 @@ public final class Memberships {
             .toList(),
         configuration.quorums().phase1(),
         configuration.quorums().phase2(),
-        configuration.terms().applicationVersion(),
-        configuration.terms().formatVersion(),
-        AgreedSettings.of(configuration.terms()),
-        configuration.terms().revoked().stream().map(HexFormat.of()::toHexDigits).toList(),
+        configuration.agreed().applicationVersion(),
+        configuration.agreed().formatVersion(),
+        AgreedSettingNames.of(configuration.agreed()),
+        configuration.agreed().revoked().stream().map(HexFormat.of()::toHexDigits).toList(),
         statuses);
   }
 

@@ -21,7 +21,7 @@ final class ClockWarnings {
 
   private final PeerClocks clocks;
   private final long maxSkewNs;
-  private final Consumer<String> log;
+  private final Consumer<String> logger;
 
   /** The arrays have a slot for each member, and this last one for the time in the log. */
   private int logSlot;
@@ -33,10 +33,10 @@ final class ClockWarnings {
   private long ownOffsetNs = ClusterClock.UNKNOWN;
   private volatile List<String> current = List.of();
 
-  ClockWarnings(final PeerClocks clocks, final long maxSkewNs, final Consumer<String> log) {
+  ClockWarnings(final PeerClocks clocks, final long maxSkewNs, final Consumer<String> logger) {
     this.clocks = clocks;
     this.maxSkewNs = maxSkewNs;
-    this.log = log;
+    this.logger = logger;
     reset();
   }
 
@@ -76,7 +76,7 @@ final class ClockWarnings {
       return;
     }
     if (ownOffsetNs != ClusterClock.UNKNOWN && Math.abs(minNs - ownOffsetNs) > maxSkewNs) {
-      log.accept("the wall clock stepped by " + millis(minNs - ownOffsetNs));
+      logger.accept("the wall clock stepped by " + millis(minNs - ownOffsetNs));
     }
     ownOffsetNs = minNs;
   }
@@ -121,7 +121,7 @@ final class ClockWarnings {
     messages[slot] = problem == Problem.NONE ? null : message;
     current = Arrays.stream(messages).filter(Objects::nonNull).toList();
     if (problem != Problem.NONE || slot == logSlot || clocks.isSampled(slot)) {
-      log.accept(message);
+      logger.accept(message);
     }
   }
 

@@ -48,17 +48,17 @@ public final class ClusterClock implements EpochNanoClock {
    * @param clocks the samples of this node's clock and of the acceptors' clocks.
    * @param maxSkewNs how far a wall clock may differ from the majority's and still be used.
    * @param appliedNs supplies the cluster time of the last applied value.
-   * @param log receives a line when a wrong clock is found or corrected.
+   * @param logger receives a line when a wrong clock is found or corrected.
    */
   public ClusterClock(
       final PeerClocks clocks,
       final long maxSkewNs,
       final LongSupplier appliedNs,
-      final Consumer<String> log) {
+      final Consumer<String> logger) {
     this.clocks = clocks;
     this.maxSkewNs = maxSkewNs;
     this.appliedNs = appliedNs;
-    warnings = new ClockWarnings(clocks, maxSkewNs, log);
+    warnings = new ClockWarnings(clocks, maxSkewNs, logger);
   }
 
   /** Compares the clocks if that is due. Call it at least every few milliseconds. */

@@ -33,7 +33,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * is behind.
  *
  * <p>The applier also tracks the applied configuration, which is the last change that it has
- * passed. Its terms name the active application version.
+ * passed. Its settings name the active application version.
  */
 public final class CommandApplier {
   /** A time in the year 2225. After it, the next deadline of a repeating timer could overflow. */
@@ -152,7 +152,7 @@ public final class CommandApplier {
 
   /** Returns the active application version, as of the last applied instance. */
   public int applicationVersion() {
-    return configuration.terms().applicationVersion();
+    return configuration.agreed().applicationVersion();
   }
 
   /** Returns the application versions that the state machine supports. */
@@ -283,7 +283,7 @@ public final class CommandApplier {
   }
 
   private void applyChange(final Configuration next) {
-    final int target = next.terms().applicationVersion();
+    final int target = next.agreed().applicationVersion();
     versions.check(target, "instance " + instance + " of the log");
     invoker.advanceTo(instance, clusterTimeNs);
     int version = applicationVersion();

@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.datadir;
 
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.internal.node.runtime.HostLimits;
@@ -89,18 +89,18 @@ public record StoredMembership(
   public static void requireKnownFormat(final Path directory) {
     final int version;
     try {
-      version = read(directory).effective().terms().formatVersion();
+      version = read(directory).effective().agreed().formatVersion();
     } catch (final JournalException ex) {
       return;
     }
-    if (version > ClusterTerms.HIGHEST_FORMAT_VERSION) {
+    if (version > AgreedSettings.HIGHEST_FORMAT_VERSION) {
       throw new JournalException(
           "the data directory "
               + directory
               + " has format version "
               + version
               + ", but this build supports versions up to "
-              + ClusterTerms.HIGHEST_FORMAT_VERSION
+              + AgreedSettings.HIGHEST_FORMAT_VERSION
               + ": upgrade Synod");
     }
   }

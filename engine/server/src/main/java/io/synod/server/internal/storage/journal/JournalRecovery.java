@@ -9,10 +9,10 @@ import io.synod.paxos.Ballot;
 import io.synod.paxos.VoteRanges;
 import io.synod.paxos.VoteStore;
 import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.NodeManifest;
-import io.synod.server.internal.node.runtime.Worker;
 import java.io.IOException;
 import java.util.List;
 

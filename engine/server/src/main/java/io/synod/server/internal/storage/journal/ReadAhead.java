@@ -1,8 +1,8 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.journal.SegmentScanner.Found;
-import io.synod.server.internal.node.runtime.Worker;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 

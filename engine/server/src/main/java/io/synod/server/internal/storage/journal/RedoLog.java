@@ -1,8 +1,8 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Host;
-import io.synod.server.internal.node.runtime.Worker;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,9 @@
 package io.synod.server.internal.storage.journal;
 
 import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.Host;
-import io.synod.server.internal.node.runtime.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,9 @@
 package io.synod.server.internal.storage.snapshot;
 
 import io.synod.paxos.Replica;
-import io.synod.server.internal.storage.journal.LogStore;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.storage.journal.LogStore;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -26,7 +26,7 @@ final class LogCompactor {
   private final LongFunction<LogStore.Deletion> truncations;
   private final Replica replica;
   private final Worker worker;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final long timeoutNs;
   private final int kept;
 
@@ -56,7 +56,7 @@ final class LogCompactor {
       final LongFunction<LogStore.Deletion> truncations,
       final Replica replica,
       final Worker worker,
-      final ErrorLog log,
+      final ErrorLogger logger,
       final long retryNs,
       final int kept) {
     this.journalBytes = journalBytes;
@@ -64,7 +64,7 @@ final class LogCompactor {
     this.truncations = truncations;
     this.replica = replica;
     this.worker = worker;
-    this.log = log;
+    this.logger = logger;
     this.kept = kept;
     timeoutNs = TIMEOUT_MULTIPLIER * retryNs;
   }
@@ -188,7 +188,7 @@ final class LogCompactor {
     isDeleting = false;
     if (!hasFailed) {
       hasFailed = true;
-      log.onError("could not delete compacted journal segments and will retry", reason);
+      logger.onError("could not delete compacted journal segments and will retry", reason);
     }
   }
 }

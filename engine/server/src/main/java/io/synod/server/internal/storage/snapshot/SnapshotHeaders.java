@@ -50,11 +50,11 @@ final class SnapshotHeaders {
             .putApplication(name, 0, name.length)
             .putConfiguration(change, 0, change.length);
     encoder.length(encoder.limit());
-    return seal(Arrays.copyOf(buffer.byteArray(), encoder.limit()));
+    return withChecksum(Arrays.copyOf(buffer.byteArray(), encoder.limit()));
   }
 
   /** Stores the checksum in an otherwise complete header, and returns the header. */
-  static byte[] seal(final byte[] header) {
+  static byte[] withChecksum(final byte[] header) {
     new UnsafeBuffer(header).putInt(CHECKSUM_OFFSET, checksum(header), ByteOrder.LITTLE_ENDIAN);
     return header;
   }
@@ -91,7 +91,7 @@ final class SnapshotHeaders {
     require(
         change == null
             || (change.instance() <= decoder.instance()
-                && change.terms().applicationVersion() == version),
+                && change.agreed().applicationVersion() == version),
         "its configuration does not match its header");
     return new SnapshotMetadata(
         decoder.clusterId(),

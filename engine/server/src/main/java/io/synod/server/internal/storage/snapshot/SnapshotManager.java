@@ -6,14 +6,14 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.SnapshotSender;
-import io.synod.server.internal.storage.journal.LogStore;
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.NodeEvent.Kind;
+import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.SystemState;
-import io.synod.server.internal.node.runtime.ErrorLog;
-import io.synod.server.internal.node.runtime.NodeEvent.Kind;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.storage.journal.LogStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +43,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private final SnapshotSettings settings;
   private final StateMachine stateMachine;
   private final SnapshotTask task;
-  private final ErrorLog log;
+  private final ErrorLogger logger;
   private final boolean isLearner;
 
   private final SnapshotDirectory directory;
@@ -119,11 +119,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       final SnapshotSender peers,
       final Worker.Factory workers,
       final Supplier<CompletableFuture<Long>> requests,
-      final ErrorLog log) {
+      final ErrorLogger logger) {
     this.settings = settings;
     this.directory = directory;
     this.requests = requests;
-    this.log = log;
+    this.logger = logger;
     this.stateMachine = stateMachine;
     this.applier = applier;
     this.replica = replica;
@@ -143,7 +143,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
             truncations,
             replica,
             worker,
-            log,
+            logger,
             settings.retryNs(),
             directory.kept());
     retention = new LogRetention(settings, peers);
@@ -366,7 +366,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** Starts to save the state. Nothing is applied until the save has ended. */
   private void take(final long instance, final String cause) {
-    log.onInfo(Kind.SNAPSHOT, "is taking a snapshot at instance {} {}", instance, cause);
+    logger.onInfo(Kind.SNAPSHOT, "is taking a snapshot at instance {} {}", instance, cause);
     saveStartNs = nowNs;
     final long clusterTimeNs = applier.clusterTimeNs();
     final long logBytes = schedule.logBytes();
@@ -411,7 +411,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         applier.supportedVersions().max(),
         settings.application(),
         applier.applicationVersion(),
-        applied.terms().formatVersion());
+        applied.agreed().formatVersion());
   }
 
   private void onWritten(final long instance, final Throwable thrown) {
@@ -439,7 +439,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private void onSaved(final Stored stored) {
     isSaving = false;
     taken++;
-    log.onInfo(
+    logger.onInfo(
         Kind.SNAPSHOT,
         "saved the snapshot of instance {} ({} bytes) in {} ms",
         stored.newest,
@@ -461,11 +461,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     isSaving = false;
     failed++;
     if (isAbandoned) {
-      log.onWarning(
+      logger.onWarning(
           "a snapshot was abandoned because the node may have to lead or must load a newer"
               + " snapshot");
     } else {
-      log.onError("could not take a snapshot and will retry at its next scheduled one", reason);
+      logger.onError("could not take a snapshot and will retry at its next scheduled one", reason);
     }
     if (waiting != null) {
       waiting.completeExceptionally(reason);
@@ -560,14 +560,14 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     final SnapshotReader snapshot =
         SnapshotReader.open(directory.disk(), directory.file(instance), settings.clusterId());
     final SystemState systemState = new SystemState();
-    log.onInfo(Kind.RECOVERY, "is loading the snapshot of instance {}", instance);
+    logger.onInfo(Kind.RECOVERY, "is loading the snapshot of instance {}", instance);
     isLoading = true;
     task.submit(
         machine -> load(machine, systemState, snapshot),
         thrown -> {
           onLoaded(systemState, thrown);
           isLoading = false;
-          log.onInfo(Kind.RECOVERY, "loaded the snapshot of instance {}", instance);
+          logger.onInfo(Kind.RECOVERY, "loaded the snapshot of instance {}", instance);
           loaded.accept(snapshot.head());
         });
   }
@@ -706,7 +706,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     @Override
     public void onFetched(final long instance) {
       fetched++;
-      log.onInfo(
+      logger.onInfo(
           Kind.SNAPSHOT,
           "fetched the snapshot of instance {} from a peer: {}",
           instance,
@@ -731,7 +731,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       failed++;
       if (!reason.equals(fetchProblem)) {
         fetchProblem = reason;
-        log.onWarning("could not fetch a snapshot and will retry: " + reason);
+        logger.onWarning("could not fetch a snapshot and will retry: " + reason);
       }
     }
   }

@@ -39,9 +39,9 @@ public record SnapshotMetadata(
   public Configuration configuration(final Configuration origin) {
     return change != null
         ? change
-        : origin.withTerms(
+        : origin.withAgreedSettings(
             origin
-                .terms()
+                .agreed()
                 .withApplicationVersion(applicationVersion)
                 .withFormatVersion(formatVersion));
   }

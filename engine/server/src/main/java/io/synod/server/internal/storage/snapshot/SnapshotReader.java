@@ -6,7 +6,7 @@ import io.synod.codec.snapshot.MessageHeaderDecoder;
 import io.synod.codec.snapshot.Section;
 import io.synod.codec.snapshot.SnapshotChunkDecoder;
 import io.synod.codec.snapshot.SnapshotEndDecoder;
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -267,13 +267,13 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
 
   /** Protects the tools. A node checks the format version before it loads a snapshot. */
   private SnapshotReader requireKnownFormat() {
-    if (head.formatVersion() > ClusterTerms.HIGHEST_FORMAT_VERSION) {
+    if (head.formatVersion() > AgreedSettings.HIGHEST_FORMAT_VERSION) {
       close();
       throw corrupt(
           "it has format version "
               + head.formatVersion()
               + ", but this build supports versions up to "
-              + ClusterTerms.HIGHEST_FORMAT_VERSION
+              + AgreedSettings.HIGHEST_FORMAT_VERSION
               + ": upgrade Synod");
     }
     return this;

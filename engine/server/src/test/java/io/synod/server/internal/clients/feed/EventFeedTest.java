@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.internal.clients.listener.TestPort;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.replica.rsm.EventSink;
-import io.synod.server.internal.node.runtime.ErrorLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -144,8 +144,8 @@ class EventFeedTest {
     return numbers;
   }
 
-  private static ErrorLog errorLog(final BiConsumer<String, Throwable> sink) {
-    return new ErrorLog() {
+  private static ErrorLogger errorLog(final BiConsumer<String, Throwable> sink) {
+    return new ErrorLogger() {
       @Override
       public void onWarning(final String message) {
         sink.accept(message, null);

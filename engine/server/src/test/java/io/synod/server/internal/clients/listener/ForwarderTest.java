@@ -12,15 +12,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.net.socket.SocketStream;
-import io.synod.net.socket.TestDns;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
+import io.synod.net.socket.SocketStream;
+import io.synod.net.socket.TestDns;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;

@@ -16,14 +16,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.SynodNode;
-import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.AccessibleObject;

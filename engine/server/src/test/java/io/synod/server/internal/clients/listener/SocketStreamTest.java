@@ -15,11 +15,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.synod.net.protocol.Endpoint;
+import io.synod.net.protocol.Greeting;
 import io.synod.net.socket.BlockingStream;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.socket.TestDns;
-import io.synod.net.protocol.Endpoint;
-import io.synod.net.protocol.Greeting;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.node.pki.TemporaryAuthority;

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.net.socket.BlockingStream;
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.BlockingStream;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.node.runtime.ErrorLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
 /** A listener on a loopback port that gives its connections to the test. */
-public final class TestPort implements ErrorLog, AutoCloseable {
+public final class TestPort implements ErrorLogger, AutoCloseable {
   public static final long CLUSTER = 7;
   public static final int TIMEOUT_MS = 60_000;
   public static final ListenerLimits ROOMY = new ListenerLimits(1024, 4096, 64, 600_000, 600_000);

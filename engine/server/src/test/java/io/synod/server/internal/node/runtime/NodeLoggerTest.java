@@ -42,21 +42,21 @@ class NodeLoggerTest {
 
   @Test
   void shouldCountAndReportTheEventsThatABlockedBackendMisses() throws InterruptedException {
-    final NodeLogger log = new NodeLogger(backend, PATIENT_NS);
-    log.onInfo(Kind.START, "block");
+    final NodeLogger logger = new NodeLogger(backend, PATIENT_NS);
+    logger.onInfo(Kind.START, "block");
     blocked.await();
     for (int i = 1; i <= EventRing.CAPACITY + 10; i++) {
-      log.onInfo(Kind.ROLE, "event {}", i);
+      logger.onInfo(Kind.ROLE, "event {}", i);
     }
-    final List<NodeEvent> events = log.events(0);
+    final List<NodeEvent> events = logger.events(0);
     assertEquals(EventRing.CAPACITY, events.size());
     assertEquals("event 11", events.get(0).message());
-    assertEquals(events.subList(1, events.size()), log.events(events.get(0).number()));
-    assertEquals(List.of(), log.events(Long.MAX_VALUE - 1));
+    assertEquals(events.subList(1, events.size()), logger.events(events.get(0).number()));
+    assertEquals(List.of(), logger.events(Long.MAX_VALUE - 1));
 
     released.countDown();
-    log.close();
-    assertEquals(10, log.dropped());
+    logger.close();
+    assertEquals(10, logger.dropped());
     assertTrue(lines.get(1).startsWith("warn has dropped 10 log events"), lines.get(1));
     assertEquals("info event 11", lines.get(2));
     assertEquals(EventRing.CAPACITY + 2, lines.size());
@@ -64,32 +64,34 @@ class NodeLoggerTest {
 
   @Test
   void shouldCloseAlthoughTheBackendStaysBlocked() throws InterruptedException {
-    final NodeLogger log = new NodeLogger(backend, TimeUnit.MILLISECONDS.toNanos(1));
-    log.onWarning("block");
+    final NodeLogger logger = new NodeLogger(backend, TimeUnit.MILLISECONDS.toNanos(1));
+    logger.onWarning("block");
     blocked.await();
-    log.onError("failed", new IllegalStateException("cause"));
-    log.close();
+    logger.onError("failed", new IllegalStateException("cause"));
+    logger.close();
     assertEquals(List.of(), lines);
-    assertEquals("failed: java.lang.IllegalStateException: cause", log.events(1).get(0).message());
+    assertEquals(
+        "failed: java.lang.IllegalStateException: cause", logger.events(1).get(0).message());
     released.countDown();
   }
 
   @Test
   void shouldSurviveABackendThatThrowsAndFlushSummariesOnAnInterruptedThread() {
-    final NodeLogger log = new NodeLogger(backend, PATIENT_NS);
-    log.onInfo(Kind.START, "throw");
-    log.flush();
-    log.identify(7);
+    final NodeLogger logger = new NodeLogger(backend, PATIENT_NS);
+    logger.onInfo(Kind.START, "throw");
+    logger.flush();
+    logger.identify(7);
     for (int i = 0; i < 20; i++) {
-      log.onWarning("{} \\{} is full: " + i);
+      logger.onWarning("{} \\{} is full: " + i);
     }
     Thread.currentThread().interrupt();
-    log.close();
+    logger.close();
     assertTrue(Thread.interrupted());
-    assertEquals(1, log.dropped());
-    assertEquals(LogThrottle.BURST + 1, lines.size());
+    assertEquals(1, logger.dropped());
+    assertEquals(LoggingThrottle.BURST + 1, lines.size());
     assertEquals(
-        "warn node 7: {} \\{} is full: 19 (14 similar suppressed)", lines.get(LogThrottle.BURST));
-    assertFalse(log.events(0).isEmpty());
+        "warn node 7: {} \\{} is full: 19 (14 similar suppressed)",
+        lines.get(LoggingThrottle.BURST));
+    assertFalse(logger.events(0).isEmpty());
   }
 }

@@ -83,7 +83,7 @@ class NodeEntryTest {
     assertTrue(NodeEntry.hasRun(page, 1));
     publish(
         origin,
-        origin.next(9, List.of(origin.member(2)), Quorums.majority(1), origin.terms(), 0),
+        origin.next(9, List.of(origin.member(2)), Quorums.majority(1), origin.agreed(), 0),
         List.of());
     assertTrue(NodeEntry.hasRun(page, 1));
     assertFalse(NodeEntry.hasRun(page, 2));
@@ -99,7 +99,7 @@ class NodeEntryTest {
       final Configuration origin = observer.build().configuration();
       final Configuration latest =
           origin.next(
-              9, origin.members(), origin.quorums(), origin.terms().withApplicationVersion(2), 0);
+              9, origin.members(), origin.quorums(), origin.agreed().withApplicationVersion(2), 0);
       publish(origin, latest, List.of(1));
 
       final NodeConfig upgraded = observer.build().withDefaultApplicationVersion(2);
@@ -253,7 +253,8 @@ class NodeEntryTest {
 
   private static Configuration with(final Configuration origin, final Member added) {
     final List<Member> members = List.of(origin.member(1), origin.member(2), added);
-    return origin.next(5, members, Quorums.majority(added.isAcceptor() ? 3 : 2), origin.terms(), 0);
+    return origin.next(
+        5, members, Quorums.majority(added.isAcceptor() ? 3 : 2), origin.agreed(), 0);
   }
 
   private NodeConfig.Builder bootstrap() {

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.observe.health.Readiness.State;
 import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.observe.health.Readiness.State;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -20,10 +20,10 @@ class ReadinessTest implements Readiness.Probe {
   private static final HostState RUNNING = new HostState(HostState.Phase.RUNNING, null, 0);
   private static final int STEP_MS = 10;
 
-  private final NodeLogger log = new NodeLogger();
-  private final PeerContact contact = new PeerContact(1, log);
+  private final NodeLogger logger = new NodeLogger();
+  private final PeerContact contact = new PeerContact(1, logger);
   private final Readiness readiness =
-      new Readiness(this, contact, TimeUnit.MILLISECONDS.toNanos(200), log);
+      new Readiness(this, contact, TimeUnit.MILLISECONDS.toNanos(200), logger);
   private Set<Integer> answering = Set.of(2, 3);
   private State obstacle = State.READY;
   private int leaderId = Replica.NO_LEADER;
@@ -46,7 +46,7 @@ class ReadinessTest implements Readiness.Probe {
 
   @AfterEach
   void close() {
-    log.close();
+    logger.close();
   }
 
   @Test
@@ -85,7 +85,7 @@ class ReadinessTest implements Readiness.Probe {
     assertEquals("", run(1_900, 0, 0));
     leaderId = 3;
     assertEquals("", run(100, 0, 0));
-    assertEquals(1, log.events(0).size(), "only the first readiness is an event");
+    assertEquals(1, logger.events(0).size(), "only the first readiness is an event");
 
     leaderId = Replica.NO_LEADER;
     answering = Set.of();

@@ -20,7 +20,7 @@ final class CarelessProvider extends Provider {
     put("Cipher.AES/GCM/NoPadding", Gcm.class.getName());
   }
 
-  /** Implements only what sealing and opening call. */
+  /** Implements only what encrypting and decrypting call. */
   public static final class Gcm extends CipherSpi {
     private Cipher real;
 

@@ -24,7 +24,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 seals datagrams for node 2. */
+/** Node 1 encrypts datagrams for node 2. */
 class DatagramCipherTest {
   private static final byte[] TEXT = "a datagram".getBytes(StandardCharsets.US_ASCII);
   private static final Provider PROVIDER = AesGcm.chooseProvider(warning -> {});
@@ -53,16 +53,16 @@ class DatagramCipherTest {
             "d9313225f88406e5a55909c5aff5269a86a7a9531534f7da2e4c303d8a318a72"
                 + "1c3c0c95956809532fcf0e2449a6b525b16aedf5aa0de657ba637b391aafd255");
     final String nonce = "cafebabefacedbaddecaf888";
-    final byte[] sealed =
+    final byte[] encrypted =
         Arrays.copyOf(hex.parseHex(nonce), plain.length + DatagramCipher.OVERHEAD);
 
-    assertEquals(sealed.length, gcm.seal(plain, plain.length, sealed));
+    assertEquals(encrypted.length, gcm.encrypt(plain, plain.length, encrypted));
     assertEquals(
         nonce
             + "522dc1f099567d07f47f37a32a84427d643a8cdcbfe5c0c97598a2bd2555d1aa"
             + "8cb08e48590dbb3da7b08b1056828838c5f61e6393ba7a0abcc9f662898015ad"
             + "b094dac5d93471bdec1a502270e3cc6c",
-        hex.formatHex(sealed));
+        hex.formatHex(encrypted));
   }
 
   @Test
@@ -78,18 +78,18 @@ class DatagramCipherTest {
   }
 
   @Test
-  void shouldOpenADatagramOnceAndOnlyAtItsReceiver() {
-    final byte[] sealed = seal(DATA_LANE);
-    final ByteBuffer received = ByteBuffer.allocate(64).put(sealed);
+  void shouldDecryptADatagramOnceAndOnlyAtItsReceiver() {
+    final byte[] encrypted = encrypt(DATA_LANE);
+    final ByteBuffer received = ByteBuffer.allocate(64).put(encrypted);
 
-    assertEquals(1, second.open(received));
+    assertEquals(1, second.decrypt(received));
     assertEquals(ByteBuffer.wrap(TEXT), received.flip());
-    assertEquals(REPLAYED, open(second, sealed));
-    assertEquals(UNKNOWN_KEY, open(first, sealed));
+    assertEquals(REPLAYED, decrypt(second, encrypted));
+    assertEquals(UNKNOWN_KEY, decrypt(first, encrypted));
 
-    final byte[] reflected = seal(DATA_LANE);
-    second.seal(1, DATA_LANE, ByteBuffer.wrap(TEXT)).get(reflected, 0, Integer.BYTES);
-    assertEquals(FORGED, open(first, reflected));
+    final byte[] reflected = encrypt(DATA_LANE);
+    second.encrypt(1, DATA_LANE, ByteBuffer.wrap(TEXT)).get(reflected, 0, Integer.BYTES);
+    assertEquals(FORGED, decrypt(first, reflected));
   }
 
   @Test
@@ -97,34 +97,34 @@ class DatagramCipherTest {
     final Set<ByteBuffer> nonces = new HashSet<>();
     for (int i = 0; i < 300; i++) {
       assertTrue(
-          nonces.add(ByteBuffer.wrap(seal(i % DatagramCipher.LANES), 0, AesGcm.NONCE_LENGTH)));
+          nonces.add(ByteBuffer.wrap(encrypt(i % DatagramCipher.LANES), 0, AesGcm.NONCE_LENGTH)));
     }
   }
 
   /** A damaged counter would move the window past the intact datagram if it counted. */
   @Test
   void shouldKeepNoStateForADamagedDatagram() {
-    final byte[] sealed = seal(DATA_LANE);
-    for (int bit = 0; bit < sealed.length * Byte.SIZE; bit++) {
-      final byte[] damaged = sealed.clone();
+    final byte[] encrypted = encrypt(DATA_LANE);
+    for (int bit = 0; bit < encrypted.length * Byte.SIZE; bit++) {
+      final byte[] damaged = encrypted.clone();
       damaged[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-      assertTrue(open(second, damaged) < 0);
-      assertTrue(open(second, Arrays.copyOf(sealed, bit / Byte.SIZE)) < 0);
+      assertTrue(decrypt(second, damaged) < 0);
+      assertTrue(decrypt(second, Arrays.copyOf(encrypted, bit / Byte.SIZE)) < 0);
     }
 
-    assertEquals(1, open(second, sealed));
+    assertEquals(1, decrypt(second, encrypted));
   }
 
   @Test
   void shouldLetOneLaneOvertakeAnotherByAnyDistance() {
-    final byte[] feedback = seal(FEEDBACK_LANE);
-    final byte[] data = seal(DATA_LANE);
+    final byte[] feedback = encrypt(FEEDBACK_LANE);
+    final byte[] data = encrypt(DATA_LANE);
     for (int i = 0; i <= ReplayWindow.LENGTH; i++) {
-      assertEquals(1, open(second, seal(DATA_LANE)));
+      assertEquals(1, decrypt(second, encrypt(DATA_LANE)));
     }
 
-    assertEquals(1, open(second, feedback));
-    assertEquals(REPLAYED, open(second, data));
+    assertEquals(1, decrypt(second, feedback));
+    assertEquals(REPLAYED, decrypt(second, data));
   }
 
   @Test
@@ -152,38 +152,38 @@ class DatagramCipherTest {
 
   @Test
   void shouldKeepTheKeyInUseWhileOffersAreLostAndForgetItLater() {
-    assertEquals(1, open(second, seal(DATA_LANE)));
+    assertEquals(1, decrypt(second, encrypt(DATA_LANE)));
     for (int i = 0; i < 2 * KeyRing.MAX_INBOUND_KEYS; i++) {
       toFirst.offer(() -> true);
     }
-    assertEquals(1, open(second, seal(DATA_LANE)));
+    assertEquals(1, decrypt(second, encrypt(DATA_LANE)));
 
-    final byte[] old = seal(DATA_LANE);
+    final byte[] old = encrypt(DATA_LANE);
     for (int i = 0; i < KeyRing.MAX_INBOUND_KEYS; i++) {
-      final byte[] underWay = seal(DATA_LANE);
+      final byte[] underWay = encrypt(DATA_LANE);
       toSecond.accept(toFirst.offer(() -> true), () -> true);
-      assertEquals(1, open(second, seal(DATA_LANE)));
-      assertEquals(1, open(second, underWay));
+      assertEquals(1, decrypt(second, encrypt(DATA_LANE)));
+      assertEquals(1, decrypt(second, underWay));
     }
-    assertEquals(UNKNOWN_KEY, open(second, old));
+    assertEquals(UNKNOWN_KEY, decrypt(second, old));
   }
 
   @Test
   void shouldUseNoKeyOfAClosedLink() {
     toFirst.close();
 
-    assertEquals(UNKNOWN_KEY, open(second, seal(DATA_LANE)));
-    assertNull(second.seal(1, DATA_LANE, ByteBuffer.wrap(TEXT)));
+    assertEquals(UNKNOWN_KEY, decrypt(second, encrypt(DATA_LANE)));
+    assertNull(second.encrypt(1, DATA_LANE, ByteBuffer.wrap(TEXT)));
   }
 
-  private byte[] seal(final int lane) {
-    final ByteBuffer sealed = first.seal(2, lane, ByteBuffer.wrap(TEXT));
-    final byte[] bytes = new byte[sealed.remaining()];
-    sealed.get(bytes);
+  private byte[] encrypt(final int lane) {
+    final ByteBuffer encrypted = first.encrypt(2, lane, ByteBuffer.wrap(TEXT));
+    final byte[] bytes = new byte[encrypted.remaining()];
+    encrypted.get(bytes);
     return bytes;
   }
 
-  private static int open(final DatagramCipher receiver, final byte[] datagram) {
-    return receiver.open(ByteBuffer.allocate(datagram.length).put(datagram));
+  private static int decrypt(final DatagramCipher receiver, final byte[] datagram) {
+    return receiver.decrypt(ByteBuffer.allocate(datagram.length).put(datagram));
   }
 }

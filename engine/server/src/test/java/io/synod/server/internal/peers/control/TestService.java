@@ -1,14 +1,14 @@
 package io.synod.server.internal.peers.control;
 
-import io.synod.net.socket.BlockingStream;
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.BlockingStream;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.clients.listener.ListenerLimits;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.transport.RecordingListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,9 +29,9 @@ public final class TestService implements AutoCloseable {
       final long clusterId,
       final TlsContext tls,
       final ControlServer.Handler handler) {
-    final ErrorLog log = new RecordingListener();
+    final ErrorLogger logger = new RecordingListener();
     try {
-      listener = new Listener(address, tls, ListenerLimits.of(1024, 10_000), 0, log);
+      listener = new Listener(address, tls, ListenerLimits.of(1024, 10_000), 0, logger);
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
     }

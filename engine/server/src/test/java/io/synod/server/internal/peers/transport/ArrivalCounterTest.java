@@ -3,8 +3,8 @@ package io.synod.server.internal.peers.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.net.protocol.Endpoint;
 import io.synod.codec.frame.DropReason;
+import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.peers.wire.MessageKind;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Ballot;
-import io.synod.paxos.ClusterTerms;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.PeerSender;
@@ -95,7 +95,7 @@ class ChangingPeersTest {
     final List<Member> list = List.of(members);
     final Quorums quorums =
         Quorums.majority((int) list.stream().filter(Member::isAcceptor).count());
-    latest = latest.next(latest.instance() + 1, list, quorums, ClusterTerms.DEFAULT, 0);
+    latest = latest.next(latest.instance() + 1, list, quorums, AgreedSettings.DEFAULT, 0);
     return latest;
   }
 

@@ -3,10 +3,10 @@ package io.synod.server.internal.peers.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.synod.server.internal.node.config.NetworkTap;
 import io.synod.server.internal.peers.cipher.AesGcm;
 import io.synod.server.internal.peers.cipher.DatagramCipher;
 import io.synod.server.internal.peers.cipher.KeyRing;
-import io.synod.server.internal.node.config.NetworkTap;
 import io.synod.server.internal.peers.wire.PeerStream;
 import io.synod.test.FuzzTarget;
 import java.nio.ByteBuffer;
@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Datagrams from node 1 to node 2, with TLS. An input must never open as it is. Sealed by node 1,
- * it may pass only as a frame of that node's streams.
+ * Datagrams from node 1 to node 2, with TLS. An input must never decrypt as it is. Encrypted by
+ * node 1, it may pass only as a frame of that node's streams.
  */
 public final class DatagramFuzzTarget implements FuzzTarget {
   private static final int MAX_LENGTH = 2048;
@@ -52,7 +52,8 @@ public final class DatagramFuzzTarget implements FuzzTarget {
   public boolean run(final byte[] input) {
     final ByteBuffer datagram = ByteBuffer.wrap(input, 0, Math.min(input.length, MAX_LENGTH));
     assertFalse(receiver.admit(received.clear().put(datagram.duplicate())));
-    if (!receiver.admit(received.clear().put(sender.seal(2, DatagramCipher.DATA_LANE, datagram)))) {
+    if (!receiver.admit(
+        received.clear().put(sender.encrypt(2, DatagramCipher.DATA_LANE, datagram)))) {
       return false;
     }
     assertEquals(datagram, received.flip());

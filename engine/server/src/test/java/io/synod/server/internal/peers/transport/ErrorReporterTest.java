@@ -2,7 +2,7 @@ package io.synod.server.internal.peers.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ class ErrorReporterTest {
     final ErrorReporter reporter =
         new ErrorReporter(
             "driver",
-            new ErrorLog() {
+            new ErrorLogger() {
               @Override
               public void onWarning(final String message) {}
 

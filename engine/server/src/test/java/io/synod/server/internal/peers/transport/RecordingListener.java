@@ -1,11 +1,11 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records warnings and errors. */
-public final class RecordingListener implements ErrorLog {
+public final class RecordingListener implements ErrorLogger {
   private final List<String> warnings = new CopyOnWriteArrayList<>();
   private final List<String> errors = new CopyOnWriteArrayList<>();
 

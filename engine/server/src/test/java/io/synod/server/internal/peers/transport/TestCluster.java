@@ -1,8 +1,8 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.net.socket.SocketStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.ClockHandler;
@@ -12,10 +12,10 @@ import io.synod.paxos.PeerHandler;
 import io.synod.paxos.PeerSender;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.StateHashHandler;
+import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.peers.control.TestService;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.wire.PeerDecoder;
 import io.synod.server.internal.peers.wire.PeerEncoder;
 import java.math.BigInteger;

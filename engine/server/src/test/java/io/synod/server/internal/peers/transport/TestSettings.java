@@ -1,8 +1,8 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.codec.peer.Durability;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.TlsContext;
-import io.synod.codec.peer.Durability;
 import io.synod.paxos.Configuration;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
@@ -171,7 +171,7 @@ final class TestSettings {
         configuration.removed(),
         configuration.retired(),
         configuration.quorums(),
-        configuration.terms(),
+        configuration.agreed(),
         configuration.highestId(),
         configuration.requestId());
   }

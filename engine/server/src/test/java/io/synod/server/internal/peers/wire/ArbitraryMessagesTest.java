@@ -279,7 +279,7 @@ class ArbitraryMessagesTest {
           List.of(),
           List.of(),
           CLUSTER.quorums(),
-          CLUSTER.terms(),
+          CLUSTER.agreed(),
           CLUSTER.highestId(),
           0);
     }

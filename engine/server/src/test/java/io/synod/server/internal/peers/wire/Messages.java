@@ -220,7 +220,7 @@ public final class Messages {
   }
 
   /** Writes the correct checksum, if the message is long enough to hold one. */
-  public static byte[] seal(final byte[] message) {
+  public static byte[] withChecksum(final byte[] message) {
     if (message.length >= CHECKSUM_END) {
       final CRC32C crc = new CRC32C();
       crc.update(message, 0, CHECKSUM_OFFSET);
@@ -286,7 +286,7 @@ public final class Messages {
         .durability(Durability.REPLICATED)
         .groupId((short) 0)
         .fingerprint(0);
-    return seal(
+    return withChecksum(
         Arrays.copyOf(buffer.byteArray(), MessageHeaderEncoder.ENCODED_LENGTH + bodyLength));
   }
 }

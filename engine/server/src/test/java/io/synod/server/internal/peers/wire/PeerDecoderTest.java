@@ -77,7 +77,7 @@ class PeerDecoderTest {
   void shouldDropAMessageWhenItIsTruncated(final MessageKind kind) {
     final byte[] bytes = messages.message(kind);
     for (int length = 0; length < bytes.length; length++) {
-      deliver(Messages.seal(Arrays.copyOf(bytes, length)), 0);
+      deliver(Messages.withChecksum(Arrays.copyOf(bytes, length)), 0);
     }
 
     assertEquals(bytes.length, counts.dropped(DropReason.MALFORMED));
@@ -258,7 +258,7 @@ class PeerDecoderTest {
     for (int i = 0; i < FUZZ_RUNS; i++) {
       final byte[] whole = messages.message(kinds[random.nextInt(kinds.length)]);
       decoder.agreedDurability(i % 2 == 0 ? Durability.REPLICATED : Durability.DURABLE);
-      deliver(Messages.seal(corrupt(whole, random)), random.nextInt(9));
+      deliver(Messages.withChecksum(corrupt(whole, random)), random.nextInt(9));
     }
     for (final MessageKind kind : kinds) {
       assertTrue(counts.received(kind) > 0, kind + " never passed: seed=" + seed);
@@ -318,7 +318,7 @@ class PeerDecoderTest {
   private void deliverSpoiled(final MessageKind kind, final Consumer<UnsafeBuffer> corrupt) {
     final byte[] bytes = messages.message(kind);
     corrupt.accept(new UnsafeBuffer(bytes));
-    deliver(Messages.seal(bytes), 0);
+    deliver(Messages.withChecksum(bytes), 0);
   }
 
   private void deliver(final byte[] bytes, final int offset) {

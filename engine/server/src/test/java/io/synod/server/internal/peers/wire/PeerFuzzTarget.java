@@ -46,7 +46,8 @@ public final class PeerFuzzTarget implements FuzzTarget {
 
   @Override
   public boolean run(final byte[] input) {
-    final byte[] message = input.length < CHECKSUM_END ? input : Messages.seal(input.clone());
+    final byte[] message =
+        input.length < CHECKSUM_END ? input : Messages.withChecksum(input.clone());
     return decoder.onMessage(0, new UnsafeBuffer(message), 0, message.length);
   }
 }

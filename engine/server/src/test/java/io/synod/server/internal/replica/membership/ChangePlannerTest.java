@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.peer.Durability;
 import io.synod.codec.peer.Fitness;
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.Member;
@@ -134,7 +134,7 @@ class ChangePlannerTest {
             .mapToObj(i -> new Edit.Add("n" + i + ":1", true))
             .toArray(Edit[]::new));
     rejected(INVALID, "at most 32 members", new Edit.Remove(9), new Edit.Add("d:1", true));
-    current = current.withTerms(ClusterTerms.DEFAULT.withLengths(100, 500));
+    current = current.withAgreedSettings(AgreedSettings.DEFAULT.withLengths(100, 500));
     rejected(INVALID, "raise max.command.length", new Edit.Demote(3));
   }
 
@@ -256,7 +256,7 @@ class ChangePlannerTest {
   }
 
   @Test
-  void shouldPromoteOnlyANodeThatIsCaughtUpAndSupportsTheTerms() {
+  void shouldPromoteOnlyANodeThatIsCaughtUpAndSupportsTheSettings() {
     change(new Edit.Add("d:9000", false));
     node(4).isDown = true;
     rejected(NOT_READY, "--address d:9000", new Edit.Promote(4));
@@ -296,8 +296,8 @@ class ChangePlannerTest {
         new Edit.Setting("max.command.length", "100000"));
     rejected(INVALID, "cannot be undone", new Edit.FormatVersion(1));
     change(new Edit.Setting("max.command.length", "8"));
-    assertEquals(8, current.terms().maxCommandLength());
-    assertTrue(current.terms().maxValueLength() > 100_000);
+    assertEquals(8, current.agreed().maxCommandLength());
+    assertTrue(current.agreed().maxValueLength() > 100_000);
   }
 
   @Test
@@ -305,12 +305,12 @@ class ChangePlannerTest {
     node(3).isDown = true;
     final Edit revoke = new Edit.Revoke("ffffffffffffffff", false);
     change(revoke);
-    assertEquals(List.of(-1L), current.terms().revoked());
+    assertEquals(List.of(-1L), current.agreed().revoked());
     assertNull(check(revoke).next());
     rejected(INVALID, "16 hexadecimal digits", new Edit.Revoke("ff", false));
 
     final Edit[] many =
-        IntStream.range(0, ClusterTerms.MAX_REVOKED)
+        IntStream.range(0, AgreedSettings.MAX_REVOKED)
             .mapToObj(i -> new Edit.Revoke(HexFormat.of().toHexDigits((long) i), false))
             .toArray(Edit[]::new);
     rejected(INVALID, "at most 1024", many);

@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Durability;
 import io.synod.paxos.Ballot;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.DataDirectory;
 import io.synod.server.internal.storage.datadir.Host;
-import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

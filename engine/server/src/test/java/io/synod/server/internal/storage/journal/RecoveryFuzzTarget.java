@@ -10,6 +10,7 @@ import io.synod.codec.journal.RecordEncoder;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.DataDirectory;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
@@ -18,7 +19,6 @@ import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import io.synod.server.internal.storage.datadir.SyncWatermark;
 import io.synod.server.internal.storage.datadir.TruncationMark;
-import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.test.FuzzInput;
 import io.synod.test.FuzzTarget;
 import java.io.IOException;
@@ -93,7 +93,8 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
     for (final Map.Entry<Path, byte[]> file : files.entrySet()) {
       Files.createDirectories(file.getKey().getParent());
       Files.write(
-          file.getKey(), file.getKey().equals(replaced) ? seal(input.clone()) : file.getValue());
+          file.getKey(),
+          file.getKey().equals(replaced) ? withChecksum(input.clone()) : file.getValue());
     }
     try {
       JournalFiles.corruptions(directory);
@@ -159,18 +160,18 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
         new UnsyncedDisk(), ThreadWorker::new, FreeSpaceProbe.SYSTEM, bootId, () -> SALT);
   }
 
-  private byte[] seal(final byte[] bytes) {
+  private byte[] withChecksum(final byte[] bytes) {
     return switch (part) {
-      case SEGMENT -> sealRecords(bytes);
-      case REDO -> sealBlocks(bytes);
-      case SYNCED -> sealSlots(bytes);
-      case TRUNCATED -> sealText(bytes, " ");
-      case MANIFEST -> sealText(bytes, "");
+      case SEGMENT -> checksumRecords(bytes);
+      case REDO -> checksumBlocks(bytes);
+      case SYNCED -> checksumSlots(bytes);
+      case TRUNCATED -> checksumText(bytes, " ");
+      case MANIFEST -> checksumText(bytes, "");
     };
   }
 
   /** An odd tag leaves a record as it is, so that the fuzzer can also produce corrupt records. */
-  private static byte[] sealRecords(final byte[] bytes) {
+  private static byte[] checksumRecords(final byte[] bytes) {
     final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
     final MessageHeaderDecoder header = new MessageHeaderDecoder();
     final RecordDecoder record = new RecordDecoder();
@@ -192,7 +193,7 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
     return bytes;
   }
 
-  private static byte[] sealBlocks(final byte[] bytes) {
+  private static byte[] checksumBlocks(final byte[] bytes) {
     final ByteBuffer buffer = ByteBuffer.wrap(bytes);
     for (int at = 0; at <= bytes.length - RedoBlock.LENGTH; at += RedoBlock.LENGTH) {
       final int length = buffer.getInt(at + Integer.BYTES);
@@ -206,7 +207,7 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
     return bytes;
   }
 
-  private static byte[] sealSlots(final byte[] bytes) {
+  private static byte[] checksumSlots(final byte[] bytes) {
     for (int at = 0; at <= bytes.length - MARK_LENGTH; at += SyncWatermark.SLOT_LENGTH) {
       ByteBuffer.wrap(bytes)
           .putInt(at, FuzzInput.checksum(bytes, at + Integer.BYTES, MARK_LENGTH - Integer.BYTES));
@@ -214,7 +215,7 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
     return bytes;
   }
 
-  private static byte[] sealText(final byte[] bytes, final String separator) {
+  private static byte[] checksumText(final byte[] bytes, final String separator) {
     final String text = new String(bytes, StandardCharsets.ISO_8859_1);
     final String key = separator + "crc32c=";
     final int end = text.contains(key) ? text.lastIndexOf(key) : text.length();

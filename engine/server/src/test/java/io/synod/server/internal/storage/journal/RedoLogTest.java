@@ -11,13 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.synod.api.Durability;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.Checksum;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import io.synod.server.internal.storage.datadir.Host;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.SyncWatermark;
-import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Ballot;
-import io.synod.paxos.ClusterTerms;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
@@ -121,8 +121,8 @@ class SealFileTest {
             List.of(),
             IntStream.range(0, Configuration.MAX_RETIRED).boxed().toList(),
             Quorums.majority(members.size()),
-            ClusterTerms.DEFAULT.withRevoked(
-                LongStream.range(0, ClusterTerms.MAX_REVOKED).boxed().toList()),
+            AgreedSettings.DEFAULT.withRevoked(
+                LongStream.range(0, AgreedSettings.MAX_REVOKED).boxed().toList()),
             members.size(),
             0);
     try (Journal journal = bootstrap(data())) {
@@ -220,7 +220,7 @@ class SealFileTest {
 
   private static Configuration next(final Configuration previous, final long instance) {
     return previous.next(
-        instance, previous.members(), previous.quorums(), previous.terms(), instance);
+        instance, previous.members(), previous.quorums(), previous.agreed(), instance);
   }
 
   private Path data() {

@@ -48,7 +48,7 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
   public boolean run(final byte[] input) throws IOException {
     // Truncating a file to rewrite it would make ext4 flush it.
     Files.deleteIfExists(file);
-    Files.write(file, seal(input.clone()));
+    Files.write(file, withChecksum(input.clone()));
     assertTrue(
         SnapshotReader.intactPart(SnapshotDisk.SYSTEM, file, CLUSTER_ID).length() <= input.length);
     try {
@@ -65,29 +65,30 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
     return true;
   }
 
-  private static byte[] seal(final byte[] bytes) {
+  private static byte[] withChecksum(final byte[] bytes) {
     final ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     final int end = bytes.length - SnapshotWriter.END_LENGTH;
     if (end < HEADER_LENGTH) {
       return bytes;
     }
-    buffer.put(0, SnapshotHeaders.seal(Arrays.copyOf(bytes, HEADER_LENGTH)));
+    buffer.put(0, SnapshotHeaders.withChecksum(Arrays.copyOf(bytes, HEADER_LENGTH)));
     int at = HEADER_LENGTH;
     while (at + SnapshotWriter.CHUNK_HEAD_LENGTH <= end) {
       final int length = buffer.getInt(at + LENGTH_OFFSET);
       if (length < 0 || length > end - at - SnapshotWriter.CHUNK_HEAD_LENGTH) {
         break;
       }
-      seal(buffer, at, SnapshotWriter.CHUNK_HEAD_LENGTH, length);
+      putChecksum(buffer, at, SnapshotWriter.CHUNK_HEAD_LENGTH, length);
       at += SnapshotWriter.CHUNK_HEAD_LENGTH + length;
     }
     buffer.putInt(bytes.length - 2 * Integer.BYTES, FuzzInput.checksum(bytes, 0, end));
-    seal(buffer, end, SnapshotWriter.END_LENGTH, 0);
+    putChecksum(buffer, end, SnapshotWriter.END_LENGTH, 0);
     return bytes;
   }
 
   /** The last field of a chunk header or end marker is the checksum of the header and its body. */
-  private static void seal(final ByteBuffer buffer, final int at, final int head, final int body) {
+  private static void putChecksum(
+      final ByteBuffer buffer, final int at, final int head, final int body) {
     final CRC32C crc = new CRC32C();
     crc.update(buffer.slice(at, head - Integer.BYTES));
     crc.update(buffer.slice(at + head, body));

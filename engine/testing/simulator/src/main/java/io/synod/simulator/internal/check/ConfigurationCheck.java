@@ -209,8 +209,8 @@ public final class ConfigurationCheck {
         next.members().get(0).id() > history.origin().highestId());
     history.note(ChangeFeature.GROWN_FROM_ONE_VOTER, last.quorums().acceptors() == 1 && voters > 1);
     history.note(ChangeFeature.SHRUNK_TO_ONE_VOTER, last.quorums().acceptors() > 1 && voters == 1);
-    history.note(ChangeFeature.LEASE_CHANGED, !last.terms().lease().equals(next.terms().lease()));
-    history.note(ChangeFeature.VERSION_ACTIVATED, next.terms().applicationVersion() > 1);
+    history.note(ChangeFeature.LEASE_CHANGED, !last.agreed().lease().equals(next.agreed().lease()));
+    history.note(ChangeFeature.VERSION_ACTIVATED, next.agreed().applicationVersion() > 1);
     for (final Member member : next.members()) {
       if (member.id() > history.origin().highestId()) {
         history.note(ChangeFeature.SLOT_REUSED, member.slot() < history.origin().members().size());

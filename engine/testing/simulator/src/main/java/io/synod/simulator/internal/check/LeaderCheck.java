@@ -2,7 +2,7 @@ package io.synod.simulator.internal.check;
 
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
-import io.synod.paxos.LeaseTerms;
+import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.peers.wire.PeerOutput;
@@ -239,7 +239,7 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
     final int ownVote = node.memberOf(configuration).isAcceptor() ? 1 : 0;
     leaseQuorum =
         configuration.quorums().acceptors() - configuration.quorums().phase1() + 1 - ownVote;
-    final LeaseTerms lease = configuration.terms().lease();
+    final LeaseSettings lease = configuration.agreed().lease();
     leaseNs = lease.durationNs() * (100 - lease.driftPercent()) / (100 + lease.driftPercent());
   }
 

@@ -71,7 +71,7 @@ final class LeaseGrantCheck {
   }
 
   private long durationNs(final long ballot) {
-    return cluster.history().ofBallot(ballot).terms().lease().durationNs();
+    return cluster.history().ofBallot(ballot).agreed().lease().durationNs();
   }
 
   private long clockNs(final SimulatedNode node) {

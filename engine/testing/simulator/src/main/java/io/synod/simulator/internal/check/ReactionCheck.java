@@ -143,7 +143,7 @@ public final class ReactionCheck implements PeerEndpoint.Observer {
     // A grant from before the last restart may belong to another leader, so it stays in force.
     require(
         !replica.status().isLeaseGranted()
-            || lastCycleNs - startedNs < configuration.terms().lease().durationNs(),
+            || lastCycleNs - startedNs < configuration.agreed().lease().durationNs(),
         "keeps its lease grant for a leader that resigned",
         resign);
     if (resign.successor() == node.id()) {

@@ -1,7 +1,7 @@
 package io.synod.simulator.internal.client;
 
-import io.synod.net.protocol.ByteStream;
 import io.synod.codec.client.ConnectDecoder;
+import io.synod.net.protocol.ByteStream;
 import io.synod.simulator.internal.check.ReplyCheck;
 import io.synod.simulator.internal.cluster.ClientMessages;
 import io.synod.simulator.internal.cluster.SimulatedCluster;

@@ -129,7 +129,7 @@ public final class PeerEndpoint extends MessageOutput
   public MessageCorruptor.Flawed stray(final byte[] original, final SeededRandom random) {
     final UnsafeBuffer copy = new UnsafeBuffer(original.clone());
     final String flaw = falsify(copy, random);
-    new WireChecksum().seal(copy, 0, original.length, null, 0, 0);
+    new WireChecksum().write(copy, 0, original.length, null, 0, 0);
     return new MessageCorruptor.Flawed(copy.byteArray(), flaw);
   }
 

@@ -1,8 +1,8 @@
 package io.synod.simulator.internal.cluster;
 
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.simulator.internal.plan.SeededRandom;
 import java.util.random.RandomGenerator;

@@ -215,9 +215,7 @@ public final class SimulatedNetwork {
     return this;
   }
 
-  /**
-   * Sets the page size of promises. See {@link io.synod.paxos.PeerSender#rangesPerPage}.
-   */
+  /** Sets the page size of promises. See {@link io.synod.paxos.PeerSender#rangesPerPage}. */
   public SimulatedNetwork rangesPerPage(final int rangesPerPage) {
     this.rangesPerPage = rangesPerPage;
     return this;

@@ -110,9 +110,9 @@ public final class ChangeRequests {
     for (final Member member : next.members()) {
       final SimulatedNode node = cluster.node(member.id());
       final int active =
-          cluster.history().from(next.number() - 1).get(0).terms().applicationVersion();
+          cluster.history().from(next.number() - 1).get(0).agreed().applicationVersion();
       if (member.isLearner()
-          && next.terms().applicationVersion()
+          && next.agreed().applicationVersion()
               > Math.max(active, node == null ? 0 : node.newestRelease())) {
         throw new SimulationFailure(
             "activated a version that a member has never supported: node="

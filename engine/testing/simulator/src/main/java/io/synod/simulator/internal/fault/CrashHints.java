@@ -169,7 +169,7 @@ public final class CrashHints {
   /** Allows for the lease, the pings and a repeated pre-vote. Each step may wait for a tick. */
   private long detectionLimitNs() {
     final long stepNs = plan.electionNs() / 50 + plan.retryNs() / 2 + MILLISECOND;
-    return cluster.configuration().terms().lease().durationNs()
+    return cluster.configuration().agreed().lease().durationNs()
         + (PINGS + 2) * stepNs
         + 2 * (plan.retryNs() + ROUND_TRIP_NS);
   }

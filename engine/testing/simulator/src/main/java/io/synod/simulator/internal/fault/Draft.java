@@ -1,8 +1,8 @@
 package io.synod.simulator.internal.fault;
 
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
-import io.synod.paxos.LeaseTerms;
+import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.Member;
 import io.synod.paxos.Predecessor;
 import io.synod.paxos.Quorums;
@@ -41,7 +41,7 @@ final class Draft {
   /** A request has at most one edit for each member. */
   private final Set<Integer> edited = new HashSet<>();
 
-  private ClusterTerms terms;
+  private AgreedSettings agreed;
   private int highestId;
 
   /** The size of a phase 2 quorum, or 0 for majorities. */
@@ -52,7 +52,7 @@ final class Draft {
     this.cluster = cluster;
     this.contexts = contexts;
     base.members().forEach(this::put);
-    terms = base.terms();
+    agreed = base.agreed();
     highestId = base.highestId();
     phase2 =
         base.quorums().equals(Quorums.majority(base.quorums().acceptors()))
@@ -136,28 +136,29 @@ final class Draft {
   }
 
   Draft lease(final long durationMs) {
-    terms =
-        terms.withLease(
-            new LeaseTerms(durationMs * SimulationPlan.MILLISECOND, terms.lease().driftPercent()));
+    agreed =
+        agreed.withLease(
+            new LeaseSettings(
+                durationMs * SimulationPlan.MILLISECOND, agreed.lease().driftPercent()));
     edits.add(new Edit.Setting(NodeSettings.LEASE_MS.name(), Long.toString(durationMs)));
     return this;
   }
 
   /** Revokes a certificate, or undoes its revocation if it is revoked. */
   Draft toggleRevocation(final long certificate) {
-    final List<Long> revoked = new ArrayList<>(terms.revoked());
+    final List<Long> revoked = new ArrayList<>(agreed.revoked());
     final boolean undo = revoked.remove(Long.valueOf(certificate));
     if (!undo) {
       revoked.add(certificate);
     }
-    terms = terms.withRevoked(revoked);
+    agreed = agreed.withRevoked(revoked);
     edits.add(new Edit.Revoke(HexFormat.of().toHexDigits(certificate), undo));
     return this;
   }
 
   Draft version(final int version) {
-    if (version > terms.applicationVersion()) {
-      terms = terms.withApplicationVersion(version);
+    if (version > agreed.applicationVersion()) {
+      agreed = agreed.withApplicationVersion(version);
       edits.add(new Edit.ApplicationVersion(version));
     }
     return this;
@@ -175,9 +176,9 @@ final class Draft {
         votes == 0 ? Quorums.majority(voters) : new Quorums(voters, voters - votes + 1, votes);
     return Set.copyOf(next).equals(Set.copyOf(base.members()))
             && quorums.equals(base.quorums())
-            && terms.equals(base.terms())
+            && agreed.equals(base.agreed())
         ? null
-        : base.next(instance, next, quorums, terms, requestId);
+        : base.next(instance, next, quorums, agreed, requestId);
   }
 
   /** Returns the request that asks for the result of {@link #build}, which must not be null. */

@@ -149,7 +149,7 @@ public final class ElectionFaults {
             List.of(),
             List.of(),
             Quorums.majority(1),
-            real.terms().withFormatVersion(FALSE_NUMBER),
+            real.agreed().withFormatVersion(FALSE_NUMBER),
             real.highestId(),
             0);
     final List<SimulatedNode> deceived =

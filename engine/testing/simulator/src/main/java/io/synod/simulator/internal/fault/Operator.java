@@ -264,7 +264,7 @@ public final class Operator {
     final List<List<Edit>> mistakes =
         new ArrayList<>(
             List.of(
-                List.of(new Edit.FormatVersion(base.terms().formatVersion())),
+                List.of(new Edit.FormatVersion(base.agreed().formatVersion())),
                 List.of(
                     new Edit.Add("new:9000", false),
                     new Edit.Add("new:9000", false),
@@ -281,7 +281,7 @@ public final class Operator {
                 List.of(new Edit.Move(leader.id(), "0.0.0.0:9000")),
                 List.of(new Edit.Move(leader.id(), "elsewhere:65535")),
                 List.of(new Edit.Setting("mtu", "8192")),
-                List.of(new Edit.ApplicationVersion(base.terms().applicationVersion() - 1)),
+                List.of(new Edit.ApplicationVersion(base.agreed().applicationVersion() - 1)),
                 base.members().stream()
                     .<Edit>map(member -> new Edit.Remove(member.id()))
                     .toList()));
@@ -343,14 +343,14 @@ public final class Operator {
           draft.version(
               plan.has(Fault.UPGRADE)
                   ? Math.min(
-                      highestVersion(), base.terms().applicationVersion() + 1 + random.nextInt(2))
+                      highestVersion(), base.agreed().applicationVersion() + 1 + random.nextInt(2))
                   : 1);
     }
   }
 
   /** The clock faults keep within the bounds of the plan's lease only. */
   private long drawLeaseMs(final Configuration base) {
-    if (base.terms().lease().durationNs() > 0 && random.nextBoolean()) {
+    if (base.agreed().lease().durationNs() > 0 && random.nextBoolean()) {
       return 0;
     }
     final long durationNs =
@@ -369,7 +369,7 @@ public final class Operator {
 
   /** Upgrades all nodes in turn and asks for the activation, or changes the code of one node. */
   private void installCode() {
-    final int active = cluster.configuration().terms().applicationVersion();
+    final int active = cluster.configuration().agreed().applicationVersion();
     if (random.nextInt(3) > 0) {
       supervisor.install(
           cluster.node(drawMember(cluster.configuration(), member -> true)),

@@ -60,7 +60,7 @@ public final class Supervisor {
       if (cluster.node(member.id()) == null) {
         final SimulatedNode node = cluster.join(member.id(), next);
         node.inService(false);
-        node.release(next.terms().applicationVersion());
+        node.release(next.agreed().applicationVersion());
         joining.add(node);
       }
     }

@@ -214,7 +214,7 @@ public enum Flow {
     final Configuration first = run.configuration;
     final List<Member> members = List.of(first.member(2), first.member(3));
     final Replica leader = run.cluster.node(1).replica();
-    leader.proposeChange(first.next(2, members, Quorums.majority(2), first.terms(), 0), 2);
+    leader.proposeChange(first.next(2, members, Quorums.majority(2), first.agreed(), 0), 2);
     run.cluster.settle();
     run.diagram.note("instance 3 settles configuration 2, so server 1 is no longer needed");
     run.request(2, "x=2");

@@ -2,16 +2,16 @@ package io.synod.simulator.internal.node;
 
 import io.synod.paxos.Replica;
 import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.NodeEvent;
+import io.synod.server.internal.node.startup.PackageSettings;
+import io.synod.server.internal.observe.latency.CommitTracer;
+import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.group.DivergenceException;
 import io.synod.server.internal.replica.group.Environment;
 import io.synod.server.internal.replica.group.ReplicaGroup;
-import io.synod.server.internal.observe.latency.CommitTracer;
-import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.UnsupportedVersionException;
-import io.synod.server.internal.node.runtime.ErrorLog;
-import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
-import io.synod.server.internal.node.startup.PackageSettings;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.check.SimulatedMachine;
@@ -31,7 +31,7 @@ import java.util.Map;
  * Hosts a production {@link ReplicaGroup} on simulated ports, as {@code NodeAgent} does on real
  * ones.
  */
-public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
+public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTracer {
   private final SimulatedNode node;
   private final SafetyChecker checker;
   private final ClientNetwork clients;
@@ -266,7 +266,7 @@ public final class GroupProcess implements NodeProcess, ErrorLog, CommitTracer {
 
   /** A node must stop if its code is too old for the log. The operator then upgrades it. */
   private RuntimeException translate(final RuntimeException failure) {
-    final int active = checker.cluster().configuration().terms().applicationVersion();
+    final int active = checker.cluster().configuration().agreed().applicationVersion();
     if (failure instanceof UnsupportedVersionException
         && group.applier().supportedVersions().max() < active) {
       checker.cluster().history().note(ChangeFeature.OLD_CODE_STOPPED, true);

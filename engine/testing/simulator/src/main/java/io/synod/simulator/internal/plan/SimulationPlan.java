@@ -1,8 +1,8 @@
 package io.synod.simulator.internal.plan;
 
-import io.synod.paxos.ClusterTerms;
+import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
-import io.synod.paxos.LeaseTerms;
+import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.ReplicaSettings;
@@ -244,18 +244,18 @@ public record SimulationPlan(
         APPLY_LIMIT);
   }
 
-  /** Returns the first configuration with its addresses and terms. */
+  /** Returns the first configuration with its addresses and settings. */
   public Configuration origin() {
     final List<Member> members =
         configuration.members().stream()
             .map(member -> member.withAddress(Addresses.of(member.slot())))
             .toList();
     return new Configuration(1, members, configuration.quorums())
-        .withTerms(
-            ClusterTerms.DEFAULT
+        .withAgreedSettings(
+            AgreedSettings.DEFAULT
                 .withLengths(MAX_COMMAND_LENGTH, BatchBuilder.lengthOf(MAX_COMMAND_LENGTH))
                 .withLease(lease())
-                .withApplicationVersion(configuration.terms().applicationVersion()));
+                .withApplicationVersion(configuration.agreed().applicationVersion()));
   }
 
   /** Returns a copy whose cluster starts at an application version. */
@@ -263,7 +263,7 @@ public record SimulationPlan(
     return with(
         seed,
         workload,
-        configuration.withTerms(configuration.terms().withApplicationVersion(version)),
+        configuration.withAgreedSettings(configuration.agreed().withApplicationVersion(version)),
         clients,
         clientWindow,
         commandsPerClient,
@@ -271,13 +271,13 @@ public record SimulationPlan(
         faults);
   }
 
-  /** Returns the lease terms. A third of the runs use no leases. */
-  public LeaseTerms lease() {
+  /** Returns the lease settings. A third of the runs use no leases. */
+  public LeaseSettings lease() {
     return oneIn(3, "no lease")
-        ? LeaseTerms.NONE
-        : new LeaseTerms(
+        ? LeaseSettings.NONE
+        : new LeaseSettings(
             electionNs - random("lease").nextLong(electionNs / 2),
-            has(Fault.CLOCK_DRIFT) || has(Fault.CLOCK_JUMP) ? LeaseTerms.MAX_DRIFT_PERCENT : 0);
+            has(Fault.CLOCK_DRIFT) || has(Fault.CLOCK_JUMP) ? LeaseSettings.MAX_DRIFT_PERCENT : 0);
   }
 
   /** Returns a copy with another seed for the random choices during the run. */

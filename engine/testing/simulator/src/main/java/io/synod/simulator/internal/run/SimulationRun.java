@@ -196,7 +196,7 @@ public final class SimulationRun {
     unreachableLeader = new UnreachableLeader(plan, cluster, clients);
     crashHints = new CrashHints(plan, cluster, faults);
     logOrder =
-        new LogOrderCheck(machines, principals::name, plan.origin().terms().applicationVersion());
+        new LogOrderCheck(machines, principals::name, plan.origin().agreed().applicationVersion());
   }
 
   /** Adds a user's invariant. Call this method before {@link #run}. */
@@ -276,7 +276,7 @@ public final class SimulationRun {
    */
   public List<String> lastApplied(final int max, final Function<byte[], String> formatter) {
     final ExecutionCheck executions = checker.executions();
-    return AppliedLog.tail(
+    return LastCalls.tail(
         executions.log(), executions.events(), executions::principal, formatter, max);
   }
 

@@ -27,7 +27,7 @@ class DraftTest {
             .withRoles(Set.of(Role.LEARNER))
             .withPredecessor(new Predecessor(3, origin.member(3).roles()));
     final Configuration base =
-        origin.next(1, List.of(waiting, origin.member(2)), Quorums.majority(1), origin.terms(), 0);
+        origin.next(1, List.of(waiting, origin.member(2)), Quorums.majority(1), origin.agreed(), 0);
 
     final Configuration next = new Draft(base, cluster, null).promote(1).build(2, 0);
 

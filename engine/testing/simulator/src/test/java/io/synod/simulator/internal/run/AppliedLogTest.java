@@ -29,6 +29,6 @@ class AppliedLogTest {
             "instance 2: session 7 (alice) expired",
             "instance 2 (2): [2], from session 8",
             "instance 3: timer 42 fired"),
-        AppliedLog.tail(commands, events, id -> id == 7 ? "alice" : "", Arrays::toString, 5));
+        LastCalls.tail(commands, events, id -> id == 7 ? "alice" : "", Arrays::toString, 5));
   }
 }

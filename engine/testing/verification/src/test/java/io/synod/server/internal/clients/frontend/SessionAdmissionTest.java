@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Replica;
 import io.synod.paxos.VoteRanges;
-import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
+import io.synod.server.internal.node.config.NodeSettings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -235,7 +235,7 @@ class SessionAdmissionTest {
             9,
             first.members().subList(1, 3),
             Configuration.servers(2, 3).quorums(),
-            first.terms(),
+            first.agreed(),
             0));
     node.run();
     assertEquals(List.of("cluster 2", "UNAVAILABLE"), client.take());

@@ -11,7 +11,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.codec.client.QueryConsistency;
 import io.synod.paxos.Configuration;
-import io.synod.paxos.LeaseTerms;
+import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
@@ -202,7 +202,7 @@ class QueryApplierTest {
   private static ReplicaSettings settings(final int id) {
     return new ReplicaSettings(
             id, Configuration.servers(1, 2, 3), 16, 1 << 20, 25 * MS, 250 * MS, 5 * MS, 16)
-        .withLease(new LeaseTerms(LEASE_NS, 0));
+        .withLease(new LeaseSettings(LEASE_NS, 0));
   }
 
   private final class Answers implements QueryApplier.Sink {

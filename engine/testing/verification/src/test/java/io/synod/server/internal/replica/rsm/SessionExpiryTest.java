@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.examples.echo.EchoMachine;
 import io.synod.paxos.Configuration;
-import io.synod.paxos.LeaseTerms;
+import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import org.agrona.DirectBuffer;
@@ -66,7 +66,7 @@ class SessionExpiryTest implements ReplySink {
             one,
             id ->
                 new ReplicaSettings(id, one, 16, 1 << 20, 25 * MS, 250 * MS, 5 * MS, 16)
-                    .withLease(new LeaseTerms(0, 0)),
+                    .withLease(new LeaseSettings(0, 0)),
             false,
             1);
     cluster.startAll();

@@ -10,12 +10,12 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Replica;
 import io.synod.paxos.Role;
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.TestSettings;
 import io.synod.server.internal.storage.journal.Truncation;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.node.runtime.ErrorLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -418,7 +418,7 @@ class CompactionTest {
     }
   }
 
-  private final class Errors implements ErrorLog {
+  private final class Errors implements ErrorLogger {
     @Override
     public void onWarning(final String words) {
       throw new AssertionError(words);

@@ -22,14 +22,14 @@ import io.synod.paxos.ReplicaTracer;
 import io.synod.paxos.Role;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.ReplySink;
-import io.synod.server.internal.replica.rsm.SystemState;
-import io.synod.server.internal.node.runtime.ErrorLog;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.peers.wire.PeerEncoder;
 import io.synod.server.internal.peers.wire.PeerStream;
 import io.synod.server.internal.peers.wire.WireConfig;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.ReplySink;
+import io.synod.server.internal.replica.rsm.SystemState;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.MessageOutput;
 import io.synod.simulator.internal.cluster.SimulatedStore;
@@ -213,7 +213,7 @@ class SnapshotManagerTest {
             List.of(),
             List.of(),
             Quorums.majority(3),
-            origin.terms(),
+            origin.agreed(),
             3,
             0);
     final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
@@ -239,7 +239,7 @@ class SnapshotManagerTest {
       final Configuration previous, final long instance, final int id) {
     final List<Member> members = new ArrayList<>(previous.members());
     members.add(Member.server(id).withSlot(id - 1));
-    return previous.next(instance, members, Quorums.majority(members.size()), previous.terms(), 0);
+    return previous.next(instance, members, Quorums.majority(members.size()), previous.agreed(), 0);
   }
 
   private SnapshotManager started(
@@ -546,7 +546,7 @@ class SnapshotManagerTest {
     }
   }
 
-  private static class Failing implements ErrorLog {
+  private static class Failing implements ErrorLogger {
     @Override
     public void onWarning(final String words) {
       throw new AssertionError(words);

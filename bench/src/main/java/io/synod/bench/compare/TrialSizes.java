@@ -1,0 +1,13 @@
+package io.synod.bench.compare;
+
+/**
+ * The sizes that all trials of a comparison share.
+ *
+ * @param warmUpMs the maximum warm-up.
+ * @param measuredMs how long each load or period is measured.
+ * @param ratePerSecond the rate of an open loop, or 0 to derive it from the preceding load.
+ * @param sessions the largest number of sessions in {@link Situation#MANY_CLIENTS}.
+ * @param lossPercent the share of the packets that {@link Situation#LOSS} drops.
+ */
+record TrialSizes(
+    long warmUpMs, long measuredMs, long ratePerSecond, int sessions, double lossPercent) {}
