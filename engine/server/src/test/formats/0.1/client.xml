@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- The messages between a client and a node. engine/doc/reference/client-protocol.md specifies their use. -->
+<!-- The messages between a client and a node. engine/docs/reference/client-protocol.md specifies their use. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.client"
+                   package="io.synod.codec.client"
                    id="7002"
                    version="0"
                    semanticVersion="0.1"
@@ -33,7 +33,7 @@
       <validValue name="LIMIT" description="A limit on sessions or connections has been reached">4</validValue>
       <validValue name="FENCED" description="A client with a higher epoch has resumed the session">5</validValue>
       <validValue name="MALFORMED" description="The client has violated the protocol">6</validValue>
-      <validValue name="NOT_AUTHENTICATED" description="The node does not accept the client's certificate or credentials">7</validValue>
+      <validValue name="NOT_AUTHENTICATED" description="The node does not accept the client's certificate or name">7</validValue>
       <validValue name="NOT_AUTHORISED" description="The client is not authorised for this operation">8</validValue>
     </enum>
     <enum name="ReplyKind" encodingType="uint8">
@@ -51,8 +51,8 @@
     </enum>
   </types>
 
-  <sbe:message name="Authenticate" id="1" description="The client's first message, and its answer to a Challenge">
-    <data name="credentials" id="1" type="varDataEncoding" description="At most 4,096 bytes for the node's authenticator; may be empty"/>
+  <sbe:message name="Authenticate" id="1" description="The client's first message">
+    <data name="name" id="1" type="varAsciiEncoding" description="The principal of a client without TLS, of at most 64 characters; may be empty"/>
   </sbe:message>
 
   <sbe:message name="Connect" id="2" description="Asks the leader to open or resume a session, or any node to serve queries">
@@ -77,10 +77,6 @@
   <sbe:message name="KeepAlive" id="5" description="Keeps the connection and its session alive, and asks for a KeepAliveAck"/>
 
   <sbe:message name="Disconnect" id="6" description="Ends the session and the connection"/>
-
-  <sbe:message name="Challenge" id="11" description="Asks the client for another Authenticate">
-    <data name="payload" id="1" type="varDataEncoding" description="At most 4,096 bytes that the credentials must answer"/>
-  </sbe:message>
 
   <sbe:message name="Cluster" id="12" description="Tells the client that it is authenticated, and is repeated if the members change">
     <field name="sessionTimeoutMs" id="1" type="int32" description="The node closes a connection that is silent for this long"/>

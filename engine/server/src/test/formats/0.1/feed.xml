@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
   Messages between a subscriber of the event feed and a node. On TCP, each follows its length as an int32.
-  engine/doc/reference/client-protocol.md describes the conversation.
+  engine/docs/reference/client-protocol.md describes the conversation.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.feed"
+                   package="io.synod.codec.feed"
                    id="7005"
                    version="0"
                    semanticVersion="0.1"
@@ -35,14 +35,10 @@
   <sbe:message name="Request" id="1" description="Subscriber to node: asks for events">
     <field name="from" id="1" type="int64" description="Number of the first event, or 0 for the next one that the node stores"/>
     <field name="flags" id="2" type="RequestFlags"/>
-    <data name="credentials" id="3" type="varDataEncoding" description="Up to 4096 bytes for the application's authenticator"/>
+    <data name="name" id="3" type="varDataEncoding" description="The principal of a subscriber without TLS, of at most 64 ASCII characters; may be empty"/>
   </sbe:message>
 
   <sbe:message name="KeepAlive" id="2" description="Subscriber to node: keeps the connection open">
-  </sbe:message>
-
-  <sbe:message name="Challenge" id="3" description="Node to subscriber: asks for the same request with other credentials">
-    <data name="challenge" id="1" type="varDataEncoding" description="From the application's authenticator"/>
   </sbe:message>
 
   <sbe:message name="Refusal" id="4" description="Node to subscriber: the last message of a connection">

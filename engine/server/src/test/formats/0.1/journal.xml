@@ -4,9 +4,10 @@
   the body, and enough of the preceding state to identify a corrupt predecessor. The body of a Vote or Learned record is the
   value, and the body of a SegmentHeader is its remaining fields. A body has no length prefix: see Record.bodyLength.
   Fields that a later version appends to a block are the start of the body, and precede the value.
+  The low byte of a block length must be below 128, or Chronicle's reader takes the record for its own wire format.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.journal"
+                   package="io.synod.codec.journal"
                    id="7004"
                    version="2"
                    semanticVersion="0.1"
@@ -41,7 +42,7 @@
   <sbe:message name="SegmentHeader" id="1" semanticType="Prefix" description="The first record of a segment">
     <field name="record" id="1" type="Record"/>
     <field name="clusterId" id="2" type="int64" description="Cluster that the node belongs to"/>
-    <field name="segment" id="3" type="int64" description="Segment number, which increases across incarnations"/>
+    <field name="segment" id="3" type="int32" description="Segment number, which increases across incarnations"/>
     <field name="configuration" id="4" type="int32" description="Number of the node's cluster configuration"/>
     <field name="nodeId" id="5" type="int32" description="Node that wrote the segment"/>
   </sbe:message>

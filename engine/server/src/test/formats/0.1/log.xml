@@ -10,7 +10,7 @@
   a SessionEvent block and no payload. TIME has neither a second block nor a payload.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.log"
+                   package="io.synod.codec.log"
                    id="7003"
                    version="4"
                    semanticVersion="0.1"
@@ -94,7 +94,6 @@
     <group name="nodes" id="14" dimensionType="groupSizeEncoding" description="The members, followed by the members that this change removes">
       <field name="diskId" id="15" type="int64" description="Data directory with which the node may vote and lead; 0 for one that the bootstrap created"/>
       <field name="id" id="16" type="uint16" description="Id of the node"/>
-      <field name="upstream" id="17" type="uint16" description="Member from which the node fetches chosen values; 0 if it receives the leader's Accepts"/>
       <field name="slot" id="18" type="uint8" description="Selects the port on which other nodes receive from this one"/>
       <field name="roles" id="19" type="uint8" description="Sum of 1 for proposer, 2 for acceptor and 4 for learner"/>
       <field name="removed" id="20" type="uint8" description="1 if this change removes the node, otherwise 0"/>

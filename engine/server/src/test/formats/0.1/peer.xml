@@ -4,7 +4,7 @@
   checksum before it trusts any other field. It can then drop messages from another cluster without decoding the body.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.peer"
+                   package="io.synod.codec.peer"
                    id="7001"
                    version="1"
                    semanticVersion="0.1"

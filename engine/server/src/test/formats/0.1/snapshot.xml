@@ -4,7 +4,7 @@
   nothing that is specific to a node, so the snapshots that nodes with the same code take at one instance are identical, byte for byte.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
-                   package="io.synod.codec.internal.snapshot"
+                   package="io.synod.codec.snapshot"
                    id="7006"
                    version="5"
                    semanticVersion="0.1"
