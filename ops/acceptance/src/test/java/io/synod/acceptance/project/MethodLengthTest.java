@@ -51,7 +51,9 @@ class MethodLengthTest {
   private static List<Path> sources() throws IOException {
     try (Stream<Path> tree = Files.walk(MainCode.PROJECT)) {
       final List<Path> sources =
-          tree.filter(path -> path.toString().matches(".*/src/main/java/.*[.]java")).toList();
+          tree.filter(path -> path.toString().matches(".*/src/main/java/.*[.]java"))
+              .filter(path -> !MainCode.PROJECT.relativize(path).toString().contains("/target/"))
+              .toList();
       assertFalse(sources.isEmpty());
       return sources;
     }

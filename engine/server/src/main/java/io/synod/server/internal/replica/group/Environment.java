@@ -35,5 +35,5 @@ public record Environment(
     EventSink events,
     Metrics metrics,
     CommitTracer tracer,
-    ErrorLogger log,
+    ErrorLogger logger,
     Interceptor interceptor) {}

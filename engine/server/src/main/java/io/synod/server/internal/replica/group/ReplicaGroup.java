@@ -119,7 +119,7 @@ public final class ReplicaGroup implements AutoCloseable {
     store = env.store();
     metrics = env.metrics();
     tracer = env.tracer();
-    logger = env.log();
+    logger = env.logger();
 
     final Configuration members = config.replica().configuration();
     final Interceptor interceptor = env.interceptor();
@@ -145,14 +145,7 @@ public final class ReplicaGroup implements AutoCloseable {
     archive = new ArchiveProgress(env.wallClock());
     queries = createQueries(stateMachine, env);
     divergence = createDivergenceDetector(members, encoder, listener);
-    health =
-        new NodeHealth(
-            config.replica(),
-            replica.status(),
-            store,
-            snapshots::isLoading,
-            snapshots::progress,
-            logger);
+    health = createHealth();
     roles = new RoleLogger(replica.status(), config.replica().electionTimeoutNs(), logger);
     crashes =
         new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), logger);
@@ -171,14 +164,7 @@ public final class ReplicaGroup implements AutoCloseable {
     changes =
         new ChangeCoordinator(
             config.replica(), config.preferredLeaders(), config.locator(), replica, survey);
-    transfer =
-        new TransferCoordinator(
-            config.replica(),
-            config.preferredLeaders(),
-            replica,
-            survey,
-            peers::isConnected,
-            logger);
+    transfer = createTransferCoordinator(survey);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, metrics, logger);
     frontend.start(applier, proposer, queries, clusterClock);
@@ -503,6 +489,21 @@ public final class ReplicaGroup implements AutoCloseable {
         snapshots::isSnapshotInProgress,
         config.frontend().maxCommandLength(),
         config.frontend().maxReplyLength());
+  }
+
+  private NodeHealth createHealth() {
+    return new NodeHealth(
+        config.replica(),
+        replica.status(),
+        store,
+        snapshots::isLoading,
+        snapshots::progress,
+        logger);
+  }
+
+  private TransferCoordinator createTransferCoordinator(final MemberSurvey survey) {
+    return new TransferCoordinator(
+        config.replica(), config.preferredLeaders(), replica, survey, peers::isConnected, logger);
   }
 
   private MemberSurvey createSurvey(final ReplicaSettings settings, final EventSink events) {
