@@ -42,6 +42,7 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
                   "Learner.onLearn",
                   "SnapshotManager.replaceCorrupt"),
           with(Fault.INTERRUPTED_REQUEST, Fault.CRASH_HOST).reach("ChangeCoordinator"),
+          with(Fault.INTERRUPTED_CATCH_UP).reach("Learner.cancelRange"),
           with(Fault.REPLACEMENT).reach("ChangePlanner"),
           with(Fault.RISKY_REQUEST, Fault.UPGRADE)
               .reach("ChangeCheck", "CHANGED_WHILE", "REJECTED_FOR"),

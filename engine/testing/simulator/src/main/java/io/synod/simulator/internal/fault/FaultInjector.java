@@ -251,6 +251,9 @@ public final class FaultInjector {
     if (plan.has(Fault.LEADERSHIP_TRANSFER) && random.nextInt(32) == 0) {
       withLeader(this::hinderTransfer);
     }
+    if (plan.has(Fault.INTERRUPTED_CATCH_UP) && random.nextInt(16) == 0) {
+      withLeader(this::interruptCatchUp);
+    }
     if (plan.has(Fault.DISK_CORRUPTION) && plan.fragile() > 0 && random.nextInt(16) == 0) {
       withLeader(this::leaveFragileBehind);
     }
@@ -334,6 +337,22 @@ public final class FaultInjector {
     admin.requestTransfer(leader, TransferCoordinator.ANY);
     cluster.runFor(5 * plan.electionNs());
     cluster.network().refuses((from, message) -> false);
+  }
+
+  /** Lets a node fall far behind, and silences its source after the fetch window has grown. */
+  private void interruptCatchUp(final SimulatedNode leader) {
+    final int lagging =
+        operator.drawMember(cluster.configuration(), member -> member.id() != leader.id());
+    final long start = leader.replica().status().tail();
+    cluster.network().ordered(true).filter((from, to, message) -> to != lagging);
+    operator.fillUntil(leader, () -> false);
+    final long middle = (start + leader.replica().status().tail()) / 2;
+    cluster
+        .network()
+        .filter(
+            (from, to, message) ->
+                !(message instanceof Message.Learn learn && learn.instance() > middle));
+    cluster.runFor(2 * plan.electionNs());
   }
 
   /** Cuts the fragile node off until it must install a snapshot, which its disk then loses. */

@@ -90,6 +90,9 @@ public enum Fault {
   TORN_TAIL(0.08),
   /** A new leader finds a gap in the votes, and its window or its disk may be full. */
   VOTE_GAP(0.15),
+
+  /** The values that a lagging node fetches stop arriving halfway. */
+  INTERRUPTED_CATCH_UP(0.08),
   /** A proposal is corrupted on a disk whose vote the leader or its successor needs. */
   CORRUPT_VOTE(0.3),
   /** An old record is found to be corrupt after the other nodes have compacted it. */
