@@ -4,6 +4,7 @@ import io.synod.paxos.VoteStore;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
 import java.nio.file.Path;
+import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** Does for the journals of benchmarks what a node does for its own. */
 final class StandaloneJournals {
@@ -44,7 +45,7 @@ final class StandaloneJournals {
       if (!journal.outOfSpaceReason().isEmpty()) {
         throw new IllegalStateException(journal.outOfSpaceReason());
       }
-      Thread.yield();
+      YieldingIdleStrategy.INSTANCE.idle();
     }
   }
 }
