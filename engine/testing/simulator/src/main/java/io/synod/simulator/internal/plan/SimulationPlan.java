@@ -101,12 +101,6 @@ public record SimulationPlan(
   private static final int RUNS_PER_LONG_RUN = 128;
 
   private static final int LONG_RUN_ROUNDS = 12;
-
-  /**
-   * A long run has about this many times the instances, and each checkpoint copies 1,000 replies.
-   */
-  private static final int LONG_RUN_CHECKPOINT_FACTOR = 32;
-
   private static final int LONG_RUN_COMMANDS = 6000;
   private static final int LONG_RUN_WINDOW = 1 << 10;
   private static final int LONG_RUN_WINDOW_BYTES = 1 << 17;
@@ -187,7 +181,7 @@ public record SimulationPlan(
         (1 + random.nextInt(isLong ? 3 : 20)) * MILLISECOND,
         (50 + random.nextInt(400)) * MILLISECOND,
         (1 + random.nextInt(5)) * MILLISECOND,
-        (1 + random.nextInt(32)) * (isLong ? LONG_RUN_CHECKPOINT_FACTOR : 1),
+        1 + random.nextInt(32),
         (5 + random.nextInt(25)) * (isLong ? LONG_RUN_ROUNDS : 1),
         (10 + random.nextInt(290)) * MILLISECOND,
         faults,
