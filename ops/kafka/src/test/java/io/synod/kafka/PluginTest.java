@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.kafka.worker.Validate;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,8 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.apache.kafka.common.config.Config;
@@ -68,20 +67,5 @@ class PluginTest {
     assertEquals(0, process.waitFor(), output);
     assertTrue(output.contains("KAFKA_OPTS=--add-exports=java.base/jdk.internal.misc"), output);
     assertFalse(output.contains("unknown"), output);
-  }
-
-  /** Prints the version of the connector that ServiceLoader finds, and its validation. */
-  public static final class Validate {
-    private Validate() {}
-
-    public static void main(final String[] arguments) {
-      final SourceConnector connector =
-          ServiceLoader.load(SourceConnector.class).findFirst().orElseThrow();
-      System.out.println(connector.version());
-      connector
-          .validate(Map.of("topic", "t", "synod.nodes", "localhost:9000", "synod.cluster.id", "1"))
-          .configValues()
-          .forEach(value -> System.out.println(value.errorMessages()));
-    }
   }
 }

@@ -73,6 +73,8 @@ class OpenApiTest {
           .all()
           .forEach(each -> routes.put(each.method() + " " + each.path(), each.access()));
     }
+    // The console's files are not part of the API.
+    routes.keySet().removeAll(List.of("GET /", "GET /console", "GET /console/*"));
     assertEquals(routes, operations());
   }
 
