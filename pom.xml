@@ -621,7 +621,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.flags}</argLine>
+            <argLine>${test.jvm.flags} -Dsynod.test.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.tier}</groups>
             <forkedProcessTimeoutInSeconds>${test.jvm.timeout.seconds}</forkedProcessTimeoutInSeconds>

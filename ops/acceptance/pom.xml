@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>io.synod.acceptance</module.name>
+    <forkCount>${test.forks}</forkCount>
     <synod.unpublished>true</synod.unpublished>
   </properties>
 

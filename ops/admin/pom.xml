@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>io.synod.admin</module.name>
+    <forkCount>${test.forks}</forkCount>
   </properties>
 
   <dependencies>

@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>io.synod.cli</module.name>
+    <forkCount>${test.forks}</forkCount>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@
 
   <properties>
     <module.name>io.synod.examples</module.name>
+    <forkCount>${test.forks}</forkCount>
     <synod.unpublished>true</synod.unpublished>
   </properties>
 

@@ -13,6 +13,7 @@
 
   <properties>
     <module.name>io.synod.verification</module.name>
+    <forkCount>${test.forks}</forkCount>
     <synod.unpublished>true</synod.unpublished>
   </properties>
 

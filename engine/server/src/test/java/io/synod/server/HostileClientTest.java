@@ -13,11 +13,14 @@ import io.synod.server.internal.observe.metrics.Metric;
 import java.nio.file.Path;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node keeps serving other clients whatever an admitted client sends. */
+@Tag("slow")
+@Tag("essential")
 class HostileClientTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final int MAX_COMMAND_LENGTH = 64;

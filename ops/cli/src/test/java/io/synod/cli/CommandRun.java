@@ -10,8 +10,11 @@ import java.util.stream.IntStream;
 
 /** The exit code and the output of one run of the {@code synod} command. */
 public record CommandRun(int exitCode, String out, String err) {
-  private static final int FIRST_PORT = 23_000;
-  private static final int LAST_PORT = 23_600;
+  /** Each of the JVMs that run tests side by side has its own ports. */
+  private static final int FIRST_PORT =
+      Integer.getInteger("synod.test.fork", 1) == 1 ? 23_000 : 30_000;
+
+  private static final int LAST_PORT = FIRST_PORT + 600;
   private static final int PORTS_PER_NODE = 8;
 
   /** Runs the command in this process. */

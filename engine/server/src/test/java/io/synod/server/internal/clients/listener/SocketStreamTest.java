@@ -36,6 +36,7 @@ import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -244,6 +245,7 @@ class SocketStreamTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldConnectAThousandCallersAtOnce() throws Exception {
     listen(true);
     final long startNs = System.nanoTime();
