@@ -9,7 +9,7 @@
   <artifactId>synod-ops</artifactId>
   <packaging>pom</packaging>
   <name>Synod ops</name>
-  <description>The synod command.</description>
+  <description>The synod command, the admin API, the archive, the Kafka connector and the release archive.</description>
 
   <modules>
     <module>admin</module>

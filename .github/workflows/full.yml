@@ -24,4 +24,6 @@ jobs:
         if: failure()
         with:
           name: test-reports
-          path: "**/target/surefire-reports"
+          path: |
+            build/ci
+            **/target/surefire-reports

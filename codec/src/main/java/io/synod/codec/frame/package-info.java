@@ -1,2 +1,2 @@
-/** The framing, checksums and signatures that the messages of nodes and clients share. */
+/** The framing and checksums that the messages of nodes and clients share. */
 package io.synod.codec.frame;

@@ -121,7 +121,7 @@ class LeaseTest {
   }
 
   @Test
-  void shouldRefuseTermsThatAreOutOfBounds() {
+  void shouldRefuseSettingsThatAreOutOfBounds() {
     assertThrows(IllegalArgumentException.class, () -> new LeaseSettings(-1, 0));
     assertThrows(IllegalArgumentException.class, () -> new LeaseSettings(1, 51));
   }

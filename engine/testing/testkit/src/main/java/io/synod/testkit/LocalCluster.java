@@ -338,7 +338,8 @@ public final class LocalCluster implements AutoCloseable {
   /**
    * Partitions a node from its peers, clients and subscribers until {@link #reconnect}. The node
    * keeps running, but its datagrams are lost in both directions, and connections to its TCP port
-   * are silent. The admin API and the TCP connections that the node itself opens are not affected.
+   * are silent. The admin API, if synod-admin is on the class path, and the TCP connections that
+   * the node itself opens are not affected.
    *
    * @throws IllegalStateException if the node is stopped or uses an external media driver.
    */

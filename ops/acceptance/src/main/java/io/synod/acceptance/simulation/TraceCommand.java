@@ -57,16 +57,16 @@ public final class TraceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    final List<Flow> scenarios =
+    final List<Flow> flows =
         Arrays.stream(Flow.values())
-            .filter(scenario -> flow.equals(ALL) || flow.equals(scenario.label()))
+            .filter(each -> flow.equals(ALL) || flow.equals(each.label()))
             .toList();
-    if (scenarios.isEmpty()) {
+    if (flows.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),
           "unknown flow '" + flow + "': choose one of " + String.join(", ", new Flows()));
     }
-    if (scenarios.size() > 1 && format != Format.TEXT && out == null) {
+    if (flows.size() > 1 && format != Format.TEXT && out == null) {
       throw new ParameterException(
           spec.commandLine(),
           "--format="
@@ -74,18 +74,18 @@ public final class TraceCommand implements Callable<Integer> {
               + " writes one file per flow: name one flow, or give --out=DIR");
     }
     final PrintWriter terminal = spec.commandLine().getOut();
-    for (final Flow scenario : scenarios) {
-      final String diagram = scenario.run().render(format);
+    for (final Flow each : flows) {
+      final String diagram = each.run().render(format);
       if (out == null) {
         terminal.println(diagram);
       } else {
-        terminal.println(write(scenario, diagram));
+        terminal.println(write(each, diagram));
       }
     }
     return 0;
   }
 
-  private Path write(final Flow scenario, final String diagram) {
+  private Path write(final Flow traced, final String diagram) {
     final String extension =
         switch (format) {
           case TEXT -> ".txt";
@@ -94,7 +94,7 @@ public final class TraceCommand implements Callable<Integer> {
         };
     try {
       Files.createDirectories(out);
-      return Files.writeString(out.resolve(scenario.label() + extension), diagram);
+      return Files.writeString(out.resolve(traced.label() + extension), diagram);
     } catch (final IOException ex) {
       throw new UserException(
           "--out=" + out + " cannot be written: " + FileProblem.describe(ex), ex);

@@ -1,2 +1,2 @@
-/** The HTTP admin API and its authentication. */
+/** The node's interface to the admin API, which the module synod-admin serves. */
 package io.synod.server.internal.observe.admin;

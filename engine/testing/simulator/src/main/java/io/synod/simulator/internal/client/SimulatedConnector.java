@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Connects one {@link ClientCore} to the simulated network. */
+/** Connects one {@code ClientCore} to the simulated network. */
 final class SimulatedConnector implements Connector, ClientNetwork.Receiver {
   /** A client looks at its standby connections only this often. */
   private static final long STANDBY_POLL_NS = SimulationPlan.MILLISECOND / 2;

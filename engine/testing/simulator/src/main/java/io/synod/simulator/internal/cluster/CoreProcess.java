@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Runs the bare Paxos core, which proposes single values and applies them to nothing. It serves the
- * protocol's scenarios and the validation against the TLA+ specification.
+ * protocol's flows and the validation against the TLA+ specification.
  */
 final class CoreProcess implements NodeProcess, ReplicaListener {
   private final Queue<byte[]> requests = new ArrayDeque<>();

@@ -20,7 +20,7 @@ import java.util.Set;
 /**
  * Does for the simulated nodes what their hosts do in production. It starts a node that has been
  * added, ends one that has been removed, restarts one at its new address or with other code, and
- * carries the HTTP requests with which nodes ask each other for the configuration.
+ * carries the requests with which nodes ask each other for the configuration.
  */
 public final class Supervisor {
 

@@ -381,7 +381,7 @@ public record SimulationPlan(
         : ReplyCache.DEFAULT_LIMIT;
   }
 
-  /** Scenarios and other runs without faults never lose a reply. */
+  /** Flows and other runs without faults never lose a reply. */
   private boolean hasSmallReplyCache() {
     return !faults.isEmpty() && oneIn(has(Fault.SLOW_CLIENT) ? 2 : 8, "small reply cache");
   }
