@@ -145,7 +145,11 @@ final class EventQueue implements AutoCloseable {
    * discarded only if the queue opens without them, which rules out a fault of the environment.
    */
   private void buildOrDiscard() throws IOException {
-    final Throwable failure = tryBuild();
+    Throwable failure = tryBuild();
+    if (failure != null) {
+      discardMetadata(failure);
+      failure = tryBuild();
+    }
     if (failure == null) {
       return;
     }
@@ -154,7 +158,7 @@ final class EventQueue implements AutoCloseable {
     for (final Path file : files) {
       Files.move(file, aside(file), StandardCopyOption.REPLACE_EXISTING);
     }
-    Files.deleteIfExists(settings.directory().resolve(SingleChronicleQueue.QUEUE_METADATA_FILE));
+    Files.deleteIfExists(metadata());
     if (tryBuild() != null) {
       for (final Path file : files) {
         Files.move(aside(file), file);
@@ -170,6 +174,24 @@ final class EventQueue implements AutoCloseable {
             + settings.directory()
             + " because a file is corrupt: "
             + failure);
+  }
+
+  /**
+   * A reader locks the metadata while it opens the queue, and may be stopped at that moment. The
+   * file holds no events, so the node goes on with a new one.
+   */
+  private void discardMetadata(final Throwable cause) throws IOException {
+    if (Files.deleteIfExists(metadata())) {
+      warnings.accept(
+          "replaced "
+              + metadata()
+              + " because the queue did not open; restart the processes that tail it: "
+              + cause);
+    }
+  }
+
+  private Path metadata() {
+    return settings.directory().resolve(SingleChronicleQueue.QUEUE_METADATA_FILE);
   }
 
   private static Path aside(final Path file) {
@@ -349,7 +371,7 @@ final class EventQueue implements AutoCloseable {
         !Files.exists(boot)
             || Host.mayHaveRebooted(
                 Files.readString(boot, StandardCharsets.ISO_8859_1), Host.systemBootId());
-    final Path metadata = directory.resolve(SingleChronicleQueue.QUEUE_METADATA_FILE);
+    final Path metadata = metadata();
     if (hostDied) {
       // No process has this file open, and if it is corrupt, Chronicle would block for a long time.
       Files.deleteIfExists(metadata);
@@ -410,10 +432,12 @@ final class EventQueue implements AutoCloseable {
    * Releases the write lock of a dead process. No other process appends, so that is safe. Chronicle
    * would detect the stale lock itself, unless this process has the same pid, as in a container.
    */
-  private static void unlock(final Path metadata) {
+  private void unlock(final Path metadata) throws IOException {
     try (TableStore<?> table =
         SingleTableBuilder.binary(metadata, Metadata.NoMeta.INSTANCE).readOnly(false).build()) {
       new TableStoreWriteLock(table, BusyTimedPauser::new, 0L).forceUnlock();
+    } catch (final IllegalStateException e) {
+      discardMetadata(e);
     }
   }
 

@@ -20,10 +20,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
+import net.openhft.chronicle.queue.impl.table.SingleTableStore;
 import net.openhft.chronicle.wire.Wires;
 import org.agrona.BitUtil;
 import org.agrona.ExpandableArrayBuffer;
@@ -123,6 +125,37 @@ class EventQueueTest {
     }
     assertTrue(files().size() > 3);
     assertEquals(numbers(1, 600), read);
+  }
+
+  /** The reader stops before the queue is recovered, or between that and its opening. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldKeepItsEventsIfAStoppedReaderLocksTheMetadata(final boolean isEarly)
+      throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 10, 10);
+    }
+    final Path metadata = directory.resolve("metadata.cq4t");
+    if (!isEarly) {
+      EventQueue.doubt(directory);
+    }
+    try (EventQueue queue = isEarly ? whileLocked(metadata, this::open) : open()) {
+      if (!isEarly) {
+        whileLocked(
+            Files.createFile(metadata),
+            () -> {
+              queue.open(11);
+              return queue;
+            });
+      }
+      append(queue, 11, 5, 10);
+      assertEquals(numbers(1, 15), read(queue, 1));
+    }
+    assertEquals(numbers(1, 15), tail());
+  }
+
+  private static EventQueue whileLocked(final Path metadata, final Supplier<EventQueue> step) {
+    return SingleTableStore.doWithSharedLock(metadata.toFile(), Supplier::get, () -> step);
   }
 
   @Test
