@@ -223,7 +223,7 @@ public final class QueryApplier {
 
   /** Returns true if linearizable or lease queries are queued. */
   public boolean hasWaiting() {
-    return waiting != null && waiting.size() > 0;
+    return !principals.isEmpty();
   }
 
   /** Answers the queued queries that are ready, and returns the work count. */
@@ -232,7 +232,7 @@ public final class QueryApplier {
   }
 
   private int answer(final OneToOneRingBuffer ring, final int queued) {
-    if (ring == null || ring.size() == 0 || !isReadable()) {
+    if (queued == 0 || !isReadable()) {
       return 0;
     }
     beginSlice();

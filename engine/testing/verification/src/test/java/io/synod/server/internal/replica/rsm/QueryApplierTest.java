@@ -120,6 +120,21 @@ class QueryApplierTest {
     assertTrue(tryOffer(accepted + 1, QueryConsistency.LINEARIZABLE));
   }
 
+  /** A refused query can leave padding at the end of the ring. */
+  @Test
+  void shouldHaveNothingWaitingAfterAFullQueueIsAnswered() {
+    assertTrue(queries.offer(7, "", 1, QueryConsistency.LINEARIZABLE, QUERY, 0, MAX_LENGTH - 100));
+    awaitAnswers(1);
+    long accepted = 1;
+    while (tryOffer(accepted + 1, QueryConsistency.LINEARIZABLE)) {
+      accepted++;
+    }
+    awaitAnswers(accepted);
+
+    assertEquals(0, queries.doWork());
+    assertFalse(queries.hasWaiting());
+  }
+
   /** A leader that spends an election timeout on queries would be considered dead. */
   @Test
   void shouldContinueInTheNextTimeSliceWhenQueriesAreSlow() {
