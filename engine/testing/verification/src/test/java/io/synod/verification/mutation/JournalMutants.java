@@ -233,6 +233,18 @@ final class JournalMutants {
                   JOURNAL + "ChronicleCompatibilityTest",
                   "shouldNeitherMarkNorShowASegmentWithACorruptFrame")
               .edit("PreviousSegments", "FrameHeader.isComplete(header.getInt(0))", "false"),
+          mutant("unwritten record reported as durable", "only appended records are durable")
+              .edit(
+                  "Journal",
+                  "syncer.synced() : state.nextRecord - 1",
+                  "syncer.synced() + 1 : state.nextRecord")
+              .caughtBy("a record cannot be durable before it is appended"),
+          mutant("sync stops one record short", "a sync covers all appended records")
+              .edit("Journal", "syncer.await(wantedPosition)", "syncer.await(wantedPosition - 1)")
+              .caughtBy("a sync must cover exactly the appended records"),
+          mutant("roll skips a segment number", "segment numbers are consecutive")
+              .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
+              .edit("SegmentPreallocator", "wanted = segment;", "wanted = segment + 1;"),
           mutant("mark renamed before its fsync", "a mark is synced before it gets its name")
               .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
               .edit("Directories", "disk.sync(fresh, channel);", ""),
