@@ -213,7 +213,7 @@ class SimulationTest {
     final AtomicInteger made = new AtomicInteger();
     final Set<CounterMachine> checked = new HashSet<>();
     final String message =
-        failure(
+        findFailure(
             Simulation.of(
                     () -> {
                       final CounterMachine machine = new CounterMachine();
@@ -225,8 +225,8 @@ class SimulationTest {
                 .commands((random, client, sequence) -> new byte[] {7})
                 .formatter(bytes -> bytes.length == 1 ? "ADD " + bytes[0] : "SUM")
                 .invariant(
-                    "never above 10",
-                    machine -> machine.count <= 10 || !checked.contains(machine)));
+                    "never above 10", machine -> machine.count <= 10 || !checked.contains(machine)),
+            " -> SUM");
 
     assertNames(message, "\\d+/\\d+: ADD 7");
     assertNames(message, "\\d+/\\d+ -> SUM");
@@ -331,15 +331,20 @@ class SimulationTest {
     assertTrue(Pattern.compile(pattern).matcher(message).find(), () -> pattern + "\n" + message);
   }
 
+  private static void assertFound(
+      final Supplier<? extends CounterMachine> machines, final String words) {
+    findFailure(
+        Simulation.<CounterMachine>of(machines::get)
+            .commands((random, client, sequence) -> new byte[1]),
+        words);
+  }
+
   /**
    * Searches for a failure that contains the words. A seed may expose the same bug through another
    * check first, such as the node's own comparison of hashes, so the search goes on after those.
    */
-  private static void assertFound(
-      final Supplier<? extends CounterMachine> machines, final String words) {
-    final Simulation<CounterMachine> simulation =
-        Simulation.<CounterMachine>of(machines::get)
-            .commands((random, client, sequence) -> new byte[1]);
+  private static String findFailure(
+      final Simulation<CounterMachine> simulation, final String words) {
     String last = "no seed failed";
     for (long seed = 1; seed <= SEEDS; seed++) {
       try {
@@ -347,11 +352,11 @@ class SimulationTest {
       } catch (final SimulationFailure failure) {
         last = failure.getMessage();
         if (last.contains(words)) {
-          return;
+          return last;
         }
       }
     }
-    fail(last);
+    return fail(last);
   }
 
   @Test

@@ -30,6 +30,7 @@ import net.openhft.chronicle.wire.Wires;
 import org.agrona.BitUtil;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ class EventQueueTest {
   /** The reader stops before the queue is recovered, or between that and its opening. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void shouldKeepItsEventsIfAStoppedReaderLocksTheMetadata(final boolean isEarly)
       throws IOException {
     try (EventQueue queue = open()) {
