@@ -10,7 +10,7 @@ import io.synod.simulator.internal.cluster.SimulatedCluster;
 import org.junit.jupiter.api.Test;
 
 /**
- * An acceptor has promised a very high ballot to a candidate that then died. Another candidate must
+ * An acceptor has promised a high ballot to a candidate that then died. Another candidate must
  * overtake that ballot after one rejection, instead of counting up to it.
  */
 class RejectedCandidateTest {
@@ -24,12 +24,15 @@ class RejectedCandidateTest {
 
     cluster.startAll();
     cluster.crash(3);
-    cluster.node(2).replica().inbox().onPrepare(3, Ballot.of(1000, 3), 1, 1);
+    // An acceptor does not believe a much larger leap.
+    final long high = Ballot.of(200, 3);
+    cluster.node(2).replica().inbox().onPrepare(3, high, 1, 1);
     final Replica candidate = cluster.node(1).replica();
     for (int attempt = 0; attempt < 2; attempt++) {
       candidate.campaign();
       cluster.settle();
     }
     assertTrue(candidate.status().isLeader());
+    assertTrue(candidate.status().ballot() > high);
   }
 }

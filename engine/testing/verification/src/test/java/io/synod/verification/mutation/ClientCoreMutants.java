@@ -53,7 +53,10 @@ final class ClientCoreMutants {
           mutant("fenced client takes the session back", "a replaced client stays replaced")
               .edit("ClientCore", "if (connection.connectionCount() > 0) {", "if (false) {"),
           mutant("push delivered twice", "a pushed message is delivered at most once")
-              .edit("PushSequencer", "listener != null && number > through", "listener != null"),
+              .edit("PushSequencer", "listener != null && number > through", "listener != null")
+              .failsTest(
+                  "client.internal.core.PushSequencerTest",
+                  "shouldDeliverEachMessageOnceAndReportGapsInOrder"),
           mutant("client waits for TCP's timers", "a silent connection is replaced")
               .edit("LeaderConnection", "result < 0 || link.hasTimedOut(nowNs)", "result < 0")
               .needs(Fault.CLIENT_CUT),

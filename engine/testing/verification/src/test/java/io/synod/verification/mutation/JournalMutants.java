@@ -175,9 +175,7 @@ final class JournalMutants {
                   "shouldRewriteSegmentsBeforeReadingThemAfterAFailedSync")
               .edit("PreviousSegments", "SegmentRewriter.run(disk, segments, directory);", ""),
           mutant("segment recycled without zeroing", "a recycled segment holds no old bytes")
-              .failsTest(
-                  JOURNAL + "SegmentReuseTest",
-                  "shouldNeverReadAnOldRecordWhenTheProcessIsKilledInASegmentThatIsUsedAgain")
+              .failsTest(JOURNAL + "SegmentReuseTest", "shouldKeepOnlyZerosOfARecycledSegment")
               .edit("SegmentPool", "if (disk.zero(spare, Files.size(spare))) {", "if (true) {"),
           mutant("zeros not synced", "a file reads as zeros on disk before it is a segment again")
               .failsTest(

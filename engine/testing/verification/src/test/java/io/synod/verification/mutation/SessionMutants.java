@@ -66,7 +66,9 @@ final class SessionMutants {
                   "        && sessionId == lastSessionId\n        && epoch == lastEpoch\n",
                   ""),
           mutant("gap in a session's sequence closed", "a reply answers its own command")
-              .needs(Fault.PARTITIONED_LEADER)
+              .failsTest(
+                  "server.internal.replica.rsm.BatchTest",
+                  "shouldNameTheSessionAgainAfterAGapInItsSequence")
               .edit(
                   "BatchBuilder",
                   "&& sequence == lastSequence + 1;",

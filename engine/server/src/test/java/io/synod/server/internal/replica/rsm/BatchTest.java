@@ -60,6 +60,19 @@ class BatchTest {
   }
 
   @Test
+  void shouldNameTheSessionAgainAfterAGapInItsSequence() {
+    assertTrue(lengthOfBatch(1, 3) > lengthOfBatch(1, 2));
+  }
+
+  private static int lengthOfBatch(final long... sequences) {
+    final BatchBuilder commands = new BatchBuilder(1024, 8);
+    for (final long sequence : sequences) {
+      assertTrue(commands.append(7, 1, sequence, 0, new UnsafeBuffer(new byte[8]), 0, 8));
+    }
+    return commands.length();
+  }
+
+  @Test
   void shouldNameTheSessionAgainWhenABatchBegins() {
     builder.append(7, 0, 1, 0, payload, 0, 8);
     builder.clear();

@@ -6,6 +6,7 @@ import static io.synod.server.internal.storage.journal.Held.reopen;
 import static io.synod.server.internal.storage.journal.Held.settings;
 import static io.synod.server.internal.storage.journal.Held.value;
 import static io.synod.server.internal.storage.journal.Held.vote;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +135,15 @@ class SegmentReuseTest {
         }
       }
     }
+  }
+
+  @Test
+  void shouldKeepOnlyZerosOfARecycledSegment() throws IOException {
+    final byte[] old = new byte[8192];
+    Arrays.fill(old, (byte) 1);
+    final SegmentPool pool = new SegmentPool(disk, temp, old.length, 1);
+    assertTrue(pool.offer(Files.write(temp.resolve("old"), old)));
+    assertArrayEquals(new byte[old.length], Files.readAllBytes(temp.resolve("spare/old.spare")));
   }
 
   @Test
