@@ -33,9 +33,10 @@ public class SnapshotBenchmark extends ForkedBenchmark {
   @Param({"10000", "100000"})
   private int orders;
 
+  private int snapshotLength;
   private int position;
 
-  /** Fills the book. */
+  /** Fills the book, and saves and loads it once. */
   @Setup
   public void open() {
     final NoOpCommandContext context = new NoOpCommandContext();
@@ -43,13 +44,17 @@ public class SnapshotBenchmark extends ForkedBenchmark {
     for (int length = source.next(command, 0); length > 0; length = source.next(command, 0)) {
       machine.onCommand(context, command, 0, length);
     }
-    save();
+    snapshotLength = save();
+    load();
   }
 
-  /** Checks that the snapshot holds every order, and restores the same state. */
+  /**
+   * Checks that the snapshot holds every order, and restores the same state. JMH counts the
+   * allocations of this method in the last iteration, so it neither saves nor loads.
+   */
   @TearDown
   public void check() {
-    WorkCheck.exactly(save(), load(), "loaded bytes");
+    WorkCheck.exactly(snapshotLength, position, "bytes of the snapshot");
     WorkCheck.exactly(orders, other.exchange().account("").openOrders(), "loaded orders");
     if (other.stateHash() != machine.stateHash()) {
       throw new IllegalStateException("the loaded state differs from the saved one");
