@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
-@Tag("essential")
 class GeneratedFlowTest {
   private static final int SYMBOLS = 50;
   private static final int ORDERS_PER_SYMBOL = 100;

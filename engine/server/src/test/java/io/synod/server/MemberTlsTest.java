@@ -48,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes with TLS and without an HTTP server find their way into and out of a cluster. */
 @Tag("slow")
-@Tag("essential")
 @Timeout(180)
 class MemberTlsTest {
   private static final long CLUSTER_ID = 46;

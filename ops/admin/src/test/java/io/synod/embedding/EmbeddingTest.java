@@ -160,7 +160,7 @@ class EmbeddingTest {
   @Test
   void shouldServeAClientAndASubscriberThatHaveNoAeron() throws Exception {
     final Pattern needed =
-        Pattern.compile("(agrona|slf4j-api|app|(io.)?synod.(api|codec|client))\\b.*");
+        Pattern.compile("(agrona|slf4j-api|app|(io.)?synod.(api|codec|net|client))\\b.*");
     final String classPath =
         Stream.of(jars().split(File.pathSeparator))
             .filter(jar -> needed.matcher(Path.of(jar).getFileName().toString()).matches())

@@ -1,6 +1,5 @@
 package io.synod.net.socket;
 
-import io.synod.net.protocol.Service;
 import java.nio.ByteBuffer;
 import java.security.Provider;
 import java.security.ProviderException;

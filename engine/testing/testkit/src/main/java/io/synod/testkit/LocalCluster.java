@@ -15,6 +15,7 @@ import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.node.host.NodeInternals;
+import io.synod.server.internal.observe.admin.AdminProvider;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.storage.journal.RequiredJvmFlags;
 import java.nio.file.Path;
@@ -377,6 +378,10 @@ public final class LocalCluster implements AutoCloseable {
             .idleStrategy(IdleStrategyType.BACK_OFF)
             .set(NodeSettings.SEGMENT_LENGTH.name(), SEGMENT_LENGTH)
             .set(NodeSettings.TERM_LENGTH.name(), TERM_LENGTH);
+    // A node would warn about the missing module, which a test does not need.
+    if (AdminProvider.find().isEmpty()) {
+      context.set(NodeSettings.HTTP_PORT.name(), "off");
+    }
     if (highestId > firstSize) {
       cluster.joinSettings(nodeId, places.get(nodeId), usedPlaces()).forEach(context::set);
     } else {

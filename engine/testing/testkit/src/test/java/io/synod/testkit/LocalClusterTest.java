@@ -40,6 +40,12 @@ class LocalClusterTest {
   }
 
   @Test
+  void shouldNotAskForHttpWithoutTheAdminModule() {
+    LocalCluster.start(1, ScriptedMachine::new, node -> assertEquals("off", node.get("http.port")))
+        .close();
+  }
+
+  @Test
   void shouldCutAnIsolatedLeaderOffFromPeersAndClients() {
     try (LocalCluster cluster = LocalCluster.start(3, ScriptedMachine::new);
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {

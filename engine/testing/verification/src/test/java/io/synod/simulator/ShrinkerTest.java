@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
-@Tag("essential")
+@Tag("simulation")
 class ShrinkerTest {
   private static final Duration BUDGET = Duration.ofMinutes(2);
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * broken state machines.
  */
 @Tag("slow")
-@Tag("essential")
+@Tag("simulation")
 class SimulationTest {
   private static final int SEEDS = 100;
 

@@ -35,7 +35,6 @@ class ConformanceCommandTest {
   /** Each shell command runs the Java adapter as "$@", and falsifies its input or its outcome. */
   @ParameterizedTest
   @Tag("slow")
-  @Tag("essential")
   @CsvSource(
       delimiter = '~',
       quoteCharacter = '`',

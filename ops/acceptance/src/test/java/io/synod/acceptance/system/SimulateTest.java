@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
-@Tag("essential")
+@Tag("simulation")
 class SimulateTest {
   @Test
   void shouldRepeatARunWhenTheSeedIsTheSame() {

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
-@Tag("essential")
 class StoppedLeaderTest implements ConnectionListener {
   private static final long SUSPEND_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long SUSPEND_POLL_NS = TimeUnit.MICROSECONDS.toNanos(100);

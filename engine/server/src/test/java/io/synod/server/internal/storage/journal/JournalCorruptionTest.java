@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Corrupts real files. A corrupt vote must be FAULTY, never absent and never a wrong value. */
 @Tag("slow")
-@Tag("essential")
 class JournalCorruptionTest {
   private static final int MANY = 1_000;
   private static final int MAX_LENGTH = 400;

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Tag("essential")
 class TruncationCrashTest {
   private static final int KILLS = 8;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks long random histories of a real map. */
 @Tag("slow")
-@Tag("essential")
+@Tag("simulation")
 class RandomHistoriesTest {
   @ParameterizedTest
   @CsvSource({

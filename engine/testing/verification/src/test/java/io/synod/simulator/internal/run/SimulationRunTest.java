@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Tag("essential")
+@Tag("simulation")
 class SimulationRunTest {
   private static final int SEEDS = 5;
   private static final int JOURNAL_SEEDS = 1;
