@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("benchmarks")
 class CompareCommandTest {
   @TempDir private Path directory;
 

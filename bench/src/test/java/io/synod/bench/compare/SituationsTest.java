@@ -29,6 +29,7 @@ class SituationsTest {
 
   @Test
   @Tag("slow")
+  @Tag("benchmarks")
   void shouldMeasureTheFailoverOfEachSystem() throws IOException {
     compare("failover", "failover.png");
     assertEquals(17, values("", "wait").filter(us -> us > 0).count());
@@ -37,6 +38,7 @@ class SituationsTest {
 
   @Test
   @Tag("slow")
+  @Tag("benchmarks")
   void shouldDropDatagramsOnlyInTheLossyPeriodsAndSeeProbes() throws Exception {
     try {
       LossyLoopback.launcher();
@@ -58,6 +60,7 @@ class SituationsTest {
 
   @Test
   @Tag("slow")
+  @Tag("benchmarks")
   void shouldMeasureAllLoadsOfManyClientsOnEachSystem() throws IOException {
     compare("many-clients", "many-clients.png", "--sessions=20");
     assertEquals(15, values("", "commands/s").filter(rate -> rate > 0).count());
