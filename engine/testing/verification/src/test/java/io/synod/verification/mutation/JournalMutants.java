@@ -169,6 +169,11 @@ final class JournalMutants {
                   "Truncation",
                   "deleteUnused(files);\n    } catch",
                   "deleteUnused(files);\n      mark.write(disk, directory);\n    } catch"),
+          mutant("unsynced mark trusted", "a start syncs the truncation mark before it deletes")
+              .failsTest(
+                  JOURNAL + "TruncationTest",
+                  "shouldSyncTheMarkBeforeFinishingAnInterruptedDeletion")
+              .edit("JournalDirectory", "disk.sync(directory);", ""),
           mutant("lost pages trusted", "pages are rewritten after a failed fsync")
               .failsTest(
                   JOURNAL + "FsyncFailureTest",

@@ -56,7 +56,7 @@ public final class JournalDirectory implements AutoCloseable {
     checkSalts(segments, previous);
     seal = SealFile.read(directory, previous);
     lock.checkPlace(disk);
-    deleteTruncated(segments, truncated);
+    deleteTruncated();
     final boolean mayHaveLostVotes =
         previous.mayHaveLostVotes()
             || (hasHostCrashed(previous, bootId) && previous.durability() == Durability.REPLICATED);
@@ -377,10 +377,15 @@ public final class JournalDirectory implements AutoCloseable {
   }
 
   /** Finishes a compaction that a crash interrupted, by deleting the segments below the mark. */
-  private static void deleteTruncated(final List<Segment> segments, final TruncationMark truncated)
-      throws IOException {
+  private void deleteTruncated() throws IOException {
     final List<Segment> old =
         segments.stream().filter(each -> each.number() < truncated.firstSegment()).toList();
+    if (old.isEmpty()) {
+      return;
+    }
+    // The previous process may have died after renaming the mark and before syncing the directory.
+    // A host crash would then lose the mark, and the deleted segments would look like corruption.
+    disk.sync(directory);
     segments.removeAll(old);
     Truncation.delete(old.stream().map(Segment::file).toList());
   }

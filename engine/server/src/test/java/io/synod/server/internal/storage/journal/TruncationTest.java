@@ -13,12 +13,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.Ballot;
+import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.TruncationMark;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -147,19 +150,7 @@ class TruncationTest {
   @Test
   void shouldFinishAnInterruptedDeletion() throws IOException {
     final Path directory = temp.resolve("d");
-    final Path copy;
-    try (Journal journal = bootstrap(directory)) {
-      journal.promise(BALLOT);
-      votes(journal, 1, 300, BALLOT);
-      journal.chosenThrough(300);
-      final Path oldest = segments(directory).get(0);
-      copy = temp.resolve("copy");
-      Files.copy(oldest, copy);
-      journal.truncate(200).run();
-      // Simulate a crash between writing the mark and deleting the files.
-      Files.createDirectories(oldest.getParent());
-      Files.move(copy, oldest);
-    }
+    interruptDeletion(directory);
     final Held held = new Held();
     try (Journal journal = reopen(directory, held)) {
       assertFalse(held.votes.containsKey(1L));
@@ -167,6 +158,30 @@ class TruncationTest {
       assertEquals(BALLOT, journal.promised());
     }
     assertTrue(segments(directory).size() < 10);
+  }
+
+  @Test
+  void shouldSyncTheMarkBeforeFinishingAnInterruptedDeletion() throws IOException {
+    final Path directory = temp.resolve("d");
+    final Path oldest = interruptDeletion(directory);
+    final List<Path> syncedBeforeDeletion = new ArrayList<>();
+    final Disk disk =
+        new Disk() {
+          @Override
+          public void sync(final Path file, final FileChannel channel) {}
+
+          @Override
+          public void sync(final Path path) {
+            if (Files.exists(oldest)) {
+              syncedBeforeDeletion.add(path);
+            }
+          }
+        };
+
+    new Journal(Held.settings(directory).build(), RecoveryProgress.NONE, disk).close();
+
+    assertFalse(Files.exists(oldest));
+    assertEquals(List.of(directory), syncedBeforeDeletion);
   }
 
   @Test
@@ -225,6 +240,19 @@ class TruncationTest {
     final JournalException thrown =
         assertThrows(JournalException.class, () -> reopen(directory, new Held()));
     assertTrue(thrown.getMessage().contains(mark.toString()), thrown::getMessage);
+  }
+
+  /** Leaves a mark and a segment that it has released, as a crash would. Returns that segment. */
+  private Path interruptDeletion(final Path directory) throws IOException {
+    try (Journal journal = bootstrap(directory)) {
+      journal.promise(BALLOT);
+      votes(journal, 1, 300, BALLOT);
+      journal.chosenThrough(300);
+      final Path oldest = segments(directory).get(0);
+      final Path copy = Files.copy(oldest, temp.resolve("copy"));
+      journal.truncate(200).run();
+      return Files.move(copy, oldest);
+    }
   }
 
   private static void votes(
