@@ -2,18 +2,25 @@ package io.synod.examples.quickstart;
 
 import io.synod.codec.journal.MessageHeaderDecoder;
 import io.synod.codec.journal.RecordDecoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import net.openhft.chronicle.queue.rollcycles.LegacyRollCycles;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Follows the records in a node's data.dir/journal with a plain Chronicle tailer. */
 public final class JournalExample {
   public static void main(String[] args) {
-    try (ChronicleQueue queue = SingleChronicleQueueBuilder.binary(args[0]).readOnly(true).build();
+    if (!Files.isDirectory(Path.of(args[0]))) {
+      throw new IllegalArgumentException(args[0] + " is missing; start its node first");
+    }
+    var builder = SingleChronicleQueueBuilder.binary(args[0]).rollCycle(LegacyRollCycles.MINUTELY);
+    try (ChronicleQueue queue = builder.readOnly(true).build();
         ExcerptTailer tailer = queue.createTailer()) {
       while (!Thread.currentThread().isInterrupted()) {
         try (DocumentContext document = tailer.readingDocument()) {

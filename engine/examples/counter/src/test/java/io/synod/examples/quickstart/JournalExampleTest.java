@@ -1,6 +1,7 @@
 package io.synod.examples.quickstart;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
@@ -107,6 +108,13 @@ class JournalExampleTest {
       assertEquals(1, numbers(stopped, COMMAND_VOTE).size());
       assertEquals("", node.failure());
     }
+  }
+
+  @Test
+  void shouldRefuseAJournalThatDoesNotExistYet() {
+    assertThrows(
+        IllegalArgumentException.class, () -> JournalExample.main(new String[] {journal()}));
+    assertTrue(Files.notExists(data()));
   }
 
   private void send(final int count) throws Exception {
