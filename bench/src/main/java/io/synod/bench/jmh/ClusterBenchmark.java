@@ -39,7 +39,8 @@ public class ClusterBenchmark extends ForkedBenchmark {
   /** Starts the nodes and the client, and waits for a leader. */
   @Setup
   public void open() {
-    cluster = new InvokedCluster(Map.of("state.hash.interval", Long.toString(stateHashInterval)));
+    cluster =
+        new InvokedCluster(Map.of("state.hash.interval.ms", Long.toString(stateHashInterval)));
     for (int i = 0; i < FIRST_COMMANDS; i++) {
       command();
     }

@@ -11,15 +11,17 @@ import org.agrona.DirectBuffer;
  * state from another thread. Use {@link EventContext#clusterTimeNs()} for the time.
  *
  * <p>The node makes one call at a time, and each call sees the effects of all earlier calls, so no
- * locking is needed. Commands, timers, session events and queries arrive on the node's thread and
- * must not block. Snapshots may be saved and loaded on another thread; meanwhile the node continues
- * to vote but applies nothing.
+ * locking is needed. Commands, timers, session events and queries arrive on the node's thread, so
+ * all clients wait for a slow one. It causes no election unless it exceeds {@code
+ * callback.timeout.ms}. Snapshots may be saved and loaded on another thread; meanwhile the node
+ * continues to vote but applies nothing.
  *
- * <p>If a command, timer or session event throws, the node stops with a {@link
- * StateMachineException}, because a replica that skipped a command would diverge. Every replica
- * will fail at the same command, so answer invalid input with a reply instead of an exception.
+ * <p>If a callback throws an exception, the node logs it and continues, and the sender of a command
+ * is told that it failed. Nothing is rolled back: the changes, pushes, events and timers of the
+ * callback remain. See {@link #stopsOn}.
  *
- * <p>Contexts and buffers are valid only during the call that receives them.
+ * <p>Contexts and buffers are valid only during the call that receives them. A buffer holds only
+ * the input of its call, and reading beyond it throws {@link IndexOutOfBoundsException}.
  */
 public interface StateMachine {
   /**
@@ -72,9 +74,8 @@ public interface StateMachine {
 
   /**
    * Writes the whole state. Equal states must produce equal bytes on every node. This method must
-   * not change the state, and must not call the default {@link #stateHash()}, which calls it. Write
-   * the format of {@link SnapshotOutput#applicationVersion()}, so that the previous release can
-   * load the snapshot until a new version is activated.
+   * not change the state. Write the format of {@link SnapshotOutput#applicationVersion()}, so that
+   * the previous release can load the snapshot until a new version is activated.
    *
    * <p>If the node must campaign for leadership meanwhile, it aborts the snapshot by throwing from
    * {@code output}. Let that exception propagate. Write incrementally rather than once at the end,
@@ -87,38 +88,42 @@ public interface StateMachine {
    * The current state need not be the initial one. The snapshot has the format of {@link
    * SnapshotInput#applicationVersion()}, and that version is active afterwards.
    *
+   * <p>One follower also loads each of its snapshots right after saving it, because the log may be
+   * deleted only if the state can be restored without it.
+   *
    * @throws IllegalArgumentException if the bytes are not a snapshot of this state machine.
    */
   void loadSnapshot(SnapshotInput input);
 
   /**
-   * Returns a hash of the whole state, which must be equal on all nodes that have applied the same
-   * prefix of the log.
+   * Returns a hash of the state that the nodes compare in addition to their own. They already hash
+   * every reply, push, event, timer and failure, which reveals a divergence as soon as it affects
+   * an output. Override this method to reveal it earlier.
    *
-   * <p>Every node, including the leader, calls this method on the node's thread once per {@code
-   * state.hash.interval} and after any node starts or installs a snapshot, to detect divergence. It
-   * neither votes nor applies meanwhile. The hash is also stored with each snapshot and verified
-   * after the snapshot is loaded. Two hashes are compared only if they were computed by code with
-   * the same {@link #maxVersion()}, so a release that raises that version may change the hash
-   * freely.
+   * <p>Every node calls this method on its thread once per {@code state.hash.interval.ms}, while
+   * clients wait. Maintain the hash incrementally, for example as the sum of a hash of each entry.
+   * Two hashes are compared only if they were computed by code with the same {@link #maxVersion()}.
    *
-   * <p>The default hashes the bytes that {@link #saveSnapshot} writes for {@link #maxVersion()},
-   * regardless of how they are split into writes. Each call therefore costs one full serialisation,
-   * which cannot be aborted, and allocates one small object. Override this method in these cases:
+   * <p>The hash is also stored with each snapshot, and verified after the snapshot is loaded. If it
+   * is 0, the node instead saves the loaded state again and compares the bytes, which takes longer.
    *
-   * <ul>
-   *   <li>Serialising the state takes longer than the pause that you can accept. Maintain the hash
-   *       incrementally instead, for example as the sum of a hash of each entry.
-   *   <li>The state cannot be written in the newest format before {@link #onVersionActivated} has
-   *       migrated it. The default asks for that format even while an older version is active.
-   *   <li>This state machine wraps another one. Include the delegate's {@code stateHash()}, or its
-   *       override is bypassed.
-   * </ul>
+   * @return a value that is equal on all nodes that have applied the same prefix of the log. The
+   *     default is 0.
    */
   default long stateHash() {
-    final SnapshotHash hash = new SnapshotHash(maxVersion());
-    saveSnapshot(hash);
-    return hash.value();
+    return 0;
+  }
+
+  /**
+   * Decides whether an exception from a command, timer, session event or version activation stops
+   * the node with a {@link StateMachineException}. Choose that if a partly applied command is worse
+   * than an outage: every node stops at the same call, also after a restart, until the code is
+   * corrected. An {@link Error} in these callbacks always stops the node.
+   *
+   * @return false by default, so that the node continues.
+   */
+  default boolean stopsOn(final Exception exception) {
+    return false;
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.synod.api;
 
 /**
- * The failure with which a node stops if its state machine throws. The cause is the original
- * exception.
+ * The failure with which a node stops if its state machine throws an {@link Error}, or an exception
+ * that {@link StateMachine#stopsOn} selects. The cause is the original exception.
  */
 public final class StateMachineException extends RuntimeException {
   private static final long serialVersionUID = 1L;

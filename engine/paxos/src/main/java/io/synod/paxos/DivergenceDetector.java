@@ -9,8 +9,9 @@ import java.util.Locale;
  * deterministic. It follows the database checksums of "Paxos Made Live" (Chandra, Griesemer and
  * Redstone, 6.2).
  *
- * <p>All learners hash their state at the instances of a {@link HashSchedule} and send the hash to
- * each other. Each node then decides about itself:
+ * <p>All learners hash their state whenever cluster time passes a multiple of an interval, and at
+ * the last instance if the log is idle. They send the hashes to each other. Each node then decides
+ * about itself:
  *
  * <ul>
  *   <li>If a majority of the nodes that can lead share a hash that differs from its own, the node
@@ -24,21 +25,24 @@ import java.util.Locale;
  * <p>The leader is therefore checked like any other node, and observers cannot outvote a majority
  * of the servers. A node decides as soon as it has enough hashes, without waiting for the rest.
  *
- * <p>Each round is judged by the members of the configuration that was applied at its instance.
- * During an upgrade, nodes may have different hash functions. A hash of another version than this
- * node's counts neither for nor against it. A node stops without a majority against it only if the
- * round could have had one: all hashes have its version, the configuration is still the latest, the
- * node is a member, and no learner can have missed the request for the round. Otherwise a later
- * round decides.
+ * <p>Each round is judged by the members of the configuration that was applied at its instance. It
+ * compares the system hashes, and the state machines' own hashes if those agree. During an upgrade,
+ * a machine hash of another version than this node's counts neither for nor against it. A node
+ * stops without a majority against it only if the round could have had one: all hashes have its
+ * version, the configuration is still the latest, the node is a member, and no learner can have
+ * skipped the round. Otherwise a later round decides.
  */
 public final class DivergenceDetector implements StateHashHandler {
   private static final int ROUNDS = 16;
+
+  /** A learner that is heard but lags, as during a snapshot, may take this many grace periods. */
+  private static final int MAX_GRACE_PERIODS = 30;
 
   private final StateHashSender peers;
   private final Listener listener;
   private final int nodeId;
   private final int hashVersion;
-  private final HashSchedule schedule;
+  private final long intervalNs;
   private final long resendNs;
   private final long graceNs;
 
@@ -47,19 +51,27 @@ public final class DivergenceDetector implements StateHashHandler {
 
   private int oldestRound;
 
+  /** The first round that waits for hashes to decide a difference. No new round replaces it. */
+  private Round disputed;
+
   /** The latest configuration, whose members receive this node's hashes. */
   private Configuration latest;
 
   private List<Member> members;
   private int allMembers;
-  private boolean hasReceivers;
+  private long idleInstance;
+  private long idleSinceNs;
   private long newest;
-  private long newestHash;
+  private long newestSystemHash;
+  private long newestMachineHash;
   private int unsent;
   private long sentNs;
   private long agreedThrough;
   private long comparisons;
   private boolean needsComparison;
+
+  /** The newest instance at which a majority shared this node's hashes. */
+  private long confirmedThrough;
 
   /** Receives the result of a comparison that found different hashes, at most once per instance. */
   public interface Listener {
@@ -76,7 +88,7 @@ public final class DivergenceDetector implements StateHashHandler {
     void onDiverged(long instance, String description);
 
     /**
-     * Called if the hashes differ, but an upgrade, a membership change or a missed request prevents
+     * Called if the hashes differ, but an upgrade, a membership change or a skipped round prevents
      * a majority. The node continues.
      */
     void onUndecided(long instance, String description);
@@ -89,14 +101,23 @@ public final class DivergenceDetector implements StateHashHandler {
   private static final class Round {
     private final int[] ids = new int[Long.SIZE];
     private final int[] versions = new int[Long.SIZE];
-    private final long[] hashes = new long[Long.SIZE];
+    private final long[] systemHashes = new long[Long.SIZE];
+    private final long[] machineHashes = new long[Long.SIZE];
     private long instance;
     private int size;
 
     /** The configuration at the instance, or null until this node has reported. */
     private Configuration configuration;
 
-    private long ownHash;
+    /** The index of this node's report. */
+    private int own;
+
+    /** The hashes that decide the round: either the system hashes or the machine hashes. */
+    private long[] hashes;
+
+    private boolean isPeriodic;
+    private boolean hasHeardLaggard;
+    private long graceStartNs;
     private long differsSinceNs;
     private boolean differs;
     private boolean isSettled;
@@ -107,6 +128,21 @@ public final class DivergenceDetector implements StateHashHandler {
       configuration = null;
       differs = false;
       isSettled = false;
+    }
+
+    /** Selects the deciding {@link #hashes}, and returns the reports that are comparable. */
+    long selectHashes(final long reports) {
+      hashes = systemHashes;
+      if (agreeing(reports) < Long.bitCount(reports)) {
+        return reports;
+      }
+      hashes = machineHashes;
+      return reports & ofOwnVersion();
+    }
+
+    /** Returns how many of the reports in {@code among} have this node's hash. */
+    int agreeing(final long among) {
+      return count(hashes[own], among);
     }
 
     /** Returns the set that holds a node's report, which is empty if it has not reported. */
@@ -123,10 +159,10 @@ public final class DivergenceDetector implements StateHashHandler {
       return reportOf(id) != 0;
     }
 
-    long ofVersion(final int version) {
+    long ofOwnVersion() {
       long reports = 0;
       for (int i = 0; i < size; i++) {
-        reports |= versions[i] == version ? 1L << i : 0;
+        reports |= versions[i] == versions[own] ? 1L << i : 0;
       }
       return reports;
     }
@@ -144,7 +180,7 @@ public final class DivergenceDetector implements StateHashHandler {
     int largestOtherGroup(final long among) {
       int largest = 0;
       for (int i = 0; i < size; i++) {
-        if (hashes[i] != ownHash) {
+        if (hashes[i] != hashes[own]) {
           largest = Math.max(largest, count(hashes[i], among));
         }
       }
@@ -157,17 +193,16 @@ public final class DivergenceDetector implements StateHashHandler {
    *
    * @param configuration the latest configuration, of which the node need not be a member.
    * @param hashVersion identifies this node's hash function.
-   * @param interval the number of instances between state hashes, or 0 to disable them. It must be
-   *     the same on every node.
-   * @param resendNs the interval at which the newest hash or a request is resent, because messages
-   *     may be lost.
+   * @param intervalNs the cluster time between state hashes, or 0 to disable them. It must be the
+   *     same on every node.
+   * @param resendNs the interval at which the newest hash is resent, because messages may be lost.
    * @param graceNs how long to wait for missing hashes after a difference is found.
    */
   public DivergenceDetector(
       final Configuration configuration,
       final int nodeId,
       final int hashVersion,
-      final long interval,
+      final long intervalNs,
       final long resendNs,
       final long graceNs,
       final StateHashSender peers,
@@ -178,7 +213,7 @@ public final class DivergenceDetector implements StateHashHandler {
     this.graceNs = graceNs;
     this.nodeId = nodeId;
     this.hashVersion = hashVersion;
-    schedule = new HashSchedule(interval, resendNs);
+    this.intervalNs = intervalNs;
     for (int i = 0; i < ROUNDS; i++) {
       rounds[i] = new Round();
     }
@@ -190,67 +225,92 @@ public final class DivergenceDetector implements StateHashHandler {
     latest = configuration;
     members = configuration.members();
     allMembers = (int) ((1L << members.size()) - 1);
-    hasReceivers = members.stream().anyMatch(this::isReceiver);
+
     unsent = newest > 0 ? allMembers : 0;
   }
 
-  /**
-   * Returns true if the state must be hashed now. Call this after each applied instance, and also
-   * periodically, because a request can name an instance that is already applied.
-   *
-   * @param instance the last applied instance.
-   */
-  public boolean isDue(final long instance) {
-    return schedule.isDue(instance) && instance > newest;
+  /** Returns true if every learner hashes an instance that advances cluster time like this. */
+  public boolean isDue(final long fromClusterNs, final long toClusterNs) {
+    return intervalNs > 0 && fromClusterNs / intervalNs != toClusterNs / intervalNs;
   }
 
   /**
-   * Records the hash of this node's state at an instance for which {@link #isDue} returned true.
-   *
-   * @param applied the configuration after that instance has been applied.
+   * Returns true if the last applied instance must be hashed, because none has followed it for an
+   * interval. Call this periodically.
    */
-  public void record(final long instance, final long hash, final Configuration applied) {
+  public boolean isIdleAt(final long instance, final long nowNs) {
+    if (instance != idleInstance) {
+      idleInstance = instance;
+      idleSinceNs = nowNs;
+    }
+    return intervalNs > 0 && instance > newest && nowNs - idleSinceNs >= intervalNs;
+  }
+
+  /**
+   * Records this node's hashes, which {@link StateHashSender#stateHash} describes.
+   *
+   * @param applied the configuration after the instance has been applied.
+   * @param isPeriodic true if {@link #isDue} selected the instance, and false for {@link
+   *     #isIdleAt}.
+   */
+  public void record(
+      final long instance,
+      final long systemHash,
+      final long machineHash,
+      final Configuration applied,
+      final boolean isPeriodic) {
     comparisons++;
     newest = instance;
-    newestHash = hash;
+    newestSystemHash = systemHash;
+    newestMachineHash = machineHash;
     unsent = allMembers;
-    final Round round = storeHash(nodeId, instance, hash, hashVersion);
+    final Round round = storeHash(nodeId, instance, systemHash, machineHash, hashVersion);
     if (round != null) {
       round.configuration = applied;
-      round.ownHash = hash;
+      round.own = round.size - 1;
+      round.isPeriodic = isPeriodic;
     }
   }
 
   @Override
-  public void onStateHash(final int from, final long instance, final long hash, final int version) {
-    if (from == nodeId || !schedule.isEnabled()) {
+  public void onStateHash(
+      final int from,
+      final long instance,
+      final long systemHash,
+      final long machineHash,
+      final int version) {
+    if (from == nodeId || intervalNs == 0) {
       return;
     }
-    final Round round = storeHash(from, instance, hash, version);
-    if (round != null && round.configuration != null && round.ownHash != hash) {
-      // The sender may need this node's hash of an older instance, which is no longer resent.
-      peers.stateHash(from, instance, round.ownHash, hashVersion);
+    boolean isUseful = instance > newest;
+    for (final Round round : rounds) {
+      round.hasHeardLaggard |= !round.hasReported(from);
+      isUseful |= round.instance == instance;
     }
-  }
-
-  @Override
-  public void onStateHashRequest(final int from, final long instance) {
-    schedule.onRequest(instance);
+    // The hashes of a peer that replays an old log must not displace the current rounds.
+    final Round round =
+        isUseful ? storeHash(from, instance, systemHash, machineHash, version) : null;
+    if (round == null || round.configuration == null) {
+      return;
+    }
+    final long ownSystemHash = round.systemHashes[round.own];
+    final long ownMachineHash = round.machineHashes[round.own];
+    if (ownSystemHash != systemHash || ownMachineHash != machineHash) {
+      // The sender may need this node's hash of an older instance, which is no longer resent.
+      peers.stateHash(from, instance, ownSystemHash, ownMachineHash, hashVersion);
+    }
   }
 
   /**
-   * Asks the other learners for a hash, if this node has caught up and its state has not been
-   * compared since it started or installed a snapshot. Call this as often as {@link #doWork}.
-   *
-   * @param chosen the last instance that the leader has announced, or 0 if there is no leader.
+   * Sends the newest hashes if that is due, and returns the work count. It replaces {@link #doWork}
+   * while the node cannot stop, and tells the peers that its hashes are worth waiting for.
    */
-  public void requestComparison(final long chosen, final long nowNs) {
-    final long instance = schedule.poll(hasReceivers ? chosen : 0, nowNs);
-    for (int i = 0; instance != HashSchedule.NONE && i < members.size(); i++) {
-      if (isReceiver(members.get(i))) {
-        peers.stateHashRequest(members.get(i).id(), instance);
-      }
+  public int sendHashes(final long nowNs) {
+    if (newest > 0 && nowNs - sentNs >= resendNs) {
+      unsent = allMembers;
     }
+    sentNs = unsent == 0 ? sentNs : nowNs;
+    return send();
   }
 
   /**
@@ -258,14 +318,7 @@ public final class DivergenceDetector implements StateHashHandler {
    * in every duty cycle. Returns the work count.
    */
   public int doWork(final long nowNs) {
-    int work = 0;
-    if (newest > 0 && nowNs - sentNs >= resendNs) {
-      unsent = allMembers;
-    }
-    if (unsent != 0) {
-      sentNs = nowNs;
-      work = send();
-    }
+    final int work = sendHashes(nowNs);
     // A node that stops loses its unsent messages. It therefore sends its hash first and compares
     // in a later call.
     if (needsComparison && work == 0) {
@@ -293,14 +346,20 @@ public final class DivergenceDetector implements StateHashHandler {
   }
 
   /** Stores a member's hash and returns its round. Returns null if the hash is a duplicate. */
-  private Round storeHash(final int id, final long instance, final long hash, final int version) {
+  private Round storeHash(
+      final int id,
+      final long instance,
+      final long systemHash,
+      final long machineHash,
+      final int version) {
     final Round round = roundOf(instance);
     if (round.hasReported(id) || round.size == round.ids.length) {
       return null;
     }
     round.ids[round.size] = id;
     round.versions[round.size] = version;
-    round.hashes[round.size++] = hash;
+    round.systemHashes[round.size] = systemHash;
+    round.machineHashes[round.size++] = machineHash;
     needsComparison = true;
     return round;
   }
@@ -311,7 +370,11 @@ public final class DivergenceDetector implements StateHashHandler {
         return round;
       }
     }
+    if (rounds[oldestRound] == disputed && !disputed.isSettled) {
+      oldestRound = (oldestRound + 1) % ROUNDS;
+    }
     final Round round = rounds[oldestRound];
+    disputed = round == disputed ? null : disputed;
     oldestRound = (oldestRound + 1) % ROUNDS;
     round.begin(instance);
     return round;
@@ -333,44 +396,49 @@ public final class DivergenceDetector implements StateHashHandler {
         leaders += member.isProposer() ? 1 : 0;
       }
     }
-    final long comparable = reports & round.ofVersion(hashVersion);
+    final long comparable = round.selectHashes(reports);
     final int compared = Long.bitCount(comparable);
-    final int agreeing = round.count(round.ownHash, comparable);
-    if (agreeing == compared) {
+    if (round.agreeing(ofLeaders & comparable) > leaders / 2) {
+      confirmedThrough = Math.max(confirmedThrough, round.instance);
+    }
+    round.isSettled = true;
+    if (round.agreeing(comparable) == compared) {
       round.isSettled = isComplete;
       agreedThrough = compared > 1 ? Math.max(agreedThrough, round.instance) : agreedThrough;
-      if (Long.bitCount(reports) > 1) {
-        schedule.onCompared(round.instance);
-      }
-      return;
-    }
-    if (!round.differs) {
-      round.differs = true;
-      round.differsSinceNs = nowNs;
-    }
-    final boolean mayBeMissed = !isComplete && !schedule.isPeriodic(round.instance);
-    final boolean isOver = isComplete || nowNs - round.differsSinceNs >= graceNs;
-    round.isSettled = true;
-    if (round.largestOtherGroup(ofLeaders & comparable) > leaders / 2) {
+    } else if (round.largestOtherGroup(ofLeaders & comparable) > leaders / 2) {
       listener.onDiverged(round.instance, describe(round, reports));
-    } else if (round.count(round.ownHash, ofLeaders & comparable) > leaders / 2) {
-      onPeersDiverged(round, reports);
-    } else if (!isOver) {
+    } else if (confirmedThrough >= round.instance) {
+      listener.onPeersDiverged(round.instance, describe(round, reports));
+    } else if (isComplete || isGraceOver(round, nowNs)) {
+      decideWithoutMajority(round, reports, isComplete);
+    } else {
       round.isSettled = false;
+      disputed = disputed == null || disputed.isSettled ? round : disputed;
       needsComparison = true;
-    } else if (comparable != reports || !isCurrentMember(round) || mayBeMissed) {
+    }
+  }
+
+  private boolean isGraceOver(final Round round, final long nowNs) {
+    round.graceStartNs = round.differs && !round.hasHeardLaggard ? round.graceStartNs : nowNs;
+    round.differsSinceNs = round.differs ? round.differsSinceNs : nowNs;
+    round.differs = true;
+    round.hasHeardLaggard = false;
+    return nowNs - round.graceStartNs >= graceNs
+        || nowNs - round.differsSinceNs >= MAX_GRACE_PERIODS * graceNs;
+  }
+
+  private void decideWithoutMajority(
+      final Round round, final long reports, final boolean isComplete) {
+    final boolean isUpgrading = (reports & ~round.ofOwnVersion()) != 0;
+    final boolean mayBeSkipped = !isComplete && !round.isPeriodic;
+    if (isUpgrading || !isCurrentMember(round) || mayBeSkipped) {
       listener.onUndecided(round.instance, describe(round, reports));
-    } else if (agreeing * 2 > compared) {
-      onPeersDiverged(round, reports);
+    } else if (round.agreeing(reports) * 2 > Long.bitCount(reports)) {
+      listener.onPeersDiverged(round.instance, describe(round, reports));
     } else {
       listener.onDiverged(
           round.instance, describe(round, reports) + "; no majority says which is right");
     }
-  }
-
-  private void onPeersDiverged(final Round round, final long reports) {
-    schedule.onCompared(round.instance);
-    listener.onPeersDiverged(round.instance, describe(round, reports));
   }
 
   private boolean isCurrentMember(final Round round) {
@@ -383,7 +451,8 @@ public final class DivergenceDetector implements StateHashHandler {
     for (int i = 0; i < members.size(); i++) {
       if ((unsent & (1 << i)) != 0
           && (!isReceiver(members.get(i))
-              || peers.stateHash(members.get(i).id(), newest, newestHash, hashVersion))) {
+              || peers.stateHash(
+                  members.get(i).id(), newest, newestSystemHash, newestMachineHash, hashVersion))) {
         unsent &= ~(1 << i);
         work++;
       }
@@ -406,7 +475,8 @@ public final class DivergenceDetector implements StateHashHandler {
         description.append(id == nodeId ? " this node " : " node ").append(id);
         description.append('=').append(String.format(Locale.ROOT, "%016x", round.hashes[i]));
         if (round.versions[i] != hashVersion) {
-          description.append(" (version ").append(round.versions[i]).append(", not compared)");
+          description.append(" (version ").append(round.versions[i]);
+          description.append(round.hashes == round.machineHashes ? ", not compared)" : ")");
         }
       }
     }

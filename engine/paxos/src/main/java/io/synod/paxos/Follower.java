@@ -186,6 +186,13 @@ final class Follower {
     return work;
   }
 
+  /** Repeats the last acknowledgement, if there was one. */
+  void keepAlive() {
+    if (ballot != Ballot.NONE && answered >= firstInstanceOfBallot - 1) {
+      peers.accepted(leader, ballot, answered, learner.readyThrough(), answeredSequence);
+    }
+  }
+
   private int answer(final long accepted) {
     if (accepted == answered && sequence == answeredSequence) {
       return 0;

@@ -445,6 +445,17 @@ final class Leader {
   }
 
   /**
+   * Sends a heartbeat without a sequence number. It announces the chosen instances, so the
+   * followers apply a slow command at the same time as the leader, and not afterwards.
+   */
+  void keepAlive() {
+    if (active && !hasResigned()) {
+      peers.heartbeat(
+          ballot, firstInstanceOfBallot, chosenThrough, tail(), 0, PeerSender.NO_INCARNATIONS);
+    }
+  }
+
+  /**
    * Restarts the progress timer if the leader is healthy or has obtained a missing value. A leader
    * is healthy if it has finished re-proposing, holds all values chosen before its ballot, has no
    * corrupt record up to its tail, and can append. Other nodes can repair the instances before the

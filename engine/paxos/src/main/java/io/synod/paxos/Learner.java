@@ -363,13 +363,17 @@ final class Learner {
     return latestChange > log.configuration().instance() && log.heldThrough() < log.chosenThrough();
   }
 
+  private boolean mayApplyAfter(final int count) {
+    return count == 0 || (count < settings.applyLimit() && listener.hasTimeAfter(count));
+  }
+
   private int apply() {
     if (!applies) {
       return 0;
     }
     COMPACTED_APPLIED.check(log.compactedThrough() <= applied, log.compactedThrough(), applied);
     int count = 0;
-    while (!isPaused && applied < log.chosenThrough() && count < settings.applyLimit()) {
+    while (!isPaused && applied < log.chosenThrough() && mayApplyAfter(count)) {
       final long held = log.read(applied + 1, view);
       if (held <= VoteStore.NOT_HELD || log.isSealDelayed(applied + 1, view)) {
         break;

@@ -12,8 +12,8 @@ import org.agrona.DirectBuffer;
  * {@link ReplicaListener}.
  *
  * <p>Call {@link #start} once. Then, in every duty cycle, pass the received messages to the {@link
- * #inbox} and call {@link #doWork}. All calls must come from one thread. The replica never blocks,
- * starts a thread or reads a clock.
+ * #inbox} and call {@link #doWork}. Only one thread may call it at a time. The replica never
+ * blocks, starts a thread or reads a clock.
  */
 public final class Replica {
   /** The leader id if no leader is known. */
@@ -122,6 +122,17 @@ public final class Replica {
       gossip.announce(nowNs);
     }
     return work + learner.doWork(nowNs);
+  }
+
+  /**
+   * Tells the peers that this node is alive although its duty cycle is held up, so that they
+   * neither campaign nor step down. The messages acknowledge nothing new, so they confirm no read
+   * and extend no lease. This changes no state, and may be called during {@link
+   * ReplicaListener#onChosen}.
+   */
+  public void keepAlive() {
+    state.leader.keepAlive();
+    state.follower.keepAlive();
   }
 
   /**

@@ -12,6 +12,16 @@ public interface ReplicaListener {
   void onChosen(long instance, long ballot, ValueView value);
 
   /**
+   * Returns false if further chosen values must wait for the next duty cycle, because applying has
+   * taken too long.
+   *
+   * @param delivered the number of values that this cycle has delivered, at least 1.
+   */
+  default boolean hasTimeAfter(final int delivered) {
+    return true;
+  }
+
+  /**
    * Called when this node has finished leader recovery in the given ballot and takes new values.
    */
   void onLeading(long ballot);

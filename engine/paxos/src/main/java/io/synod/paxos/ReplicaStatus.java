@@ -87,10 +87,10 @@ public final class ReplicaStatus {
   }
 
   /**
-   * Returns true if a read that was just executed is linearizable because this node holds a leader
+   * Returns true if a read of the current state is linearizable because this node holds a leader
    * lease. If not, the read must wait for a round.
    *
-   * @param nowNs the monotonic time, which must be read after the state was read.
+   * @param nowNs the monotonic time, which must be read after the request arrived.
    */
   public boolean isReadByLease(final long nowNs) {
     return isLeader()

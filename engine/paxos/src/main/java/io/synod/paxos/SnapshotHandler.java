@@ -24,6 +24,9 @@ public interface SnapshotHandler {
 
         @Override
         public void onRetainLog(final int from, final long after) {}
+
+        @Override
+        public void onSnapshotLoaded(final int from, final long instance) {}
       };
 
   /** Handles {@link SnapshotSender#fetchSnapshot}. */
@@ -44,4 +47,7 @@ public interface SnapshotHandler {
 
   /** Handles {@link SnapshotSender#retainLog}. */
   void onRetainLog(int from, long after);
+
+  /** Handles {@link SnapshotSender#snapshotLoaded}. The instance is at least 1. */
+  void onSnapshotLoaded(int from, long instance);
 }

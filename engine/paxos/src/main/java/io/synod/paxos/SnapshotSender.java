@@ -35,4 +35,7 @@ public interface SnapshotSender {
    * up from a snapshot. The request expires unless it is repeated.
    */
   boolean retainLog(int to, long after);
+
+  /** Tells a node that this node's state machine has loaded the snapshot of an instance. */
+  boolean snapshotLoaded(int to, long instance);
 }

@@ -6,11 +6,8 @@ package io.synod.paxos;
 @FunctionalInterface
 public interface StateHashHandler {
   /** Ignores state hashes. */
-  StateHashHandler NONE = (from, instance, hash, hashVersion) -> {};
+  StateHashHandler NONE = (from, instance, systemHash, machineHash, hashVersion) -> {};
 
   /** Handles {@link StateHashSender#stateHash}. The instance and the version are at least 1. */
-  void onStateHash(int from, long instance, long hash, int hashVersion);
-
-  /** Handles {@link StateHashSender#stateHashRequest}. The instance is at least 1. */
-  default void onStateHashRequest(final int from, final long instance) {}
+  void onStateHash(int from, long instance, long systemHash, long machineHash, int hashVersion);
 }

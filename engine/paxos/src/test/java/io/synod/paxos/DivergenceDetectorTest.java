@@ -33,22 +33,20 @@ class DivergenceDetectorTest {
   private final Map<Integer, Integer> versions = new TreeMap<>();
   private Configuration applied;
   private boolean isRefused;
-  private int requests;
+
   private long chosen;
   private long nowNs = 1;
 
   @Test
-  void shouldBeDueAtTheSameInstancesWhereverANodeBegins() {
+  void shouldBeDueIfClusterTimePassesAMultipleOfTheInterval() {
     start(Configuration.servers(1, 2));
-    final DivergenceDetector divergence = nodes.get(1);
-    assertFalse(divergence.isDue(9));
-    assertTrue(divergence.isDue(10));
-    assertFalse(divergence.isDue(11));
-    // A snapshot has skipped instance 20.
-    assertFalse(divergence.isDue(25));
-    assertTrue(divergence.isDue(30));
+    assertFalse(nodes.get(1).isDue(1, 9));
+    assertTrue(nodes.get(1).isDue(9, 10));
+    assertFalse(nodes.get(1).isDue(10, 10));
+    assertTrue(nodes.get(1).isDue(11, 35));
     final DivergenceDetector off = divergence(Configuration.servers(1), 1, 0);
-    assertFalse(off.isDue(INTERVAL));
+    assertFalse(off.isDue(0, INTERVAL));
+    assertFalse(off.isIdleAt(1, GRACE_NS));
   }
 
   @Test
@@ -91,8 +89,8 @@ class DivergenceDetectorTest {
   void shouldNotStopInTheCycleInWhichItSendsItsHash() {
     start(Configuration.servers(1, 2));
     final DivergenceDetector divergence = nodes.get(1);
-    divergence.record(10, RIGHT, applied);
-    divergence.onStateHash(2, 10, WRONG, 1);
+    divergence.record(10, 0, RIGHT, applied, true);
+    divergence.onStateHash(2, 10, 0, WRONG, 1);
     divergence.doWork(nowNs);
     assertEquals(List.of("1>2"), sent.subList(sent.size() - 1, sent.size()));
     assertEquals(Set.of(), diverged.keySet());
@@ -104,17 +102,17 @@ class DivergenceDetectorTest {
   void shouldWaitForATieBreakerUntilTheGracePeriodEnds() {
     start(Configuration.servers(1, 2, 3));
     deaf.add(3);
-    nodes.get(1).record(10, RIGHT, applied);
-    nodes.get(2).record(10, WRONG, applied);
+    nodes.get(1).record(10, 0, RIGHT, applied, true);
+    nodes.get(2).record(10, 0, WRONG, applied, true);
     work();
     assertEquals(Set.of(), diverged.keySet());
-    nodes.get(3).record(10, RIGHT, applied);
+    nodes.get(3).record(10, 0, RIGHT, applied, true);
     work();
     assertEquals(Set.of(2), diverged.keySet());
 
     start(Configuration.servers(1, 2, 3));
-    nodes.get(1).record(10, RIGHT, applied);
-    nodes.get(2).record(10, WRONG, applied);
+    nodes.get(1).record(10, 0, RIGHT, applied, true);
+    nodes.get(2).record(10, 0, WRONG, applied, true);
     work();
     nowNs += GRACE_NS;
     work();
@@ -133,9 +131,9 @@ class DivergenceDetectorTest {
                 new Member(4, EnumSet.of(Role.LEARNER))),
             Quorums.majority(3));
     start(configuration);
-    nodes.get(1).record(10, RIGHT, applied);
-    nodes.get(2).record(10, RIGHT, applied);
-    nodes.get(4).record(10, WRONG, applied);
+    nodes.get(1).record(10, 0, RIGHT, applied, true);
+    nodes.get(2).record(10, 0, RIGHT, applied, true);
+    nodes.get(4).record(10, 0, WRONG, applied, true);
     work();
     assertEquals(Set.of(4), diverged.keySet());
     assertTrue(sent.stream().noneMatch(each -> each.endsWith(">3")), sent::toString);
@@ -175,7 +173,7 @@ class DivergenceDetectorTest {
     record(20, RIGHT, RIGHT);
     work();
     deaf.clear();
-    nodes.get(3).record(10, WRONG, applied);
+    nodes.get(3).record(10, 0, WRONG, applied, true);
     work();
     assertEquals(Set.of(3), diverged.keySet());
     assertTrue(diverged.get(3).contains("instance=10"), diverged.get(3));
@@ -204,7 +202,7 @@ class DivergenceDetectorTest {
     work();
     assertEquals(Map.of(), diverged);
     assertEquals(Map.of(), right);
-    nodes.get(4).record(10, RIGHT, applied);
+    nodes.get(4).record(10, 0, RIGHT, applied, true);
     work();
     assertEquals(Set.of(3), diverged.keySet());
     assertEquals(Set.of(1, 2, 4), right.keySet());
@@ -215,8 +213,8 @@ class DivergenceDetectorTest {
     start(Configuration.servers(1, 2, 3, 4, 5));
     record(10, WRONG, WRONG, RIGHT);
     work();
-    nodes.get(4).record(10, RIGHT, applied);
-    nodes.get(5).record(10, RIGHT, applied);
+    nodes.get(4).record(10, 0, RIGHT, applied, true);
+    nodes.get(5).record(10, 0, RIGHT, applied, true);
     work();
     assertEquals(Set.of(1, 2), diverged.keySet());
   }
@@ -225,13 +223,13 @@ class DivergenceDetectorTest {
   void shouldNotTakeAnOldStateForADifferentOne() {
     start(Configuration.servers(1, 2, 3));
     final DivergenceDetector divergence = nodes.get(1);
-    divergence.record(90, RIGHT, applied);
-    divergence.onStateHash(2, 10, WRONG, 1);
+    divergence.record(90, 0, RIGHT, applied, true);
+    divergence.onStateHash(2, 10, 0, WRONG, 1);
     divergence.doWork(nowNs);
     assertEquals(Map.of(), right);
-    divergence.onStateHash(2, 90, RIGHT, 1);
-    divergence.onStateHash(3, 10, WRONG, 1);
-    divergence.onStateHash(3, 90, WRONG, 1);
+    divergence.onStateHash(2, 90, 0, RIGHT, 1);
+    divergence.onStateHash(3, 10, 0, WRONG, 1);
+    divergence.onStateHash(3, 90, 0, WRONG, 1);
     divergence.doWork(nowNs);
     assertEquals(Set.of(1), right.keySet());
     assertTrue(right.get(1).contains("instance=90"), right.get(1));
@@ -251,25 +249,15 @@ class DivergenceDetectorTest {
   @Test
   void shouldIgnoreHashesOfOtherInstancesOrNonMembers() {
     start(Configuration.servers(1, 2, 3));
-    nodes.get(1).onStateHash(1, 10, WRONG, 1);
-    nodes.get(1).record(10, RIGHT, applied);
-    nodes.get(1).onStateHash(2, 11, WRONG, 1);
-    nodes.get(1).onStateHash(9, 10, WRONG, 1);
-    nodes.get(1).onStateHash(2, 10, RIGHT, 1);
-    nodes.get(1).onStateHash(3, 10, RIGHT, 1);
+    nodes.get(1).onStateHash(1, 10, 0, WRONG, 1);
+    nodes.get(1).record(10, 0, RIGHT, applied, true);
+    nodes.get(1).onStateHash(2, 11, 0, WRONG, 1);
+    nodes.get(1).onStateHash(9, 10, 0, WRONG, 1);
+    nodes.get(1).onStateHash(2, 10, 0, RIGHT, 1);
+    nodes.get(1).onStateHash(3, 10, 0, RIGHT, 1);
     work();
     assertEquals(10, nodes.get(1).agreedThrough());
     assertEquals(Map.of(), right);
-  }
-
-  @Test
-  void shouldBeDueOnlyOncePerInstance() {
-    start(Configuration.servers(1, 2));
-    final DivergenceDetector detector = nodes.get(1);
-    for (long instance = INTERVAL; instance <= 3 * INTERVAL; instance += INTERVAL) {
-      assertTrue(detector.isDue(instance));
-      assertFalse(detector.isDue(instance));
-    }
   }
 
   @Test
@@ -291,9 +279,9 @@ class DivergenceDetectorTest {
     start(Configuration.servers(1, 2));
     final DivergenceDetector detector = nodes.get(1);
     for (long instance = INTERVAL; instance <= 8 * INTERVAL; instance += INTERVAL) {
-      detector.record(instance, RIGHT, applied);
+      detector.record(instance, 0, RIGHT, applied, true);
     }
-    detector.onStateHash(2, INTERVAL, RIGHT, 1);
+    detector.onStateHash(2, INTERVAL, 0, RIGHT, 1);
     work();
     assertEquals(INTERVAL, detector.agreedThrough());
   }
@@ -360,14 +348,14 @@ class DivergenceDetectorTest {
     final Configuration first = Configuration.servers(1, 2, 3);
     final Configuration second = successor(first, 1, 4);
     start(second);
-    nodes.get(1).record(10, RIGHT, first);
-    nodes.get(4).record(10, WRONG, first);
+    nodes.get(1).record(10, 0, RIGHT, first, true);
+    nodes.get(4).record(10, 0, WRONG, first, true);
     outwait();
     assertEquals(Map.of(), diverged);
     assertEquals(Set.of(4), undecided.keySet());
 
-    nodes.get(1).record(20, RIGHT, second);
-    nodes.get(4).record(20, WRONG, second);
+    nodes.get(1).record(20, 0, RIGHT, second, true);
+    nodes.get(4).record(20, 0, WRONG, second, true);
     outwait();
     assertEquals(Set.of(1, 4), diverged.keySet());
   }
@@ -390,10 +378,6 @@ class DivergenceDetectorTest {
     run(20, 0, 0);
     nodes.values().forEach(node -> assertEquals(3, node.agreedThrough()));
     nodes.values().forEach(node -> assertEquals(1, node.comparisons()));
-
-    requests = 0;
-    run(20, 1, 0);
-    assertEquals(0, requests);
   }
 
   @Test
@@ -401,7 +385,7 @@ class DivergenceDetectorTest {
     for (final int load : new int[] {0, 1, 7}) {
       startAt(3, 1, 2, 3);
       run(3, load, 0);
-      nodes.put(2, divergence(applied, 2, RARELY));
+      nodes.put(2, divergence(applied, 2, INTERVAL));
       run(2, load, 2);
       assertEquals(Set.of(2), diverged.keySet(), "load=" + load);
     }
@@ -412,16 +396,12 @@ class DivergenceDetectorTest {
     startAt(3, 1, 2, 3);
     run(3, 0, 0);
     chosen += 5;
-    for (long instance = 4; instance <= chosen; instance++) {
-      nodes.get(1).isDue(instance);
-      nodes.get(2).isDue(instance);
-    }
     run(2, 0, 3);
     assertEquals(Set.of(3), diverged.keySet());
   }
 
   @Test
-  void shouldNotStopACorrectNodeBecauseTheTieBreakerMissedARequest() {
+  void shouldNotStopACorrectNodeBecauseTheTieBreakerSkippedAnIdleRound() {
     startAt(3, 1, 2, 3);
     final DivergenceDetector third = nodes.remove(3);
     deaf.add(3);
@@ -436,46 +416,79 @@ class DivergenceDetectorTest {
   }
 
   @Test
-  void shouldBackOffIfNoPeerAnswers() {
-    startAt(3, 1, 2);
-    nodes.put(2, divergence(applied, 2, 0));
-    run(100, 1, 0);
-    assertEquals(7, nodes.get(1).comparisons());
-    assertEquals(0, nodes.get(2).comparisons());
-  }
-
-  @Test
-  void shouldNotHashWithoutAPeer() {
-    startAt(3, 1);
-    run(5, 0, 0);
-    assertEquals(0, nodes.get(1).comparisons());
-  }
-
-  @Test
-  void shouldLimitTheHashesThatAPeerCanRequest() {
-    startAt(3, 1, 2);
-    final DivergenceDetector detector = nodes.get(1);
-    for (long instance = 1; instance <= 10 * RESEND_NS; instance++) {
-      detector.requestComparison(0, nowNs++);
-      detector.onStateHashRequest(2, instance);
-      hashIfDue(1, instance, 0);
-    }
-    assertEquals(10, detector.comparisons());
-  }
-
-  @Test
-  void shouldCompareAfterAReportAndARequestForADistantInstance() {
+  void shouldCompareAfterAReportForADistantInstance() {
     startAt(3, 1, 2, 3);
     for (int i = 0; i < 100; i++) {
-      nodes.get(3).onStateHash(1, (1L << 30) * RARELY + i * RARELY, RIGHT, 1);
+      nodes.get(3).onStateHash(1, (1L << 30) * RARELY + i * RARELY, 0, RIGHT, 1);
     }
-    nodes.values().forEach(node -> node.onStateHashRequest(1, 1L << 50));
+
     run(2, 0, 3);
     assertEquals(Set.of(3), diverged.keySet());
   }
 
+  @Test
+  void shouldCompareTheOutputOfDifferentVersions() {
+    versions.put(3, 2);
+    start(Configuration.servers(1, 2, 3));
+    nodes.forEach((id, node) -> node.record(10, of(3, id), 0, applied, true));
+    work();
+    assertEquals(Set.of(3), diverged.keySet());
+  }
+
+  @Test
+  void shouldEndTheGracePeriodAlthoughManyRoundsFollow() {
+    startAt(3, 1, 2, 3);
+    nodes.remove(3);
+    run(11, 1, 2);
+    assertEquals(Set.of(1, 2), diverged.keySet());
+  }
+
+  @Test
+  void shouldWaitForATieBreakerThatSavesASnapshot() {
+    startAt(3, 1, 2, 3);
+    final DivergenceDetector third = runWithoutThirdHash(50);
+    assertEquals(Map.of(), diverged);
+
+    nodes.put(3, third);
+    run(1, 1, 2);
+    nodes.remove(3);
+    nodes.remove(2);
+    run(20, 0, 2);
+    assertEquals(Set.of(2), diverged.keySet());
+  }
+
+  @Test
+  void shouldNotWaitForEverForATieBreakerThatIsStuck() {
+    startAt(3, 1, 2, 3);
+    runWithoutThirdHash(310);
+    assertEquals(Set.of(1, 2), diverged.keySet());
+  }
+
+  @Test
+  void shouldKeepItsRoundsWhileAPeerReplaysAnOldLog() {
+    start(Configuration.servers(1, 2, 3));
+    nodes.get(1).record(1_000, 0, RIGHT, applied, true);
+    for (int instance = 1; instance < 100; instance++) {
+      nodes.get(1).onStateHash(3, instance, 0, RIGHT, 1);
+    }
+    nodes.get(1).onStateHash(2, 1_000, 0, RIGHT, 1);
+    work();
+    assertEquals(1_000, nodes.get(1).agreedThrough());
+  }
+
+  /** Lets node 2 diverge while node 3, which is returned, only repeats an old hash. */
+  private DivergenceDetector runWithoutThirdHash(final int periods) {
+    run(1, 1, 0);
+    final DivergenceDetector third = nodes.remove(3);
+    for (int i = 0; i < periods; i++) {
+      run(1, 1, 2);
+      third.sendHashes(nowNs);
+    }
+    return third;
+  }
+
   private void startAt(final long instance, final int... ids) {
-    start(Configuration.servers(ids), RARELY);
+    start(Configuration.servers(ids));
     chosen = instance;
   }
 
@@ -485,19 +498,16 @@ class DivergenceDetectorTest {
       nowNs++;
       for (int j = 0; j < load; j++) {
         chosen++;
-        nodes.keySet().forEach(id -> hashIfDue(id, chosen, odd));
+        if (chosen % INTERVAL == 0) {
+          nodes.forEach((id, node) -> node.record(chosen, 0, of(odd, id), applied, true));
+        }
       }
       for (final int id : nodes.keySet()) {
-        hashIfDue(id, chosen, odd);
-        nodes.get(id).requestComparison(chosen, nowNs);
+        if (nodes.get(id).isIdleAt(chosen, nowNs)) {
+          nodes.get(id).record(chosen, 0, of(odd, id), applied, false);
+        }
         nodes.get(id).doWork(nowNs);
       }
-    }
-  }
-
-  private void hashIfDue(final int id, final long instance, final int odd) {
-    if (nodes.get(id).isDue(instance)) {
-      nodes.get(id).record(instance, of(odd, id), applied);
     }
   }
 
@@ -518,10 +528,7 @@ class DivergenceDetectorTest {
   }
 
   private void start(final Configuration configuration) {
-    start(configuration, INTERVAL);
-  }
 
-  private void start(final Configuration configuration, final long interval) {
     nodes.clear();
     diverged.clear();
     right.clear();
@@ -529,7 +536,7 @@ class DivergenceDetectorTest {
     sent.clear();
     for (final Member member : configuration.members()) {
       if (member.isLearner()) {
-        nodes.put(member.id(), divergence(configuration, member.id(), interval));
+        nodes.put(member.id(), divergence(configuration, member.id(), INTERVAL));
       }
     }
   }
@@ -544,22 +551,7 @@ class DivergenceDetectorTest {
         interval,
         RESEND_NS,
         GRACE_NS,
-        new StateHashSender() {
-          @Override
-          public boolean stateHash(
-              final int to, final long instance, final long hash, final int version) {
-            return send(id, to, instance, hash);
-          }
-
-          @Override
-          public boolean stateHashRequest(final int to, final long instance) {
-            requests++;
-            if (!deaf.contains(to)) {
-              nodes.get(to).onStateHashRequest(id, instance);
-            }
-            return true;
-          }
-        },
+        (to, instance, systemHash, hash, version) -> send(id, to, instance, systemHash, hash),
         new DivergenceDetector.Listener() {
           @Override
           public void onPeersDiverged(final long instance, final String description) {
@@ -578,20 +570,21 @@ class DivergenceDetectorTest {
         });
   }
 
-  private boolean send(final int from, final int to, final long instance, final long hash) {
+  private boolean send(
+      final int from, final int to, final long instance, final long systemHash, final long hash) {
     if (isRefused) {
       return false;
     }
     sent.add(from + ">" + to);
     if (!deaf.contains(to) && nodes.containsKey(to)) {
-      nodes.get(to).onStateHash(from, instance, hash, versions.getOrDefault(from, 1));
+      nodes.get(to).onStateHash(from, instance, systemHash, hash, versions.getOrDefault(from, 1));
     }
     return true;
   }
 
   private void record(final long instance, final long... hashes) {
     for (int i = 0; i < hashes.length; i++) {
-      nodes.get(i + 1).record(instance, hashes[i], applied);
+      nodes.get(i + 1).record(instance, 0, hashes[i], applied, true);
     }
   }
 

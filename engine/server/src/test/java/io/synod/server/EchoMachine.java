@@ -123,6 +123,11 @@ public final class EchoMachine implements StateMachine {
     return hash;
   }
 
+  @Override
+  public boolean stopsOn(final Exception exception) {
+    return true;
+  }
+
   private void mix(final long value) {
     hash = (hash ^ value) * PRIME + 1;
   }

@@ -2,7 +2,6 @@ package io.synod.cli;
 
 import io.synod.api.Application;
 import io.synod.api.StateMachine;
-import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.SupportedVersions;
 import io.synod.server.internal.replica.rsm.SystemState;
 import io.synod.server.internal.replica.rsm.UnsupportedVersionException;
@@ -63,24 +62,9 @@ public final class SnapshotVerifier {
     }
     try (SnapshotReader reader = SnapshotReader.open(file, head.clusterId())) {
       SupportedVersions.of(machine).check(head.applicationVersion(), "the snapshot");
-      machine.loadSnapshot(reader);
-      reader.beginSessions();
-      systemState.load(reader);
-      reader.finish();
-    } catch (final IllegalArgumentException | SnapshotException | UnsupportedVersionException e) {
+      return reader.loadInto(machine, systemState, () -> {});
+    } catch (final SnapshotException | UnsupportedVersionException e) {
       throw new UserException(application + " cannot load " + file + ": " + e.getMessage(), e);
     }
-    if (head.hashVersion() != machine.maxVersion()) {
-      return false;
-    }
-    final long hash = CommandApplier.stateHash(machine.stateHash(), systemState.hash());
-    if (hash != head.stateHash()) {
-      throw new UserException(
-          String.format(
-              "the state loaded from %s has hash %016x instead of %016x: check that this version of"
-                  + " %s restores its whole state",
-              file, hash, head.stateHash(), application));
-    }
-    return true;
   }
 }

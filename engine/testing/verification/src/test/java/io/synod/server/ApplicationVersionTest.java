@@ -157,7 +157,7 @@ class ApplicationVersionTest {
             context -> {
               context
                   .applicationName("account")
-                  .set("state.hash.interval", 1)
+                  .set("state.hash.interval.ms", 1)
                   .set("snapshot.retain.count", 1);
               directories.put(context.nodeId(), context.dataDirectory());
             })) {

@@ -80,7 +80,7 @@ final class Testbed extends ProcessCluster {
       segment.length=1048576
       snapshot.interval.bytes=4194304
       disk.reserve.bytes=4194304
-      state.hash.interval=512
+      state.hash.interval.ms=100
       """;
 
   private final RoundPlan plan;

@@ -2,6 +2,7 @@ package io.synod.server.internal.clients.frontend;
 
 import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.replica.rsm.ClientSession;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The state of one client's connection to this node. A connection is local and is lost with the
@@ -17,6 +18,15 @@ import io.synod.server.internal.replica.rsm.ClientSession;
  * REJECTED or CLOSED. The {@link ConnectionTable} makes all transitions.
  */
 public final class ClientConnection {
+  /**
+   * An exception costs every node many times the work of a command. A connection is not read for
+   * this long after each one, so that it cannot starve the others.
+   */
+  private static final long FAILURE_PENALTY_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+  /** A longer silence would make the client give up the connection. */
+  private static final long MAX_PENALTY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
   enum State {
     UNAUTHENTICATED,
     /** The client is told who leads, and may ask for admission. */
@@ -63,6 +73,7 @@ public final class ClientConnection {
   boolean isFlooding;
 
   Quota quota;
+  private long penaltyEndNs;
 
   /** Null until the client is authenticated. */
   String principal;
@@ -111,6 +122,16 @@ public final class ClientConnection {
     stateSinceNs = nowNs;
     lastHeardNs = nowNs;
     lastFrameNs = nowNs;
+    penaltyEndNs = nowNs;
+  }
+
+  void onCommandFailed(final long nowNs) {
+    penaltyEndNs =
+        nowNs + Math.min(MAX_PENALTY_NS, Math.max(0, penaltyEndNs - nowNs) + FAILURE_PENALTY_NS);
+  }
+
+  boolean isPenalised(final long nowNs) {
+    return penaltyEndNs - nowNs > 0;
   }
 
   boolean isAdmitted() {

@@ -33,7 +33,7 @@ public final class ClientFrontend implements AutoCloseable {
   private final FrontendCounts counts = new FrontendCounts();
   private final FrontendSettings settings;
   private final ClientTransport transport;
-  private final Consumer<String> warnings;
+
   private final ConnectionTable connections;
   private final ControlPublisher control;
   private final ConnectionLimiter limiter;
@@ -56,7 +56,6 @@ public final class ClientFrontend implements AutoCloseable {
       final Consumer<String> warnings) {
     this.settings = settings;
     this.transport = transport;
-    this.warnings = warnings;
     connections = new ConnectionTable(settings, clock);
     control = new ControlPublisher(settings, connections, counts);
     limiter = new ConnectionLimiter(settings, connections, control, counts, warnings);
@@ -93,7 +92,7 @@ public final class ClientFrontend implements AutoCloseable {
             queries,
             clock,
             counts,
-            warnings);
+            applier.gate());
   }
 
   /** Returns the sink for the replies to commands. */
@@ -215,6 +214,23 @@ public final class ClientFrontend implements AutoCloseable {
       work += expiry.doWork(nowNs);
     }
     return work;
+  }
+
+  /**
+   * Tells all clients that the node is alive although a callback holds up its duty cycle. This also
+   * writes the replies that precede the callback. It changes the state of no connection.
+   */
+  public void keepAlive(final long nowNs) {
+    for (int i = 0; i < connections.all().size(); i++) {
+      final ClientConnection connection = connections.all().get(i);
+      if (connection.isAuthenticated() && !connection.replies.isBlocked()) {
+        connection.isKeepAliveAckDue = true;
+        control.sendDue(connection);
+      }
+      if (!connection.replies.hasEnded()) {
+        connection.replies.flush(nowNs);
+      }
+    }
   }
 
   /**

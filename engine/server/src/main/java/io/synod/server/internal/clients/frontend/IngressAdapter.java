@@ -11,10 +11,10 @@ import io.synod.codec.client.RejectCode;
 import io.synod.codec.frame.ClientFrame;
 import io.synod.net.protocol.ClientName;
 import io.synod.net.protocol.FrameChannel;
+import io.synod.server.internal.replica.rsm.CallbackGate;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.CommandRun;
 import io.synod.server.internal.replica.rsm.QueryApplier;
-import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -71,7 +71,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       final QueryApplier queryApplier,
       final NanoClock clock,
       final FrontendCounts counts,
-      final Consumer<String> warnings) {
+      final CallbackGate gate) {
     this.connections = connections;
     this.limiter = limiter;
     this.admission = admission;
@@ -80,7 +80,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     this.queryApplier = queryApplier;
     this.clock = clock;
     this.counts = counts;
-    authoriser = new RequestAuthoriser(settings.authoriser(), proposer, counts, warnings);
+    authoriser = new RequestAuthoriser(settings.authoriser(), proposer, counts, gate);
     commandCapacity = settings.maxCommandLength();
     maxCommandLength = commandCapacity;
   }
@@ -151,7 +151,8 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean isThrottled() {
-    return connection.quota.isThrottled(clock.nanoTime());
+    return connection.quota.isThrottled(clock.nanoTime())
+        || connection.isPenalised(clock.nanoTime());
   }
 
   private boolean onAuthenticate(final DirectBuffer buffer, final int offset) {

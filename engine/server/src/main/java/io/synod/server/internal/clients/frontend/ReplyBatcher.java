@@ -8,6 +8,7 @@ import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -79,6 +80,19 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
       final int offset,
       final int length) {
     reply(ReplyKind.REJECTED_COMMAND, sessionId, sequence, instance, buffer, offset, length);
+  }
+
+  @Override
+  public void onCommandFailed(
+      final long sessionId, final long sequence, final long instance, final String exception) {
+    final ClientConnection connection = connections.findAdmitted(sessionId);
+    if (connection != null) {
+      connection.onCommandFailed(clock.nanoTime());
+      final DirectBuffer name =
+          new UnsafeBuffer(
+              ControlPublisher.sanitise(exception).getBytes(StandardCharsets.US_ASCII));
+      reply(ReplyKind.FAILED_COMMAND, sessionId, sequence, instance, name, 0, name.capacity());
+    }
   }
 
   @Override

@@ -2,9 +2,11 @@ package io.synod.server.internal.clients.frontend;
 
 import io.synod.api.Authoriser;
 import io.synod.codec.client.RejectCode;
+import io.synod.server.internal.replica.rsm.Callback;
+import io.synod.server.internal.replica.rsm.CallbackGate;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.CommandRun;
-import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
 
 /**
  * Asks the application's {@link Authoriser}, if there is one, about each command and query. It also
@@ -14,8 +16,8 @@ final class RequestAuthoriser {
   private final Authoriser authoriser;
   private final CommandProposer proposer;
   private final FrontendCounts counts;
-  private final Consumer<String> warnings;
-  private boolean isFailureLogged;
+  private final CallbackGate gate;
+
   private int maxCommandLength = Integer.MAX_VALUE;
 
   /** Creates an instance. If {@code authoriser} is null, every request is allowed. */
@@ -23,11 +25,11 @@ final class RequestAuthoriser {
       final Authoriser authoriser,
       final CommandProposer proposer,
       final FrontendCounts counts,
-      final Consumer<String> warnings) {
+      final CallbackGate gate) {
     this.authoriser = authoriser;
     this.proposer = proposer;
     this.counts = counts;
-    this.warnings = warnings;
+    this.gate = gate;
   }
 
   /**
@@ -90,16 +92,15 @@ final class RequestAuthoriser {
 
   private String check(
       final Authoriser.Operation operation, final String principal, final CommandRun run) {
+    final DirectBuffer request = gate.input(run.buffer(), run.commandOffset(), run.length());
+    gate.enter(Callback.AUTHORISER, principal);
     try {
-      return authoriser.rejectionReason(
-          operation, principal, run.buffer(), run.commandOffset(), run.length());
-    } catch (final RuntimeException e) {
-      if (!isFailureLogged) {
-        isFailureLogged = true;
-        warnings.accept(
-            "the authoriser threw " + e + ": the request is rejected; this is logged once");
-      }
+      return authoriser.rejectionReason(operation, principal, request, 0, run.length());
+    } catch (final Exception | OutOfMemoryError | StackOverflowError e) {
+      gate.onFailure("operation=" + operation + " bytes=" + run.length(), e);
       return "the node's authoriser threw " + e.getClass().getName();
+    } finally {
+      gate.exit();
     }
   }
 }

@@ -200,6 +200,12 @@ public final class NodeSettings {
               + " election. The leader sends a heartbeat every 25 ms (50 ms with profile=small), and"
               + " at least four in this time.");
 
+  public static final Setting<Long> CALLBACK_TIMEOUT_MS =
+      add(
+          number("callback.timeout.ms", "milliseconds", 5_000L, 10, HOUR_MS),
+          "For how long one command, timer or query may run without causing an election. After"
+              + " that, the node counts as hung: it falls silent and logs its stack trace.");
+
   public static final Setting<Boolean> CRASH_HINTS =
       add(
           flag("crash.hints", true),
@@ -343,13 +349,13 @@ public final class NodeSettings {
           number("archive.max.lag.ms", "milliseconds", 60_000L, 0, 366L * 24 * 3600 * 1000),
           "The node warns if a value stays unarchived for longer than this. It does so after an"
               + " archiver has reported once. With 0, it forgets the archiver at each start and never warns about the lag.");
-  public static final Setting<Long> STATE_HASH_INTERVAL =
+
+  public static final Setting<Long> STATE_HASH_INTERVAL_MS =
       add(
-          number("state.hash.interval", "instances", 65_536L, 0, Long.MAX_VALUE),
-          "The interval at which the nodes compare their state hashes, or 0 for never. They"
-              + " also compare after a node starts or installs a snapshot. A node that has"
-              + " diverged stops. Use the same value on every node. A rolling restart changes it"
-              + " safely; meanwhile the nodes compare only at common multiples.");
+          number("state.hash.interval.ms", "milliseconds", 1_000L, 0, HOUR_MS),
+          "The interval at which the nodes compare the running hashes of their states, or 0 for"
+              + " never. A node that has diverged stops. Use the same value on every node. A rolling"
+              + " restart changes it safely; meanwhile the nodes compare only at common multiples.");
 
   public static final Setting<Long> DETERMINISM_CHECK_INTERVAL =
       add(

@@ -294,7 +294,7 @@ public class InProcessCluster implements AutoCloseable {
   /** Asks nodes for the hashes of their current states. */
   public Map<Integer, StateHash> stateHashes(final List<Integer> ids) {
     final Map<Integer, CompletableFuture<StateHash>> requests = new HashMap<>();
-    ids.forEach(id -> requests.put(id, nodes.get(id).stateHash()));
+    ids.forEach(id -> requests.put(id, nodes.get(id).fullStateHash()));
     final Map<Integer, StateHash> hashes = new TreeMap<>();
     requests.forEach((id, request) -> hashes.put(id, awaitResult("a state hash", request)));
     return hashes;

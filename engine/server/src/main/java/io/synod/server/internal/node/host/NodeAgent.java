@@ -31,6 +31,7 @@ import io.synod.server.internal.peers.transport.AeronRuntime;
 import io.synod.server.internal.peers.transport.MemberAccess;
 import io.synod.server.internal.peers.transport.PeerTransport;
 import io.synod.server.internal.peers.transport.TransportSettings;
+import io.synod.server.internal.replica.group.CallbackWatchdog;
 import io.synod.server.internal.replica.group.DivergenceException;
 import io.synod.server.internal.replica.group.Environment;
 import io.synod.server.internal.replica.group.Interceptor;
@@ -61,6 +62,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -103,6 +105,9 @@ public final class NodeAgent implements Agent {
   /** Null if the node runs on the caller's thread. */
   private IdleStrategy ownIdle;
 
+  /** The thread that last ran the duty cycle. */
+  private Thread thread;
+
   private Configuration effective;
   private Configuration latest;
   private boolean isStarted;
@@ -115,6 +120,7 @@ public final class NodeAgent implements Agent {
   private long busyNs;
   private volatile long progressNs;
   private volatile boolean hasDiverged;
+  private volatile Throwable watchFailure;
 
   /**
    * Creates an agent that opens nothing before {@link #onStart}.
@@ -152,6 +158,7 @@ public final class NodeAgent implements Agent {
   @Override
   public void onStart() {
     try {
+      thread = Thread.currentThread();
       final long startNs = System.nanoTime();
       safetyStop.check();
       journal = journals.apply(PackageSettings.journal(config), this::onRecovering);
@@ -185,10 +192,10 @@ public final class NodeAgent implements Agent {
       journal.prepareSeal();
       startStorageCheck();
       registerMetrics();
-      latency.start(group.replica().status(), journal, group::isSnapshotInProgress);
       nowNs = System.nanoTime();
       slowWorkNs = nowNs;
       progressNs = nowNs;
+      latency.start(group.replica().status(), journal, group::isSnapshotInProgress, new Watch());
       logRecovery(startNs);
       metrics.publish();
       listener.serve(Service.SESSION, tcpClients::add);
@@ -360,6 +367,10 @@ public final class NodeAgent implements Agent {
   }
 
   private void doSlowWork() {
+    if (watchFailure != null) {
+      LangUtil.rethrowUnchecked(watchFailure);
+    }
+    thread = Thread.currentThread();
     checkStall();
     group.doSlowWork(nowNs);
     group.health().onStorageFault(storage.fault());
@@ -566,6 +577,30 @@ public final class NodeAgent implements Agent {
     metrics.register(Metric.DISK_FREE_BYTES, journal::freeBytes);
     if (config.self().member().isLearner()) {
       applicationMetrics.registerWith(metrics);
+    }
+  }
+
+  /** Runs the watchdog on another thread. If that fails, the node stops after the callback. */
+  private final class Watch implements Runnable, CallbackWatchdog.Host {
+    @Override
+    public void run() {
+      try {
+        if (watchFailure == null) {
+          group.watchdog().check(System.nanoTime(), stalledNs(), this);
+        }
+      } catch (final RuntimeException | Error e) {
+        watchFailure = e;
+      }
+    }
+
+    @Override
+    public void serveTransport(final long nowNs) {
+      runtime.doWork(nowNs, peers.takeUnflushed());
+    }
+
+    @Override
+    public StackTraceElement[] stackTrace() {
+      return thread.getStackTrace();
     }
   }
 

@@ -58,10 +58,13 @@ final class NodeLatency implements AutoCloseable {
           case SLEEP -> SLEEP_GAP_NS;
         };
     // Each wake-up costs CPU time, and a node that sleeps does not notice short pauses.
-    hiccupSleepNs =
+    final long usualSleepNs =
         config.idleStrategy() == IdleStrategyType.SLEEP
             ? 10 * HiccupMeter.SLEEP_NS
             : HiccupMeter.SLEEP_NS;
+    // The same thread sends the heartbeats during a slow callback.
+    hiccupSleepNs =
+        Math.min(usualSleepNs, TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()) / 4);
     latencyEvents = new LatencyEventRing(nodeId, logger);
     times =
         new CommitTimes(
@@ -79,13 +82,14 @@ final class NodeLatency implements AutoCloseable {
   void start(
       final ReplicaStatus replica,
       final Journal journal,
-      final BooleanSupplier isSnapshotInProgress) {
+      final BooleanSupplier isSnapshotInProgress,
+      final Runnable watch) {
     this.replica = replica;
     this.journal = journal;
     this.isSnapshotInProgress = isSnapshotInProgress;
     segments = journal.begunSegments();
     leaderlessNs = System.nanoTime();
-    hiccups = new HiccupMeter(nodeId, hiccupSleepNs, times.histograms(), latencyEvents);
+    hiccups = new HiccupMeter(nodeId, hiccupSleepNs, times.histograms(), latencyEvents, watch);
   }
 
   /** Records a gap if the previous duty cycle started too long before this one. */

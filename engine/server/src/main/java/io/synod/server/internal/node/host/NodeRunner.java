@@ -453,6 +453,10 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return unlessEnded(agent.group().stateHash());
   }
 
+  public CompletableFuture<StateHash> fullStateHash() {
+    return unlessEnded(agent.group().fullStateHash());
+  }
+
   @Override
   public CompletableFuture<Long> takeSnapshot() {
     return unlessEnded(agent.group().takeSnapshot());

@@ -120,7 +120,8 @@ public final class PackageSettings {
         config::located,
         config.preferredLeaders(),
         TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.MAX_CLOCK_SKEW_MS)),
-        config.get(NodeSettings.STATE_HASH_INTERVAL),
+        TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.STATE_HASH_INTERVAL_MS)),
+        TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.CALLBACK_TIMEOUT_MS)),
         config.applicationName());
   }
 

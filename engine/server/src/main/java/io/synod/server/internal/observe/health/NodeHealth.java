@@ -38,6 +38,7 @@ public final class NodeHealth {
   private long snapshotStalledNs;
   private boolean isRecovering;
   private boolean isCorrupt;
+  private boolean isUnloadable;
   private boolean hasCapacity = true;
 
   /**
@@ -94,12 +95,18 @@ public final class NodeHealth {
     }
   }
 
+  /** Sets whether the state machine has failed to load its own snapshot. */
+  public void isUnloadable(final boolean value) {
+    isUnloadable = value;
+  }
+
   /** Returns what the node tells the members that probe it. */
   public Fitness fitness() {
     if (!replica.hasCapacity()
         || !outOfSpaceReason.isEmpty()
         || !readiness.storageFault().isEmpty()
         || isCorrupt
+        || isUnloadable
         || isSnapshotStuck()) {
       return Fitness.FAULTY;
     }
@@ -242,6 +249,9 @@ public final class NodeHealth {
       }
       if (!readiness.storageFault().isEmpty()) {
         return Readiness.State.STORAGE_FAULT;
+      }
+      if (isUnloadable) {
+        return Readiness.State.UNLOADABLE;
       }
       if (isLoading.getAsBoolean()) {
         return Readiness.State.LOADING;

@@ -130,7 +130,8 @@ public final class PeerContact {
     return count;
   }
 
-  boolean isDown(final int id) {
+  /** Returns true if a tracked peer has been silent for the timeout. */
+  public boolean isDown(final int id) {
     final Peer peer = find(id);
     return peer != null && peer.isDown;
   }

@@ -42,6 +42,7 @@ public final class Readiness {
     FOREIGN_DISK("does not vote, because the cluster knows it with another data directory"),
     OUT_OF_SPACE("cannot extend its journal: its warnings say why"),
     STORAGE_FAULT("cannot use its storage"),
+    UNLOADABLE("only votes, because it could not load its own snapshot: its log says why"),
     LOADING("is loading a snapshot"),
     SNAPSHOT_STUCK(
         "is saving a snapshot that makes no progress: take a thread dump to see where it is blocked"),

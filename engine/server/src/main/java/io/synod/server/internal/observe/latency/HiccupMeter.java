@@ -18,7 +18,7 @@ import javax.management.openmbean.CompositeData;
  * Detects pauses of the host or the JVM independently of the node's work, as jHiccup does. A thread
  * sleeps repeatedly for a short time and records how late it wakes. Garbage collection pauses are
  * also taken from the JVM's notifications. The same thread ends each interval of the {@link
- * StageHistograms}.
+ * StageHistograms}, and watches the node's thread.
  */
 public final class HiccupMeter implements AutoCloseable {
   /**
@@ -33,19 +33,22 @@ public final class HiccupMeter implements AutoCloseable {
   private final long sleepNs;
   private final StageHistograms histograms;
   private final LatencyEventRing latencyEvents;
+  private final Runnable watch;
   private final ThreadWorker worker;
   private final NotificationListener collections = (notification, none) -> onGc(notification);
   private volatile boolean isRunning = true;
 
   /**
    * Starts the measuring thread, which is named after the node and adds pauses to {@code
-   * latencyEvents}.
+   * latencyEvents}. It runs {@code watch} after each sleep.
    */
   public HiccupMeter(
       final int nodeId,
       final long sleepNs,
       final StageHistograms histograms,
-      final LatencyEventRing latencyEvents) {
+      final LatencyEventRing latencyEvents,
+      final Runnable watch) {
+    this.watch = watch;
     this.sleepNs = sleepNs;
     this.histograms = histograms;
     this.latencyEvents = latencyEvents;
@@ -72,6 +75,7 @@ public final class HiccupMeter implements AutoCloseable {
       final long startNs = System.nanoTime();
       LockSupport.parkNanos(this, sleepNs);
       final long lateNs = System.nanoTime() - startNs - sleepNs;
+      watch.run();
       // Correct for coordinated omission: a wake-up that was due during a long pause would have
       // waited for the rest of it.
       histograms.recordPause(lateNs, sleepNs);

@@ -183,6 +183,11 @@ public enum Metric {
       "Chosen commands that were skipped for a reason other than deduplication.",
       "reason",
       "sequence_gap session_ended stale_connection"),
+  CALLBACK_FAILURES(
+      COUNTER,
+      "Callbacks that threw, including those that were replayed.",
+      "callback",
+      "command timer session activation query authoriser"),
   QUERIES_ANSWERED(COUNTER, "Queries that this node answered."),
   LEASE_QUERIES_ANSWERED(
       COUNTER, "Queries answered under a leader lease, without a round of messages."),
@@ -224,6 +229,10 @@ public enum Metric {
   SNAPSHOTS_FETCHED(COUNTER, "Snapshots that this node has fetched from other nodes."),
   SNAPSHOTS_INSTALLED(COUNTER, "Snapshots that replaced a part of the log which this node lacked."),
   SNAPSHOTS_FAILED(COUNTER, "Attempts to write or fetch a snapshot that failed."),
+  SNAPSHOT_LOADED_INSTANCE(
+      GAUGE, "Newest snapshot that any node is known to have loaded. The log after it is kept."),
+  SNAPSHOT_UNLOADABLE(
+      GAUGE, "1 if the state machine could not load its own snapshot, so it applies nothing."),
   SNAPSHOT_FETCH_BYTES(GAUGE, "Received part of the snapshot that is being fetched."),
   SNAPSHOT_SAVE_MAX_NANOSECONDS(
       GAUGE, "Longest time that the state machine took to save a snapshot."),

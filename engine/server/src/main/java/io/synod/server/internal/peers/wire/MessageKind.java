@@ -24,8 +24,8 @@ import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
+import io.synod.codec.peer.SnapshotLoadedDecoder;
 import io.synod.codec.peer.StateHashDecoder;
-import io.synod.codec.peer.StateHashRequestDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
 import io.synod.paxos.VoteRanges;
 
@@ -74,9 +74,8 @@ public enum MessageKind {
   CLOCK_PROBE(ClockProbeDecoder.TEMPLATE_ID, ClockProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The hash of a node's state. */
   STATE_HASH(StateHashDecoder.TEMPLATE_ID, StateHashDecoder.BLOCK_LENGTH, Tail.NONE),
-  /** Asks for the hash of a node's state. */
-  STATE_HASH_REQUEST(
-      StateHashRequestDecoder.TEMPLATE_ID, StateHashRequestDecoder.BLOCK_LENGTH, Tail.NONE),
+  /** Reports that a snapshot has proved loadable. */
+  SNAPSHOT_LOADED(SnapshotLoadedDecoder.TEMPLATE_ID, SnapshotLoadedDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Asks for a node's progress and capabilities. */
   MEMBER_PROBE(MemberProbeDecoder.TEMPLATE_ID, MemberProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Answers a member probe. */

@@ -30,8 +30,8 @@ import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
 import io.synod.codec.peer.SenderDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
+import io.synod.codec.peer.SnapshotLoadedDecoder;
 import io.synod.codec.peer.StateHashDecoder;
-import io.synod.codec.peer.StateHashRequestDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
 import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Ballot;
@@ -110,7 +110,7 @@ public final class PeerDecoder {
   private final FetchSnapshotDecoder fetchSnapshot = new FetchSnapshotDecoder();
   private final SnapshotChunkDecoder snapshotChunk = new SnapshotChunkDecoder();
   private final StateHashDecoder stateHash = new StateHashDecoder();
-  private final StateHashRequestDecoder stateHashRequest = new StateHashRequestDecoder();
+  private final SnapshotLoadedDecoder snapshotLoaded = new SnapshotLoadedDecoder();
   private final ClockProbeDecoder clockProbe = new ClockProbeDecoder();
   private final HelloDecoder hello = new HelloDecoder();
   private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
@@ -331,7 +331,7 @@ public final class PeerDecoder {
       case MEMBER_PROBE -> onMemberProbe(from, buffer, body);
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
-      case STATE_HASH_REQUEST -> onStateHashRequest(from, buffer, body);
+      case SNAPSHOT_LOADED -> onSnapshotLoaded(from, buffer, body);
 
       case LATEST_CONFIGURATION -> onLatestConfiguration(from, buffer, body);
       // An equal fingerprint implies an equal application name.
@@ -623,16 +623,21 @@ public final class PeerDecoder {
     if (!isInstance(stateHash.instance()) || stateHash.hashVersion() < 1) {
       return false;
     }
-    stateHashes.onStateHash(from, stateHash.instance(), stateHash.hash(), stateHash.hashVersion());
+    stateHashes.onStateHash(
+        from,
+        stateHash.instance(),
+        stateHash.systemHash(),
+        stateHash.machineHash(),
+        stateHash.hashVersion());
     return true;
   }
 
-  private boolean onStateHashRequest(final int from, final DirectBuffer buffer, final int body) {
-    stateHashRequest.wrap(buffer, body, blockLength, version);
-    if (!isInstance(stateHashRequest.instance())) {
+  private boolean onSnapshotLoaded(final int from, final DirectBuffer buffer, final int body) {
+    snapshotLoaded.wrap(buffer, body, blockLength, version);
+    if (!isInstance(snapshotLoaded.instance())) {
       return false;
     }
-    stateHashes.onStateHashRequest(from, stateHashRequest.instance());
+    snapshots.onSnapshotLoaded(from, snapshotLoaded.instance());
     return true;
   }
 

@@ -30,8 +30,8 @@ import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
 import io.synod.codec.peer.SenderEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
+import io.synod.codec.peer.SnapshotLoadedEncoder;
 import io.synod.codec.peer.StateHashEncoder;
-import io.synod.codec.peer.StateHashRequestEncoder;
 import io.synod.codec.peer.VotedValueEncoder;
 import io.synod.paxos.ClockSender;
 import io.synod.paxos.Configuration;
@@ -73,7 +73,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   private final FetchSnapshotEncoder fetchSnapshot = new FetchSnapshotEncoder();
   private final SnapshotChunkEncoder snapshotChunk = new SnapshotChunkEncoder();
   private final StateHashEncoder stateHash = new StateHashEncoder();
-  private final StateHashRequestEncoder stateHashRequest = new StateHashRequestEncoder();
+  private final SnapshotLoadedEncoder snapshotLoaded = new SnapshotLoadedEncoder();
   private final ClockProbeEncoder clockProbe = new ClockProbeEncoder();
   private final HelloEncoder hello = new HelloEncoder();
   private final LatestConfigurationEncoder latestConfiguration = new LatestConfigurationEncoder();
@@ -406,24 +406,29 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
 
   @Override
   public boolean stateHash(
-      final int to, final long instance, final long hash, final int hashVersion) {
+      final int to,
+      final long instance,
+      final long systemHash,
+      final long machineHash,
+      final int hashVersion) {
     if (!claim(to, MessageKind.STATE_HASH)) {
       return false;
     }
     stateHash
         .wrapAndApplyHeader(buffer, offset, header)
         .instance(instance)
-        .hash(hash)
+        .systemHash(systemHash)
+        .machineHash(machineHash)
         .hashVersion(hashVersion);
     return commit();
   }
 
   @Override
-  public boolean stateHashRequest(final int to, final long instance) {
-    if (!claim(to, MessageKind.STATE_HASH_REQUEST)) {
+  public boolean snapshotLoaded(final int to, final long instance) {
+    if (!claim(to, MessageKind.SNAPSHOT_LOADED)) {
       return false;
     }
-    stateHashRequest.wrapAndApplyHeader(buffer, offset, header).instance(instance);
+    snapshotLoaded.wrapAndApplyHeader(buffer, offset, header).instance(instance);
     return commit();
   }
 

@@ -28,5 +28,6 @@ public record GroupConfig(
     UnaryOperator<Member> locator,
     List<Integer> preferredLeaders,
     long maxClockSkewNs,
-    long stateHashInterval,
+    long stateHashIntervalNs,
+    long callbackTimeoutNs,
     String application) {}

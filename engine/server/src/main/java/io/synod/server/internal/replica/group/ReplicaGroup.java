@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * One Paxos group on one node: the replica, the state machine and everything between them and the
@@ -63,10 +64,14 @@ public final class ReplicaGroup implements AutoCloseable {
   /** The interval between two calls of {@link #doSlowWork}. */
   public static final long SLOW_WORK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  /** A duty cycle starts to apply no further instance after this time. */
+  private static final long APPLY_SLICE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
   private static final long STATE_HASH_RESEND_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long STATE_HASH_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
 
   private final AdminCommandQueue<StateHash> stateHashRequests = new AdminCommandQueue<>();
+  private final AdminCommandQueue<StateHash> fullHashRequests = new AdminCommandQueue<>();
   private final AdminCommandQueue<Long> snapshotRequests = new AdminCommandQueue<>();
   private final GroupConfig config;
   private final int nodeId;
@@ -103,6 +108,9 @@ public final class ReplicaGroup implements AutoCloseable {
   private final CapabilityCheck capabilityCheck;
   private final ReplicaMetrics replicaMetrics;
   private final PeerMetrics peerMetrics;
+  private final CallbackWatchdog watchdog;
+  private final NanoClock clock;
+  private long applyStartNs;
   private long peerDivergedInstance;
 
   /**
@@ -120,6 +128,7 @@ public final class ReplicaGroup implements AutoCloseable {
     metrics = env.metrics();
     tracer = env.tracer();
     logger = env.logger();
+    clock = env.clock();
 
     final Configuration members = config.replica().configuration();
     final Interceptor interceptor = env.interceptor();
@@ -133,6 +142,8 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, logger::onWarning);
     applier = createApplier(stateMachine, env);
     applier.warnings(logger::onWarning);
+    applier.gate().failureListener(new CallbackFailures(clock, logger, metrics));
+    watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
 
     clusterClock =
@@ -235,12 +246,10 @@ public final class ReplicaGroup implements AutoCloseable {
     replica.reachesQuorum(peerClocks.reachesQuorum());
     crashes.doSlowWork(nowNs);
     roles.update();
+    health.isUnloadable(snapshots.isUnloadable());
     health.update(nowNs);
-    if (!snapshots.isSnapshotInProgress()) {
-      // Both steps need the state machine: a divergence is followed by saving it as evidence.
-      answerStateHash();
-      compareStates(nowNs);
-    }
+    compareStates(nowNs);
+    answerStateHashes();
     archive.doSlowWork(replica.status().chosenThrough());
     snapshots.retainAfter(logReaders.neededAfter(archive.archivedThrough()));
     snapshots.doSlowWork(nowNs);
@@ -259,9 +268,21 @@ public final class ReplicaGroup implements AutoCloseable {
     return snapshotRequests.submit();
   }
 
-  /** Requests the hash of the replicated state. Any thread may call this. */
+  /** Requests the running hash of the replicated state. Any thread may call this. */
   public CompletableFuture<StateHash> stateHash() {
     return stateHashRequests.submit();
+  }
+
+  /**
+   * Requests a hash of the whole state, during which nothing is applied. Any thread may call this.
+   */
+  public CompletableFuture<StateHash> fullStateHash() {
+    return fullHashRequests.submit();
+  }
+
+  /** The watchdog, which the host must run on another thread. */
+  public CallbackWatchdog watchdog() {
+    return watchdog;
   }
 
   /**
@@ -359,10 +380,7 @@ public final class ReplicaGroup implements AutoCloseable {
   /** Fails the pending requests and stops the workers. The host closes the {@link #frontend}. */
   @Override
   public void close() {
-    final CompletableFuture<StateHash> request = stateHashRequests.poll();
-    if (request != null) {
-      request.completeExceptionally(new IllegalStateException("the node is closed"));
-    }
+    refuseStateHashes("is closed");
     CloseHelper.closeAll(transfer::close, changes::close, snapshots);
   }
 
@@ -411,34 +429,59 @@ public final class ReplicaGroup implements AutoCloseable {
     return queries.doWork();
   }
 
+  /** A comparison needs the state machine, because a divergence is followed by saving evidence. */
   private void compareStates(final long nowNs) {
-    hashIfDue(replica.status().appliedThrough());
-    final boolean hasLeader = replica.status().leaderId() != Replica.NO_LEADER;
-    divergence.requestComparison(hasLeader ? replica.status().knownChosen() : 0, nowNs);
-    divergence.doWork(nowNs);
-  }
-
-  private void hashIfDue(final long instance) {
-    if (divergence.isDue(instance)) {
-      divergence.record(instance, applier.stateHash(), applier.configuration());
+    if (!snapshots.isSnapshotInProgress()) {
+      if (divergence.isIdleAt(replica.status().appliedThrough(), nowNs)) {
+        recordHashes(replica.status().appliedThrough(), false);
+      }
+      divergence.doWork(nowNs);
+    } else if (!snapshots.isUnloadable()) {
+      divergence.sendHashes(nowNs);
     }
   }
 
-  private void answerStateHash() {
-    final CompletableFuture<StateHash> request = stateHashRequests.poll();
-    if (request == null) {
-      return;
+  private void recordHashes(final long instance, final boolean isPeriodic) {
+    divergence.record(
+        instance,
+        applier.systemState().hash(),
+        applier.machineHash(),
+        applier.configuration(),
+        isPeriodic);
+  }
+
+  private void answerStateHashes() {
+    if (!isLearner) {
+      refuseStateHashes("is a witness and has no state machine");
+    } else if (snapshots.isUnloadable()) {
+      refuseStateHashes("has no state, because it could not load its own snapshot");
+    } else if (!snapshots.isSnapshotInProgress()) {
+      final CompletableFuture<StateHash> running = stateHashRequests.poll();
+      if (running != null) {
+        metrics.publish();
+        running.complete(
+            new StateHash(
+                replica.status().appliedThrough(),
+                applier.stateHash(),
+                applier.supportedVersions().max()));
+      }
+      final CompletableFuture<StateHash> full =
+          replica.status().isRecoveringLeader() ? null : fullHashRequests.poll();
+      if (full != null) {
+        metrics.publish();
+        snapshots.hashFully(full);
+      }
     }
-    metrics.publish();
-    if (isLearner) {
-      request.complete(
-          new StateHash(
-              replica.status().appliedThrough(),
-              applier.stateHash(),
-              applier.supportedVersions().max()));
-    } else {
-      request.completeExceptionally(
-          new IllegalStateException("node " + nodeId + " is a witness and has no state machine"));
+  }
+
+  private void refuseStateHashes(final String reason) {
+    refuse(stateHashRequests.poll(), reason);
+    refuse(fullHashRequests.poll(), reason);
+  }
+
+  private void refuse(final CompletableFuture<StateHash> request, final String reason) {
+    if (request != null) {
+      request.completeExceptionally(new IllegalStateException("node " + nodeId + " " + reason));
     }
   }
 
@@ -450,13 +493,17 @@ public final class ReplicaGroup implements AutoCloseable {
         stateMachine,
         applier,
         replica,
-        store::maxBytes,
-        store::outOfSpaceReason,
-        store::truncate,
+        store,
+        this::needsSubstitute,
         encoder,
         env.workers(),
         snapshotRequests::poll,
         logger);
+  }
+
+  /** A peer may have diverged because of a faulty load, which must not be repeated on this node. */
+  private boolean needsSubstitute(final int peerId) {
+    return peerDivergedInstance == 0 && health.contact().isDown(peerId);
   }
 
   private CommandApplier createApplier(final StateMachine stateMachine, final Environment env) {
@@ -544,12 +591,12 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private DivergenceDetector createDivergenceDetector(
       final Configuration members, final PeerEncoder encoder, final Listener listener) {
-    final long interval = isLearner ? config.stateHashInterval() : 0;
+    final long intervalNs = isLearner ? config.stateHashIntervalNs() : 0;
     return new DivergenceDetector(
         members,
         nodeId,
         applier.supportedVersions().max(),
-        interval,
+        intervalNs,
         STATE_HASH_RESEND_NS,
         STATE_HASH_GRACE_NS,
         encoder,
@@ -596,10 +643,21 @@ public final class ReplicaGroup implements AutoCloseable {
       // Proposals and votes must not wait for the state machine.
       peers.flush();
       tracer.onApplying(instance);
+      final long fromClusterNs = applier.clusterTimeNs();
       applier.apply(instance, value.buffer(), value.offset(), value.length());
       tracer.onApplied();
-      hashIfDue(instance);
+      if (divergence.isDue(fromClusterNs, applier.clusterTimeNs())) {
+        recordHashes(instance, true);
+      }
       snapshots.onApplied(instance, value.length());
+    }
+
+    /** The slice starts after the first instance, so that the usual cycle reads no clock. */
+    @Override
+    public boolean hasTimeAfter(final int delivered) {
+      final long nowNs = clock.nanoTime();
+      applyStartNs = delivered == 1 ? nowNs : applyStartNs;
+      return nowNs - applyStartNs < APPLY_SLICE_NS;
     }
 
     @Override

@@ -140,7 +140,7 @@ public final class ClientSession {
     hash = Hash.add(hash, principal.hashCode());
     hash = Hash.add(Hash.add(Hash.add(hash, epoch), confirmedThrough()), appliedThrough());
     hash = Hash.add(hash, evictedThrough());
-    return Hash.mix(Hash.add(Hash.add(hash, pushOffset), replies.hash()));
+    return Hash.mix(Hash.add(Hash.add(hash, pushOffset), replies.bytes()));
   }
 
   /** Returns true if the session has been inactive for its timeout at the given cluster time. */

@@ -5,6 +5,7 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.codec.log.EntryKind;
+import io.synod.codec.snapshot.Outcome;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,7 @@ public final class CommandApplier {
   private final SystemState systemState = new SystemState();
   private final SessionTable sessions = systemState.sessions();
   private final StateMachineInvoker invoker;
+  private final CallbackGate gate = new CallbackGate();
   private final BatchReader reader = new BatchReader();
   private final EntryHandler entries = new Entries();
   private final SupportedVersions versions;
@@ -92,9 +94,15 @@ public final class CommandApplier {
     this.stateMachine = stateMachine;
     this.replies = replies;
     invoker =
-        new StateMachineInvoker(stateMachine, replies, pushes, events, systemState, maxReplyLength);
+        new StateMachineInvoker(
+            stateMachine, replies, pushes, events, systemState, gate, maxReplyLength);
     versions = SupportedVersions.of(stateMachine);
     restore(UNCONFIGURED);
+  }
+
+  /** Returns the gate through which all callbacks of this state machine pass. */
+  public CallbackGate gate() {
+    return gate;
   }
 
   /** Sets the listener for session events. By default they are ignored. */
@@ -115,7 +123,7 @@ public final class CommandApplier {
    * @throws MalformedBatchException if the value is neither a valid batch nor a valid change.
    * @throws UnsupportedVersionException if the state machine does not support the active version or
    *     the one that the value activates. The state is then unchanged.
-   * @throws StateMachineException if the state machine throws.
+   * @throws StateMachineException if the state machine throws and the node must stop.
    */
   public void apply(
       final long instance, final DirectBuffer buffer, final int offset, final int length) {
@@ -197,7 +205,9 @@ public final class CommandApplier {
     }
     final SessionReplies.Reader reply = cached.read(sequence);
     final long instance = reply.instance();
-    if (reply.isRejection()) {
+    if (reply.outcome() == Outcome.FAILED) {
+      replies.onCommandFailed(sessionId, sequence, instance, "");
+    } else if (reply.outcome() == Outcome.REJECTED) {
       replies.onCommandRejected(sessionId, sequence, instance, reply.payload(), 0, reply.length());
     } else if (reply.length() > invoker.maxReplyLength()) {
       replies.onReplyTooLong(sessionId, sequence, invoker.maxReplyLength());
@@ -225,11 +235,32 @@ public final class CommandApplier {
   }
 
   /**
-   * Returns a hash of all replicated state: the state machine and the {@link SystemState}. The cost
-   * is that of hashing both.
+   * Returns the running hash of the replicated state, which combines the state machine's own hash
+   * with that of the {@link SystemState}.
    */
   public long stateHash() {
-    return stateHash(stateMachine.stateHash(), systemState.hash());
+    return stateHash(machineHash(), systemState.hash());
+  }
+
+  /** Returns the state machine's own hash. */
+  public long machineHash() {
+    gate.enter(Callback.STATE_HASH, "");
+    try {
+      return stateMachine.stateHash();
+    } finally {
+      gate.exit();
+    }
+  }
+
+  /**
+   * Returns a hash that also covers the state that has not affected any output. It costs one
+   * serialisation, and may run on any thread that owns the state machine.
+   *
+   * @param progress runs once for each KiB.
+   */
+  public long fullStateHash(final Runnable progress) {
+    return stateHash(
+        SnapshotHash.of(stateMachine, applicationVersion(), progress), systemState.hash());
   }
 
   /**
@@ -334,7 +365,7 @@ public final class CommandApplier {
         final int length) {
       final ClientSession session = sessionExpecting(batchTimeNs, sessionId, sequence);
       if (session != null) {
-        session.replies().add(instance, true, buffer, offset, length);
+        session.replies().add(instance, Outcome.REJECTED, buffer, offset, length);
         replies.onCommandRejected(sessionId, sequence, instance, buffer, offset, length);
         enforceReplyLimit();
       }

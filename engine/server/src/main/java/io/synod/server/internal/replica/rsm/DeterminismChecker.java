@@ -87,12 +87,11 @@ public final class DeterminismChecker implements StateMachine {
   @Override
   public void onQuery(
       final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
-    final long before = machine.stateHash();
-    machine.onQuery(context, buffer, offset, length);
-    if (machine.stateHash() != before) {
-      // A RuntimeException would only be reported to the query's client. An Error stops the node.
-      final String violation = "a query changed the state of this node; onQuery must only read";
-      throw new AssertionError(violation, new DeterminismException(violation));
+    final long before = SnapshotHash.of(machine, context.applicationVersion());
+    try {
+      machine.onQuery(context, buffer, offset, length);
+    } finally {
+      requireUnchanged(before, context.applicationVersion());
     }
   }
 
@@ -131,6 +130,11 @@ public final class DeterminismChecker implements StateMachine {
     return machine.stateHash();
   }
 
+  @Override
+  public boolean stopsOn(final Exception exception) {
+    return machine.stopsOn(exception);
+  }
+
   /** Passes the registry on, but keeps the second run of a call from counting again. */
   @Override
   public void registerMetrics(final MetricRegistry registry) {
@@ -151,6 +155,14 @@ public final class DeterminismChecker implements StateMachine {
         });
   }
 
+  private void requireUnchanged(final long hashBefore, final int version) {
+    if (SnapshotHash.of(machine, version) != hashBefore) {
+      // An exception would only be reported to the query's client. This Error stops the node.
+      final String violation = "a query changed the state of this node; onQuery must only read";
+      throw new AssertionError(violation, new DeterminismException(violation));
+    }
+  }
+
   private boolean isDue() {
     return ++callCount % interval == 0;
   }
@@ -161,11 +173,30 @@ public final class DeterminismChecker implements StateMachine {
 
   private void check(
       final EventContext context, final int versionBefore, final Consumer<RecordedCalls> call) {
+    final RecordedCalls first = new RecordedCalls(context);
+    try {
+      runTwice(context, versionBefore, call, first);
+    } catch (final DeterminismException e) {
+      throw e;
+    } catch (final RuntimeException e) {
+      // This must not count as a failure of the call, which the other nodes would not share.
+      final DeterminismException violation =
+          new DeterminismException("saving or loading the state threw " + e);
+      violation.initCause(e);
+      throw violation;
+    }
+    first.rethrowFailure();
+  }
+
+  private void runTwice(
+      final EventContext context,
+      final int versionBefore,
+      final Consumer<RecordedCalls> call,
+      final RecordedCalls first) {
     final int version = context.applicationVersion();
     final long hashBefore = machine.stateHash();
     final byte[] before = SnapshotBytes.save(machine, versionBefore);
-    final RecordedCalls first = new RecordedCalls(context);
-    call.accept(first);
+    first.run(call);
     final long hash = machine.stateHash();
     final byte[] after = SnapshotBytes.save(machine, version);
 
@@ -177,7 +208,7 @@ public final class DeterminismChecker implements StateMachine {
             + " loadSnapshot must cover every field");
     final RecordedCalls second = new RecordedCalls(context, first);
     isRepeating = true;
-    call.accept(second);
+    second.run(call);
     isRepeating = false;
     final String difference = first.difference(second);
     require(

@@ -202,14 +202,13 @@ public final class QueryApplier {
         send(clientId, number);
         return true;
       }
-      if (replica.status().isLeader()) {
+      // The read takes effect at this clock reading, which follows the query's arrival. The state
+      // cannot change during the query, so the lease may expire meanwhile.
+      if (replica.status().isReadByLease(clock.nanoTime())) {
+        answeredByLease++;
         execute(principal, buffer, offset, length);
-        // Read the clock after the state, because the thread may have been paused in between.
-        if (replica.status().isReadByLease(clock.nanoTime())) {
-          answeredByLease++;
-          send(clientId, number);
-          return true;
-        }
+        send(clientId, number);
+        return true;
       }
     }
     return enqueue(clientId, principal, number, kind, buffer, offset, length);

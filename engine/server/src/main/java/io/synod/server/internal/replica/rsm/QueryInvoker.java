@@ -7,9 +7,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Calls {@link StateMachine#onQuery} and holds the outcome until the next query, because the caller
- * may have to check its lease before it sends the result. {@link QueryApplier} decides when a query
- * may run. The test kit's harness uses this class directly.
+ * Calls {@link StateMachine#onQuery} and holds the outcome until the next query. {@link
+ * QueryApplier} decides when a query may run. The test kit's harness uses this class directly.
  */
 public final class QueryInvoker implements QueryContext {
   private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
@@ -32,7 +31,10 @@ public final class QueryInvoker implements QueryContext {
     this.maxReplyLength = maxReplyLength;
   }
 
-  /** Runs a query. An exception rejects it, because a client's query must not stop the node. */
+  /**
+   * Runs a query. An exception rejects it, because a client's query must not stop the node. So does
+   * a lack of heap or stack, which a false length can cause, because a query changes nothing.
+   */
   public void invoke(
       final String sender,
       final long appliedThrough,
@@ -45,15 +47,21 @@ public final class QueryInvoker implements QueryContext {
     isRejected = false;
     hasReplied = false;
     length = 0;
+    if (!applier.supportedVersions().contains(applier.applicationVersion())) {
+      // The node is blank, and has to load a snapshot of a later version first.
+      reject("this node has not caught up yet");
+      return;
+    }
+    final CallbackGate gate = applier.gate();
+    final DirectBuffer query = gate.input(buffer, offset, queryLength);
+    gate.enter(Callback.QUERY, sender);
     try {
-      if (!applier.supportedVersions().contains(applier.applicationVersion())) {
-        // The node is blank, and has to load a snapshot of a later version first.
-        reject("this node has not caught up yet");
-        return;
-      }
-      stateMachine.onQuery(this, buffer, offset, queryLength);
-    } catch (final RuntimeException e) {
-      reject(String.valueOf(e.getMessage()));
+      stateMachine.onQuery(this, query, 0, queryLength);
+    } catch (final Exception | OutOfMemoryError | StackOverflowError e) {
+      gate.onFailure("bytes=" + queryLength + " instance=" + instance, e);
+      reject(e.getMessage() == null ? e.getClass().getName() : e.getMessage());
+    } finally {
+      gate.exit();
     }
   }
 

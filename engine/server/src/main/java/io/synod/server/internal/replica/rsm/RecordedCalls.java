@@ -5,14 +5,18 @@ import io.synod.codec.frame.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 
 /**
  * Records the calls that a state machine makes on its context, so that the {@link
  * DeterminismChecker} can compare two runs. Only the calls of the first run take effect.
  */
 final class RecordedCalls extends ForwardingContext {
-  private record Call(String name, List<Long> numbers, byte[] bytes, boolean answer) {
+  private record Call(
+      String name, List<Long> numbers, byte[] bytes, boolean answer, RuntimeException thrown) {
     boolean isSame(final Call other) {
       return name.equals(other.name)
           && numbers.equals(other.numbers)
@@ -31,6 +35,7 @@ final class RecordedCalls extends ForwardingContext {
 
   private final RecordedCalls first;
   private final List<Call> calls = new ArrayList<>();
+  private Exception failure;
 
   /** Creates the recorder for the first run, which forwards every call. */
   RecordedCalls(final EventContext context) {
@@ -60,61 +65,102 @@ final class RecordedCalls extends ForwardingContext {
     return null;
   }
 
+  /** Runs a callback with this context. An exception counts as its last call. */
+  void run(final Consumer<RecordedCalls> callback) {
+    try {
+      callback.accept(this);
+    } catch (final Exception e) {
+      failure = e;
+      calls.add(new Call("throw " + e.getClass().getName(), List.of(), EMPTY, false, null));
+    }
+  }
+
+  void rethrowFailure() {
+    if (failure != null) {
+      LangUtil.rethrowUnchecked(failure);
+    }
+  }
+
   @Override
   public void reply(final DirectBuffer buffer, final int offset, final int length) {
-    if (first == null) {
-      super.reply(buffer, offset, length);
-    }
-    add("reply", List.of(), Bytes.copy(buffer, offset, length), true);
+    add(
+        "reply",
+        List.of(),
+        Bytes.copy(buffer, offset, length),
+        () -> super.reply(buffer, offset, length));
   }
 
   @Override
   public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {
-    final boolean answer =
-        first == null
-            ? super.schedule(timerId, deadlineNs, intervalNs)
-            : first.calls.size() <= calls.size() || first.calls.get(calls.size()).answer;
-    add("schedule", List.of(timerId, deadlineNs, intervalNs), EMPTY, answer);
-    return answer;
+    return ask(
+        "schedule",
+        List.of(timerId, deadlineNs, intervalNs),
+        EMPTY,
+        () -> super.schedule(timerId, deadlineNs, intervalNs));
   }
 
   @Override
   public void cancel(final long timerId) {
-    if (first == null) {
-      super.cancel(timerId);
-    }
-    add("cancel", List.of(timerId), EMPTY, true);
+    add("cancel", List.of(timerId), EMPTY, () -> super.cancel(timerId));
   }
 
   @Override
   public void push(
       final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
-    if (first == null) {
-      super.push(sessionId, buffer, offset, length);
-    }
-    add("push", List.of(sessionId), Bytes.copy(buffer, offset, length), true);
+    add(
+        "push",
+        List.of(sessionId),
+        Bytes.copy(buffer, offset, length),
+        () -> super.push(sessionId, buffer, offset, length));
   }
 
   @Override
   public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
-    if (first == null) {
-      super.publish(buffer, offset, length);
-    }
-    add("publish", List.of(), Bytes.copy(buffer, offset, length), true);
-    return length <= MAX_EVENT_LENGTH;
+    return ask(
+        "publish",
+        List.of(),
+        Bytes.copy(buffer, offset, length),
+        () -> super.publish(buffer, offset, length));
   }
 
   @Override
   public void closeSession(final long sessionId) {
-    if (first == null) {
-      super.closeSession(sessionId);
-    }
-    add("closeSession", List.of(sessionId), EMPTY, true);
+    add("closeSession", List.of(sessionId), EMPTY, () -> super.closeSession(sessionId));
   }
 
   private void add(
-      final String name, final List<Long> numbers, final byte[] bytes, final boolean answer) {
-    calls.add(new Call(name, numbers, bytes, answer));
+      final String name, final List<Long> numbers, final byte[] bytes, final Runnable forward) {
+    ask(
+        name,
+        numbers,
+        bytes,
+        () -> {
+          forward.run();
+          return true;
+        });
+  }
+
+  private boolean ask(
+      final String name,
+      final List<Long> numbers,
+      final byte[] bytes,
+      final BooleanSupplier forward) {
+    try {
+      final boolean answer =
+          first == null ? forward.getAsBoolean() : first.repeatAnswer(calls.size());
+      calls.add(new Call(name, numbers, bytes, answer, null));
+      return answer;
+    } catch (final RuntimeException e) {
+      calls.add(new Call(name, numbers, bytes, false, e));
+      throw e;
+    }
+  }
+
+  private boolean repeatAnswer(final int index) {
+    if (index < calls.size() && calls.get(index).thrown != null) {
+      throw calls.get(index).thrown;
+    }
+    return index >= calls.size() || calls.get(index).answer;
   }
 
   private String at(final int index) {

@@ -36,7 +36,7 @@ public final class ReplyCache {
   /** Reads replies for retries, on the node's thread. */
   final SessionReplies.Reader retryReader = new SessionReplies.Reader();
 
-  /** Reads replies for hashes and snapshots, possibly on another thread at the same time. */
+  /** Reads replies for snapshots, possibly on another thread at the same time. */
   final SessionReplies.Reader scanReader = new SessionReplies.Reader();
 
   private final List<SessionReplies> sessions = new ArrayList<>();

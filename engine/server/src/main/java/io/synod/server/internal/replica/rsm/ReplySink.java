@@ -30,6 +30,16 @@ public interface ReplySink {
       final int offset,
       final int length) {}
 
+  /**
+   * Reports, also for a retry, that the state machine threw at a command, which may therefore be
+   * applied in part.
+   *
+   * @param exception the class name of the exception, or an empty string for a retry. The name may
+   *     depend on the JVM, so it is not part of the replicated state.
+   */
+  default void onCommandFailed(
+      final long sessionId, final long sequence, final long instance, final String exception) {}
+
   /** Reports a retry of an applied command whose reply is no longer cached. */
   default void onReplyEvicted(final long sessionId, final long sequence) {}
 

@@ -1,8 +1,6 @@
 package io.synod.server.internal.replica.rsm;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.synod.codec.snapshot.Outcome;
 import java.util.BitSet;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -18,14 +16,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SessionReplies {
   private static final int INSTANCE_OFFSET = 0;
-  private static final int HASH_OFFSET = 8;
-  private static final int LENGTH_OFFSET = 16;
-  private static final int REJECTION_OFFSET = 20;
-  private static final int HEADER_LENGTH = 24;
+
+  private static final int LENGTH_OFFSET = 8;
+  private static final int OUTCOME_OFFSET = 12;
+  private static final int HEADER_LENGTH = 16;
   private static final int ALIGNMENT = 32;
-  private static final int LANES = 4;
-  private static final VarHandle NUMBERS =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   /**
    * Reads one reply. Reading on within a page needs no search. A search among n pages visits
@@ -43,9 +38,8 @@ final class SessionReplies {
       return page.bytes.getLong(offset + INSTANCE_OFFSET);
     }
 
-    /** Returns true if the command was not applied, and the payload is the reason. */
-    boolean isRejection() {
-      return page.bytes.getInt(offset + REJECTION_OFFSET) != 0;
+    Outcome outcome() {
+      return Outcome.get(page.bytes.getShort(offset + OUTCOME_OFFSET));
     }
 
     int length() {
@@ -114,10 +108,6 @@ final class SessionReplies {
   private long confirmed;
   private long first;
   private long next;
-  private long hash;
-
-  /** The first reply that is not in the hash yet. */
-  private long unhashed;
 
   /** Bit i is set if command {@code rejectedFrom + i} was rejected and evicted. Null if none is. */
   private BitSet rejected;
@@ -129,7 +119,6 @@ final class SessionReplies {
     confirmed = confirmedThrough;
     first = evictedThrough + 1;
     next = first;
-    unhashed = first;
   }
 
   /** Returns the sequence number through which the client has received every reply. */
@@ -178,7 +167,7 @@ final class SessionReplies {
   /** Adds the next command's reply, or the reason why the command was rejected. */
   void add(
       final long instance,
-      final boolean isRejection,
+      final Outcome outcome,
       final DirectBuffer buffer,
       final int offset,
       final int length) {
@@ -197,7 +186,7 @@ final class SessionReplies {
     final UnsafeBuffer header = tail.bytes;
     header.putLong(tailOffset + INSTANCE_OFFSET, instance);
     header.putInt(tailOffset + LENGTH_OFFSET, length);
-    header.putInt(tailOffset + REJECTION_OFFSET, isRejection ? 1 : 0);
+    header.putShort(tailOffset + OUTCOME_OFFSET, outcome.value());
     tailOffset += HEADER_LENGTH;
     int copied = 0;
     do {
@@ -249,7 +238,7 @@ final class SessionReplies {
   long evictTo(final long maxBytes) {
     final long before = first;
     while (bytes > maxBytes) {
-      if (head.bytes.getInt(headOffset + REJECTION_OFFSET) != 0) {
+      if (head.bytes.getShort(headOffset + OUTCOME_OFFSET) == Outcome.REJECTED.value()) {
         rememberRejection(first);
       }
       removeFirst();
@@ -262,27 +251,9 @@ final class SessionReplies {
     return read(sequence, cache.retryReader);
   }
 
-  /** Reads a cached reply for a hash or a snapshot. */
+  /** Reads a cached reply for a snapshot. */
   Reader scan(final long sequence) {
     return read(sequence, cache.scanReader);
-  }
-
-  /**
-   * Returns a hash of the cached replies. Each is hashed at most once, and most are freed first.
-   */
-  long hash() {
-    for (; unhashed < next; unhashed++) {
-      final Reader reply = scan(unhashed);
-      final long term =
-          hashOf(
-              reply.isRejection() ? ~unhashed : unhashed,
-              reply.instance(),
-              reply.payload().byteArray(),
-              reply.length());
-      reply.page.bytes.putLong(reply.offset + HASH_OFFSET, term);
-      hash += term;
-    }
-    return rejected == null ? hash : Hash.add(hash, evictedRejections().hashCode());
   }
 
   private Reader read(final long sequence, final Reader reader) {
@@ -305,13 +276,10 @@ final class SessionReplies {
     tailOffset = 0;
   }
 
-  /** Frees the first page without reading it, if all its replies are confirmed and not hashed. */
+  /** Frees the first page without reading it, if all its replies are confirmed. */
   private boolean removeConfirmedPage() {
     final ReplyPage second = head.next;
-    if (first < unhashed
-        || second == null
-        || second.firstSequence == 0
-        || second.firstSequence > confirmed + 1) {
+    if (second == null || second.firstSequence == 0 || second.firstSequence > confirmed + 1) {
       return false;
     }
     charge(headOffset - ReplyPage.LENGTH - second.firstOffset);
@@ -319,17 +287,13 @@ final class SessionReplies {
     head = second;
     headOffset = second.firstOffset;
     first = second.firstSequence;
-    unhashed = first;
     return true;
   }
 
   private void removeFirst() {
-    if (first < unhashed) {
-      hash -= head.bytes.getLong(headOffset + HASH_OFFSET);
-    }
     final int cost = costOf(head.bytes.getInt(headOffset + LENGTH_OFFSET));
     charge(-cost);
-    unhashed = Math.max(unhashed, ++first);
+    first++;
     for (headOffset += cost; headOffset >= ReplyPage.LENGTH; headOffset -= ReplyPage.LENGTH) {
       final ReplyPage page = head;
       head = page.next;
@@ -349,35 +313,5 @@ final class SessionReplies {
 
   private static int costOf(final int length) {
     return BitUtil.align(HEADER_LENGTH + length, ALIGNMENT);
-  }
-
-  private static long hashOf(
-      final long sequence, final long instance, final byte[] buffer, final int length) {
-    long value = Hash.add(Hash.add(sequence, instance), length);
-    int at = 0;
-    if (length >= LANES * Long.BYTES) {
-      // Four independent lanes let the CPU overlap multiplications that one chain would serialise.
-      long second = 1;
-      long third = 2;
-      long fourth = 3;
-      for (; at + LANES * Long.BYTES <= length; at += LANES * Long.BYTES) {
-        value = Hash.add(value, number(buffer, at));
-        second = Hash.add(second, number(buffer, at + Long.BYTES));
-        third = Hash.add(third, number(buffer, at + 2 * Long.BYTES));
-        fourth = Hash.add(fourth, number(buffer, at + 3 * Long.BYTES));
-      }
-      value = Hash.add(Hash.add(Hash.add(value, second), third), fourth);
-    }
-    for (; at + Long.BYTES <= length; at += Long.BYTES) {
-      value = Hash.add(value, number(buffer, at));
-    }
-    for (; at < length; at++) {
-      value = Hash.add(value, buffer[at]);
-    }
-    return Hash.mix(value);
-  }
-
-  private static long number(final byte[] buffer, final int offset) {
-    return (long) NUMBERS.get(buffer, offset);
   }
 }

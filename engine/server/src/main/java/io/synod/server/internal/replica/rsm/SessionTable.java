@@ -4,6 +4,7 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.codec.snapshot.CachedReplyDecoder;
 import io.synod.codec.snapshot.CachedReplyEncoder;
+import io.synod.codec.snapshot.Outcome;
 import io.synod.codec.snapshot.SessionDecoder;
 import io.synod.codec.snapshot.SessionEncoder;
 import io.synod.codec.snapshot.SessionTableDecoder;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -40,6 +42,9 @@ public final class SessionTable {
   private final UnsafeBuffer block = new UnsafeBuffer(new byte[SessionEncoder.BLOCK_LENGTH]);
   private ReplyCache replyCache = new ReplyCache();
   private ClientSession last;
+  private long hashSum;
+  private final BiConsumer<Client, ClientSession> hashAdder =
+      (client, session) -> hashSum += session.hash();
 
   /** The number of pushes that the state machine has addressed to all sessions. */
   private long pushes;
@@ -179,12 +184,12 @@ public final class SessionTable {
 
   /**
    * Returns a hash of the whole table, which is equal on all nodes that have applied the same
-   * prefix of the log. It visits every session, but hashes each cached reply only once.
+   * prefix of the log. It visits every session, but no reply, and allocates nothing.
    */
   public long hash() {
-    final long[] sum = {Hash.add(Hash.add(byId.size(), pushes), replyCache.limit())};
-    byId.values().forEach(session -> sum[0] += session.hash());
-    return sum[0];
+    hashSum = Hash.add(Hash.add(byId.size(), pushes), replyCache.limit());
+    byClient.forEach(hashAdder);
+    return hashSum;
   }
 
   private void save(final ClientSession session, final SnapshotOutput output) {
@@ -220,7 +225,7 @@ public final class SessionTable {
           .wrap(block, 0)
           .instance(cached.instance())
           .length(cached.length())
-          .rejected((short) (cached.isRejection() ? 1 : 0));
+          .outcome(cached.outcome());
       output.write(block, 0, CachedReplyEncoder.BLOCK_LENGTH);
       if (cached.length() > 0) {
         output.write(cached.payload(), 0, cached.length());
@@ -280,8 +285,8 @@ public final class SessionTable {
     final long instance = decoder.instance();
     final int length = decoder.length();
     require(length >= 0 && length <= MAX_REPLY_LENGTH, "length", length);
-    final boolean isRejection = decoder.rejected() == 1;
-    replies.add(instance, isRejection, loadBytes(length, input), 0, length);
+    require(decoder.outcomeRaw() <= Outcome.FAILED.value(), "outcome", decoder.outcomeRaw());
+    replies.add(instance, decoder.outcome(), loadBytes(length, input), 0, length);
   }
 
   private static String loadPrincipal(final int length, final SnapshotInput input) {

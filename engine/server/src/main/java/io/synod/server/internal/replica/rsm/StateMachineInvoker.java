@@ -1,18 +1,22 @@
 package io.synod.server.internal.replica.rsm;
 
 import io.synod.api.CommandContext;
+import io.synod.api.DeterminismException;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
+import io.synod.codec.snapshot.Outcome;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Calls the state machine and serves as its context: it handles replies, timers, pushes and
- * published events. An exception from the state machine is wrapped in a {@link
- * StateMachineException} that names the call and its position in the log.
+ * published events. Every output and every failure enters the running hash. Messages are passed on
+ * after the callback has returned, because the connections may be lent to another thread meanwhile
+ * (see {@link CallbackGate}).
  *
  * <p>Nodes may differ in {@code max.reply.length}, so that limit affects only what this node sends.
  * A longer message changes the replicated state in the same way as any other.
@@ -27,6 +31,9 @@ final class StateMachineInvoker implements CommandContext {
   private final SystemState systemState;
   private final SessionTable sessions;
   private final Timers timers;
+  private final CallbackGate gate;
+  private final PendingOutput pending = new PendingOutput();
+  private final PendingOutput.Handler deliverer = this::deliver;
   private final int maxReplyLength;
 
   /**
@@ -47,8 +54,13 @@ final class StateMachineInvoker implements CommandContext {
   private long sequence;
   private boolean isReplied;
 
-  /** True while a sink runs. A failure of the sink must not be blamed on the state machine. */
-  private boolean isSending;
+  /** The exception of the current callback, or null. */
+  private Throwable failure;
+
+  /**
+   * An exception of a sink during a callback. It stops the node, even if the callback catches it.
+   */
+  private Throwable sinkFailure;
 
   StateMachineInvoker(
       final StateMachine machine,
@@ -56,12 +68,14 @@ final class StateMachineInvoker implements CommandContext {
       final PushSink pushes,
       final EventSink events,
       final SystemState systemState,
+      final CallbackGate gate,
       final int maxReplyLength) {
     this.machine = machine;
     this.replies = replies;
     this.pushes = pushes;
     this.events = events;
     this.systemState = systemState;
+    this.gate = gate;
     sessions = systemState.sessions();
     timers = systemState.timers();
     this.maxReplyLength = Math.min(maxReplyLength, ReplyCache.MAX_REPLY_LENGTH);
@@ -85,11 +99,13 @@ final class StateMachineInvoker implements CommandContext {
     clusterTimeNs = toTimeNs;
     while (timers.nextDeadlineNs() <= clusterTimeNs) {
       final long timerId = timers.fire(clusterTimeNs);
+      gate.enter(Callback.TIMER, "");
       try {
         machine.onTimer(this, timerId);
-      } catch (final RuntimeException | Error e) {
-        throw withContext(e, "timer=" + timerId);
+      } catch (final Throwable e) {
+        onThrown(e, "timer=" + timerId);
       }
+      finishCallback();
       endClosingSessions();
     }
   }
@@ -103,25 +119,29 @@ final class StateMachineInvoker implements CommandContext {
     sender = session;
     sequence = number;
     isReplied = false;
+    final DirectBuffer command = gate.input(buffer, offset, length);
+    gate.enter(Callback.COMMAND, session.principal());
     try {
-      machine.onCommand(this, buffer, offset, length);
-    } catch (final RuntimeException | Error e) {
-      throw withContext(
-          e, "the command session=" + session.id() + " sequence=" + number + " bytes=" + length);
+      machine.onCommand(this, command, 0, length);
+    } catch (final Throwable e) {
+      onThrown(e, "session=" + session.id() + " sequence=" + number + " bytes=" + length);
     }
     if (!isReplied) {
-      answer(EMPTY, 0, 0);
+      pending.add(PendingOutput.REPLY, session.id(), EMPTY, 0, 0);
     }
+    finishCallback();
     sender = null;
     endClosingSessions();
   }
 
   void onSessionOpened(final ClientSession session) {
+    gate.enter(Callback.SESSION, session.principal());
     try {
       machine.onSessionOpened(this, session.id(), session.principal());
-    } catch (final RuntimeException | Error e) {
-      throw withContext(e, "the opening of session=" + session.id());
+    } catch (final Throwable e) {
+      onThrown(e, "opened session=" + session.id());
     }
+    finishCallback();
     endClosingSessions();
   }
 
@@ -143,20 +163,24 @@ final class StateMachineInvoker implements CommandContext {
   private void end(final ClientSession session, final SessionCloseReason reason) {
     sessions.remove(session);
     sessionListener.onSessionEnded(session.id());
+    gate.enter(Callback.SESSION, session.principal());
     try {
       machine.onSessionClosed(this, session.id(), reason);
-    } catch (final RuntimeException | Error e) {
-      throw withContext(e, "the end of session=" + session.id());
+    } catch (final Throwable e) {
+      onThrown(e, "closed session=" + session.id());
     }
+    finishCallback();
   }
 
   void onVersionActivated(final int version) {
     applicationVersion = version;
+    gate.enter(Callback.ACTIVATION, "");
     try {
       machine.onVersionActivated(this, version);
-    } catch (final RuntimeException | Error e) {
-      throw withContext(e, "the activation of version=" + version);
+    } catch (final Throwable e) {
+      onThrown(e, "version=" + version);
     }
+    finishCallback();
     endClosingSessions();
   }
 
@@ -204,7 +228,8 @@ final class StateMachineInvoker implements CommandContext {
     if (isReplied) {
       throw new IllegalStateException("the command already has a reply; call reply at most once");
     }
-    answer(buffer, offset, length);
+    emit(PendingOutput.REPLY, sender.id(), buffer, offset, length);
+    isReplied = true;
   }
 
   @Override
@@ -213,6 +238,8 @@ final class StateMachineInvoker implements CommandContext {
       throw new IllegalArgumentException(
           "intervalNs=" + intervalNs + " must be from 0 to " + MAX_INTERVAL_NS);
     }
+    systemState.onOutput(
+        PendingOutput.SCHEDULE, Hash.add(Hash.add(Hash.mix(timerId), deadlineNs), intervalNs));
     if (timers.size() >= machine.maxTimers() && !timers.isSet(timerId)) {
       return false;
     }
@@ -222,14 +249,119 @@ final class StateMachineInvoker implements CommandContext {
 
   @Override
   public void cancel(final long timerId) {
+    systemState.onOutput(PendingOutput.CANCEL, timerId);
     timers.cancel(timerId);
   }
 
   @Override
   public void push(
       final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
+    emit(PendingOutput.PUSH, sessionId, buffer, offset, length);
+  }
+
+  @Override
+  public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
+    // Every node stores the events, so a node's own max.reply.length must not apply.
+    if (!fits(length, MAX_EVENT_LENGTH, "an event is not published", "split the event")) {
+      return false;
+    }
+    emit(PendingOutput.EVENT, 0, buffer, offset, length);
+    return true;
+  }
+
+  @Override
+  public void closeSession(final long sessionId) {
+    final ClientSession session = sessions.find(sessionId);
+    if (session != null) {
+      systemState.onOutput(PendingOutput.CLOSE, sessionId);
+      closing.add(session);
+    }
+  }
+
+  private void emit(
+      final int kind,
+      final long sessionId,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    pending.add(kind, sessionId, buffer, offset, length);
+    if (pending.isFull()) {
+      drainDuringCallback();
+    }
+  }
+
+  private void drainDuringCallback() {
+    gate.reclaim();
+    checkSinks();
+    try {
+      pending.drain(systemState, deliverer);
+    } catch (final RuntimeException | Error e) {
+      sinkFailure = e;
+      throw e;
+    }
+    gate.release();
+  }
+
+  /** Records a callback's exception, or throws if the node must stop. */
+  private void onThrown(final Throwable thrown, final String subject) {
+    gate.reclaim();
+    checkSinks();
+    final String position = subject + " instance=" + instance;
+    // An Error, such as a lack of memory, depends on the host, so a replay might not repeat it.
+    if (!(thrown instanceof Exception exception)
+        || thrown instanceof DeterminismException
+        || machine.stopsOn(exception)) {
+      throw new StateMachineException(gate.describe(position), thrown);
+    }
+    failure = thrown;
+    systemState.onOutput(PendingOutput.FAILURE, instance);
+    gate.onFailure(position, thrown);
+  }
+
+  private void finishCallback() {
+    gate.exit();
+    checkSinks();
+    pending.drain(systemState, deliverer);
+    failure = null;
+  }
+
+  private void checkSinks() {
+    if (sinkFailure != null) {
+      LangUtil.rethrowUnchecked(sinkFailure);
+    }
+  }
+
+  private void deliver(
+      final int kind,
+      final long sessionId,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    switch (kind) {
+      case PendingOutput.REPLY -> deliverReply(buffer, offset, length);
+      case PendingOutput.PUSH -> deliverPush(sessionId, buffer, offset, length);
+      default -> events.onEvent(systemState.publish(), clusterTimeNs, buffer, offset, length);
+    }
+  }
+
+  private void deliverReply(final DirectBuffer buffer, final int offset, final int length) {
+    if (failure != null) {
+      sender.replies().add(instance, Outcome.FAILED, EMPTY, 0, 0);
+      replies.onCommandFailed(sender.id(), sequence, instance, failure.getClass().getName());
+      return;
+    }
+    final int cached = Math.min(length, PendingOutput.MAX_KEPT_LENGTH);
+    sender.replies().add(instance, Outcome.APPLIED, buffer, offset, cached);
+    if (fits(length, "a reply is replaced by an error")) {
+      replies.onReply(sender.id(), sequence, instance, buffer, offset, length);
+    } else {
+      replies.onReplyTooLong(sender.id(), sequence, maxReplyLength);
+    }
+  }
+
+  private void deliverPush(
+      final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
     final boolean fits = fits(length, "a push is dropped");
-    isSending = true;
     if (sessionId == ALL_SESSIONS) {
       sessions.onPushToAll();
       if (fits) {
@@ -244,42 +376,6 @@ final class StateMachineInvoker implements CommandContext {
         }
       }
     }
-    isSending = false;
-  }
-
-  @Override
-  public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
-    // Every node stores the events, so a node's own max.reply.length must not apply.
-    if (!fits(length, MAX_EVENT_LENGTH, "an event is not published", "split the event")) {
-      return false;
-    }
-    isSending = true;
-    events.onEvent(systemState.publish(), clusterTimeNs, buffer, offset, length);
-    isSending = false;
-    return true;
-  }
-
-  @Override
-  public void closeSession(final long sessionId) {
-    final ClientSession session = sessions.find(sessionId);
-    if (session != null) {
-      closing.add(session);
-    }
-  }
-
-  private void answer(final DirectBuffer buffer, final int offset, final int length) {
-    final boolean fits = fits(length, "a reply is replaced by an error");
-    // One byte more than any node can send is enough to give every retry the same error.
-    final int cached = Math.min(length, ReplyCache.MAX_REPLY_LENGTH + 1);
-    isReplied = true;
-    isSending = true;
-    sender.replies().add(instance, false, buffer, offset, cached);
-    if (fits) {
-      replies.onReply(sender.id(), sequence, instance, buffer, offset, length);
-    } else {
-      replies.onReplyTooLong(sender.id(), sequence, maxReplyLength);
-    }
-    isSending = false;
   }
 
   private boolean fits(final int length, final String consequence) {
@@ -289,9 +385,6 @@ final class StateMachineInvoker implements CommandContext {
   /** Checks a message's length. Warnings become ever rarer, because a client can provoke them. */
   private boolean fits(
       final int length, final int limit, final String consequence, final String remedy) {
-    if (length < 0) {
-      throw new IllegalArgumentException("the length of a message is negative: length=" + length);
-    }
     if (length > limit && Long.bitCount(++tooLong) == 1) {
       warnings.accept(
           consequence
@@ -307,15 +400,5 @@ final class StateMachineInvoker implements CommandContext {
               + remedy);
     }
     return length <= limit;
-  }
-
-  private RuntimeException withContext(final Throwable thrown, final String operation) {
-    if (!isSending) {
-      return new StateMachineException(operation + " instance=" + instance, thrown);
-    }
-    if (thrown instanceof Error e) {
-      throw e;
-    }
-    return (RuntimeException) thrown;
   }
 }

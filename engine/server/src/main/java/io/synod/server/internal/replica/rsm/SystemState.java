@@ -2,20 +2,21 @@ package io.synod.server.internal.replica.rsm;
 
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
-import io.synod.codec.snapshot.FeedDecoder;
-import io.synod.codec.snapshot.FeedEncoder;
+import io.synod.codec.snapshot.OutputDecoder;
+import io.synod.codec.snapshot.OutputEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The replicated state that the engine keeps beside the state machine: the client sessions, the
- * timers and the number of the last published event. It is the same on every node and is part of
- * every snapshot.
+ * timers, the number of the last published event and a running hash of all that the state machine
+ * has emitted. It is the same on every node and is part of every snapshot.
  */
 public final class SystemState {
   private final SessionTable sessions = new SessionTable();
   private final Timers timers = new Timers();
-  private final UnsafeBuffer feed = new UnsafeBuffer(new byte[FeedEncoder.BLOCK_LENGTH]);
+  private final UnsafeBuffer block = new UnsafeBuffer(new byte[OutputEncoder.BLOCK_LENGTH]);
   private long published;
+  private long outputHash;
 
   public SessionTable sessions() {
     return sessions;
@@ -35,12 +36,17 @@ public final class SystemState {
     return ++published;
   }
 
+  /** Adds an output of one of the kinds in {@link PendingOutput} to the running hash. */
+  void onOutput(final int kind, final long contents) {
+    outputHash = Hash.add(Hash.add(outputHash, kind), contents);
+  }
+
   /** Writes the whole state. Equal states produce equal bytes on every node. */
   public void save(final SnapshotOutput output) {
     sessions.save(output);
     timers.save(output);
-    new FeedEncoder().wrap(feed, 0).published(published);
-    output.write(feed, 0, FeedEncoder.BLOCK_LENGTH);
+    new OutputEncoder().wrap(block, 0).published(published).hash(outputHash);
+    output.write(block, 0, OutputEncoder.BLOCK_LENGTH);
   }
 
   /**
@@ -51,11 +57,12 @@ public final class SystemState {
   public void load(final SnapshotInput input) {
     sessions.load(input);
     timers.load(input);
-    input.read(feed, 0, FeedDecoder.BLOCK_LENGTH);
-    published =
-        new FeedDecoder()
-            .wrap(feed, 0, FeedDecoder.BLOCK_LENGTH, FeedDecoder.SCHEMA_VERSION)
-            .published();
+    input.read(block, 0, OutputDecoder.BLOCK_LENGTH);
+    final OutputDecoder decoder =
+        new OutputDecoder()
+            .wrap(block, 0, OutputDecoder.BLOCK_LENGTH, OutputDecoder.SCHEMA_VERSION);
+    published = decoder.published();
+    outputHash = decoder.hash();
   }
 
   /** Takes over the contents of another instance, which must not be used afterwards. */
@@ -63,6 +70,7 @@ public final class SystemState {
     sessions.replaceBy(others.sessions);
     timers.replaceBy(others.timers);
     published = others.published;
+    outputHash = others.outputHash;
   }
 
   /**
@@ -70,6 +78,6 @@ public final class SystemState {
    * cost is proportional to the number of sessions.
    */
   public long hash() {
-    return Hash.add(Hash.add(sessions.hash(), timers.hash()), published);
+    return Hash.add(Hash.add(Hash.add(sessions.hash(), timers.hash()), published), outputHash);
   }
 }

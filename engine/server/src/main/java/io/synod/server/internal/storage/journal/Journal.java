@@ -443,6 +443,14 @@ public final class Journal implements LogStore, AutoCloseable {
     return segments() * (long) settings.segmentLengthBytes();
   }
 
+  @Override
+  public boolean isShortOfSpace() {
+    final DiskQuota quota = settings.quota();
+    return !outOfSpaceReason().isEmpty()
+        || maxBytes() > freeBytes() - quota.reserveBytes()
+        || (quota.maxBytes() > 0 && maxBytes() > quota.maxBytes() / 2);
+  }
+
   /** Returns the number of segments that the journal retains, including the active one. */
   public int segments() {
     return retained.count();

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * first. If the node crashes in between, its next start deletes them. Any single thread may run it
  * while the journal is open.
  */
-public final class Truncation implements LogStore.Deletion {
+public final class Truncation implements LogSpace.Deletion {
   private final Disk disk;
   private final Path directory;
   private final TruncationMark mark;

@@ -3,10 +3,7 @@ package io.synod.server.internal.storage.snapshot;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.Worker;
-import io.synod.server.internal.storage.journal.LogStore;
-import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import io.synod.server.internal.storage.journal.LogSpace;
 
 /**
  * Deletes the log prefix that snapshots cover, and detects when the journal needs a newer snapshot
@@ -21,9 +18,7 @@ final class LogCompactor {
   /** The journal may grow by this much, plus twice the snapshot's length, for a peer's sake. */
   static final long MIN_RETAINED_BYTES = 1L << 30;
 
-  private final LongSupplier journalBytes;
-  private final Supplier<String> outOfSpaceReason;
-  private final LongFunction<LogStore.Deletion> truncations;
+  private final LogSpace store;
   private final Replica replica;
   private final Worker worker;
   private final ErrorLogger logger;
@@ -45,23 +40,19 @@ final class LogCompactor {
   private int snapshotsWhileOutOfSpace;
 
   /** The released segments that are not deleted yet, or null if there are none. */
-  private LogStore.Deletion pendingDeletion;
+  private LogSpace.Deletion pendingDeletion;
 
   private boolean isDeleting;
   private boolean hasFailed;
 
   LogCompactor(
-      final LongSupplier journalBytes,
-      final Supplier<String> outOfSpaceReason,
-      final LongFunction<LogStore.Deletion> truncations,
+      final LogSpace store,
       final Replica replica,
       final Worker worker,
       final ErrorLogger logger,
       final long retryNs,
       final int kept) {
-    this.journalBytes = journalBytes;
-    this.outOfSpaceReason = outOfSpaceReason;
-    this.truncations = truncations;
+    this.store = store;
     this.replica = replica;
     this.worker = worker;
     this.logger = logger;
@@ -78,7 +69,7 @@ final class LogCompactor {
   void onNewest(final long coveredThrough, final long length) {
     this.coveredThrough = coveredThrough;
     maxRetainedBytes = MIN_RETAINED_BYTES + 2 * length;
-    bytesAtNewest = journalBytes.getAsLong();
+    bytesAtNewest = store.maxBytes();
     snapshotsWhileOutOfSpace++;
   }
 
@@ -88,7 +79,7 @@ final class LogCompactor {
    * are then useless as a fallback, so a segment that is merely late does not justify this.
    */
   void freeSpace(final long newest) {
-    if (!replica.status().hasCapacity() && !outOfSpaceReason.get().isEmpty()) {
+    if (!replica.status().hasCapacity() && !store.outOfSpaceReason().isEmpty()) {
       coveredThrough = newest;
     }
   }
@@ -104,21 +95,22 @@ final class LogCompactor {
 
   /** Returns the growth of the journal since the newest snapshot, in bytes. */
   long bytesSinceNewest() {
-    return journalBytes.getAsLong() - bytesAtNewest;
+    return store.maxBytes() - bytesAtNewest;
   }
 
   /**
    * Truncates the log if that is due.
    *
    * @param neededAfter the instance after which a peer needs the log, or {@link LogRetention#NONE}.
+   * @param loadedThrough see {@link LoadCheck#loadedThrough}. Not even a full disk overrides it.
    */
-  void doSlowWork(final long neededAfter, final long nowNs) {
+  void doSlowWork(final long neededAfter, final long loadedThrough, final long nowNs) {
     if (replica.status().hasCapacity()) {
       spaceCheckNs = nowNs;
       snapshotsWhileOutOfSpace = 0;
     }
     isOutOfSpace = nowNs - spaceCheckNs >= timeoutNs;
-    final long through = limit(neededAfter);
+    final long through = Math.min(limit(neededAfter), loadedThrough);
     final boolean isWaiting = through == triedThrough && nowNs - triedNs < timeoutNs;
     if (isDeleting || isWaiting || (pendingDeletion == null && !truncate(through))) {
       return;
@@ -126,7 +118,7 @@ final class LogCompactor {
     triedThrough = through;
     triedNs = nowNs;
     if (pendingDeletion != null) {
-      final LogStore.Deletion truncation = pendingDeletion;
+      final LogSpace.Deletion truncation = pendingDeletion;
       isDeleting = true;
       worker.execute(() -> delete(truncation));
     }
@@ -138,12 +130,12 @@ final class LogCompactor {
    */
   private long limit(final long neededAfter) {
     if (neededAfter >= coveredThrough) {
-      bytesBeforeRetention = journalBytes.getAsLong();
+      bytesBeforeRetention = store.maxBytes();
       return coveredThrough;
     }
     final boolean isAffordable =
-        journalBytes.getAsLong() - bytesBeforeRetention <= maxRetainedBytes
-            && outOfSpaceReason.get().isEmpty();
+        store.maxBytes() - bytesBeforeRetention <= maxRetainedBytes
+            && store.outOfSpaceReason().isEmpty();
     return isAffordable ? neededAfter : coveredThrough;
   }
 
@@ -157,19 +149,19 @@ final class LogCompactor {
         || !replica.prefix().truncate(through)) {
       return false;
     }
-    final long before = journalBytes.getAsLong();
-    final LogStore.Deletion truncation = truncations.apply(through);
+    final long before = store.maxBytes();
+    final LogSpace.Deletion truncation = store.truncate(through);
     if (!truncation.isEmpty()) {
       pendingDeletion = truncation;
       truncatedThrough = through;
       // Otherwise the journal would have to regrow by the deleted length before any growth was
       // noticed.
-      bytesAtNewest -= before - journalBytes.getAsLong();
+      bytesAtNewest -= before - store.maxBytes();
     }
     return true;
   }
 
-  private void delete(final LogStore.Deletion truncation) {
+  private void delete(final LogSpace.Deletion truncation) {
     try {
       truncation.run();
       worker.complete(this::onDeleted);

@@ -4,8 +4,10 @@ import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
+import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.SnapshotSender;
+import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.node.runtime.Worker;
@@ -13,15 +15,14 @@ import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.SystemState;
-import io.synod.server.internal.storage.journal.LogStore;
+import io.synod.server.internal.storage.journal.LogSpace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -34,11 +35,15 @@ import org.agrona.LangUtil;
  * <p>Unlike in Aeron Cluster, a snapshot does not pause the whole cluster. The state machine is
  * saved or loaded on a separate thread while the node keeps voting, and a second worker does all
  * other blocking I/O. A leader normally takes no snapshot if another node has a state machine. In
- * its turn it fetches one from a peer instead, as a witness always does.
+ * its turn it fetches one from a peer instead, as a witness always does. {@link LoadCheck}
+ * describes how snapshots are tested.
  */
 public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** The name of the snapshot directory inside the data directory. */
   public static final String DIRECTORY = "snapshots";
+
+  /** A node that lags by more instances, as during a replay, postpones its snapshot. */
+  private static final long MAX_LAG = 4096;
 
   private final SnapshotSettings settings;
   private final StateMachine stateMachine;
@@ -51,7 +56,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private final Worker worker;
   private final Supplier<CompletableFuture<Long>> requests;
 
-  private final LongSupplier journalBytes;
+  private final LogSpace store;
+  private final LoadCheck loadCheck;
   private final LogCompactor compactor;
   private final Replica replica;
   private final CommandApplier applier;
@@ -66,6 +72,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private boolean isAlone;
 
   private CompletableFuture<Long> waiting;
+
+  /** Whether this node's turn has come, and it has not saved a snapshot since. */
+  private boolean isDue;
+
+  private boolean isUnloadable;
   private boolean isSaving;
   private boolean isLoading;
   private long saveStartNs;
@@ -101,10 +112,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    *
    * @param directory a directory on which {@link SnapshotDirectory#findNewest} has been called.
    *     Nothing else may use it.
-   * @param journalBytes supplies the size of the journal.
-   * @param outOfSpaceReason supplies the reason why the journal cannot grow, or an empty string if
-   *     it can.
-   * @param truncations truncates the journal through an instance.
+   * @param isAbsent tells by id whether a peer must not be relied on to load snapshots back.
    * @param requests supplies the next request for a snapshot, or null if there is none.
    */
   public SnapshotManager(
@@ -113,9 +121,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       final StateMachine stateMachine,
       final CommandApplier applier,
       final Replica replica,
-      final LongSupplier journalBytes,
-      final Supplier<String> outOfSpaceReason,
-      final LongFunction<LogStore.Deletion> truncations,
+      final LogSpace store,
+      final IntPredicate isAbsent,
       final SnapshotSender peers,
       final Worker.Factory workers,
       final Supplier<CompletableFuture<Long>> requests,
@@ -127,7 +134,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     this.stateMachine = stateMachine;
     this.applier = applier;
     this.replica = replica;
-    this.journalBytes = journalBytes;
+    this.store = store;
+    loadCheck = new LoadCheck(settings, replica.status(), peers, isAbsent);
     task =
         new SnapshotTask(
             stateMachine, replica.prefix(), workers.create("synod-state-" + settings.nodeId()));
@@ -137,15 +145,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     reschedule(0);
     worker = workers.create("synod-snapshots-" + settings.nodeId());
     compactor =
-        new LogCompactor(
-            journalBytes,
-            outOfSpaceReason,
-            truncations,
-            replica,
-            worker,
-            logger,
-            settings.retryNs(),
-            directory.kept());
+        new LogCompactor(store, replica, worker, logger, settings.retryNs(), directory.kept());
     retention = new LogRetention(settings, peers);
     server = new SnapshotServer(settings, directory.disk(), peers, worker, directory::file);
     fetcher =
@@ -191,7 +191,35 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** Returns a number that changes while a snapshot is being written. */
   public long progress() {
-    return task.writes();
+    return task.steps();
+  }
+
+  /**
+   * Whether the state machine has failed to load its own snapshot. The node then only votes until
+   * it is restarted, and {@link #isSnapshotInProgress} stays true.
+   */
+  public boolean isUnloadable() {
+    return isUnloadable;
+  }
+
+  /**
+   * Computes {@link CommandApplier#fullStateHash} on the other thread. No snapshot may be in
+   * progress, and the node must not be taking over as leader.
+   */
+  public void hashFully(final CompletableFuture<StateHash> result) {
+    final long instance = replica.status().appliedThrough();
+    final int version = applier.supportedVersions().max();
+    final long[] hash = new long[1];
+    task.submit(
+        machine -> hash[0] = applier.fullStateHash(task::onProgress),
+        thrown -> {
+          installWaiting();
+          if (thrown == null) {
+            result.complete(new StateHash(instance, hash[0], version));
+          } else {
+            result.completeExceptionally(thrown);
+          }
+        });
   }
 
   /** Whether another thread is loading a snapshot into the state machine. */
@@ -257,18 +285,18 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     this.nowNs = nowNs;
     // An operator needs a snapshot most after the quorum is lost, when no election can succeed.
     final boolean mustFinish = waiting != null && !replica.status().canWinElection();
-    if (isSaving
-        && !mustFinish
-        && replica.status().leaderId() == Replica.NO_LEADER
-        && replica.status().hasCapacity()) {
+    if (isSaving && !mustFinish && mayHaveToLead()) {
       // This node may have to become the leader, so the snapshot must not delay the election.
       task.abandon();
     }
     replaceCorruptRecords();
     pollRequests();
+    takeIfDue();
     requestRetention();
-    compactor.doSlowWork(Math.min(retention.neededAfter(nowNs), readerNeedsAfter), nowNs);
-    if (!isLearner && isDue()) {
+    loadCheck.doSlowWork(nowNs);
+    compactor.doSlowWork(
+        Math.min(retention.neededAfter(nowNs), readerNeedsAfter), loadCheck.loadedThrough(), nowNs);
+    if (!isLearner && isCopyDue()) {
       wantsCopy = true;
     }
     if (wantsCopy || compactor.needsSnapshot()) {
@@ -278,7 +306,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** Registers the metrics of this component. */
   public void registerMetrics(final Metrics metrics) {
-    metrics.register(Metric.JOURNAL_SIZE_BYTES, journalBytes);
+    metrics.register(Metric.JOURNAL_SIZE_BYTES, store::maxBytes);
+    metrics.register(Metric.SNAPSHOT_LOADED_INSTANCE, loadCheck::loadedThrough);
+    metrics.register(Metric.SNAPSHOT_UNLOADABLE, () -> isUnloadable ? 1 : 0);
     metrics.register(Metric.SNAPSHOT_INSTANCE, () -> newest);
     metrics.register(Metric.SNAPSHOTS_RETAINED, () -> count);
     metrics.register(Metric.SNAPSHOTS_TAKEN, () -> taken);
@@ -308,6 +338,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   @Override
   public void onRetainLog(final int from, final long after) {
     retention.onRequest(from, after, nowNs);
+  }
+
+  @Override
+  public void onSnapshotLoaded(final int from, final long instance) {
+    loadCheck.onReported(instance);
   }
 
   @Override
@@ -351,17 +386,30 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   }
 
   private void onTurn(final long instance) {
-    if (isSaving || task.isInProgress() || instance <= newest) {
+    isDue |= !isSaving && instance > newest;
+    takeIfDue();
+  }
+
+  private void takeIfDue() {
+    final ReplicaStatus status = replica.status();
+    if (!isDue || isSaving || task.isInProgress() || status.isRecoveringLeader()) {
       return;
     }
-    final boolean leavesItToFollowers = replica.status().isLeader() && !isAlone && !wantsCopy;
-    if (leavesItToFollowers || replica.status().isRecoveringLeader()) {
+    if (status.appliedThrough() <= newest) {
+      isDue = false;
+    } else if (status.isLeader() && !isAlone && !(wantsCopy && store.isShortOfSpace())) {
+      // A leader that gets no copy lets its log grow, and pauses its clients only as a last resort.
+      isDue = false;
       wantsCopy = true;
-    } else {
-      // This includes a leader that could not fetch a snapshot since its last turn.
+    } else if (!mayHaveToLead()
+        && (status.knownChosen() - status.appliedThrough() <= MAX_LAG || store.isShortOfSpace())) {
       wantsCopy = false;
-      take(instance, schedule.trigger());
+      take(status.appliedThrough(), schedule.trigger());
     }
+  }
+
+  private boolean mayHaveToLead() {
+    return replica.status().leaderId() == Replica.NO_LEADER && replica.status().hasCapacity();
   }
 
   /** Starts to save the state. Nothing is applied until the save has ended. */
@@ -370,29 +418,43 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     saveStartNs = nowNs;
     final long clusterTimeNs = applier.clusterTimeNs();
     final long logBytes = schedule.logBytes();
+    // Clients wait for the leader's snapshot, so it runs at full speed.
+    final boolean isThrottled = !replica.status().isLeader();
+    final boolean loadsBack = mustLoadBack();
     isSaving = true;
+    isDue = false;
     task.submit(
-        machine -> save(machine, instance, clusterTimeNs, logBytes),
+        machine -> {
+          save(metadata(machine, instance, clusterTimeNs, logBytes), isThrottled);
+          if (loadsBack) {
+            // A corrupt file must be found before it replaces the state.
+            SnapshotReader.verify(directory.disk(), directory.outgoing(), settings.clusterId());
+          }
+        },
         thrown -> {
           longestSaveNs = Math.max(longestSaveNs, nowNs - saveStartNs);
-          onWritten(instance, thrown);
+          onWritten(instance, loadsBack, thrown);
         });
+  }
+
+  /** A follower also steps in if its journal fills up and no load is reported between its turns. */
+  private boolean mustLoadBack() {
+    final boolean isHeldBack =
+        loadCheck.loadedThrough() <= newest
+            && store.isShortOfSpace()
+            && !replica.status().isLeader();
+    return waiting != null || isHeldBack || loadCheck.isOwnDuty();
   }
 
   /**
    * The system state and the applied configuration change only when a value is applied, so they are
    * frozen with the state machine.
    */
-  private void save(
-      final StateMachine machine,
-      final long instance,
-      final long clusterTimeNs,
-      final long logBytes) {
-    final SystemState systemState = applier.systemState();
+  private void save(final SnapshotMetadata head, final boolean isThrottled) {
     directory.write(
-        metadata(machine, instance, clusterTimeNs, logBytes),
-        output -> machine.saveSnapshot(task.paced(output)),
-        output -> systemState.save(task.paced(output)));
+        head,
+        output -> stateMachine.saveSnapshot(task.paced(output, isThrottled)),
+        output -> applier.systemState().save(task.paced(output, isThrottled)));
   }
 
   private SnapshotMetadata metadata(
@@ -414,22 +476,65 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         applied.agreed().formatVersion());
   }
 
-  private void onWritten(final long instance, final Throwable thrown) {
+  private void onWritten(final long instance, final boolean loadsBack, final Throwable thrown) {
     // Read the flag first, because installing a snapshot starts a new task and resets it.
     final boolean isAbandoned = task.isAbandoned();
+    if (thrown == null && loadsBack && !isAbandoned) {
+      task.submit(machine -> loadBack(), failure -> onLoadedBack(instance, failure));
+      return;
+    }
     installWaiting();
     if (thrown == null) {
-      worker.execute(() -> admitOwn(instance));
+      worker.execute(() -> admitOwn(instance, false));
     } else {
       onFailed(thrown, isAbandoned);
     }
   }
 
-  private void admitOwn(final long instance) {
+  private void loadBack() {
+    load(
+        new SystemState(),
+        SnapshotReader.open(directory.disk(), directory.outgoing(), settings.clusterId()));
+  }
+
+  /**
+   * After a failure a follower keeps voting. If it stopped, the next follower would take over its
+   * duty and stop as well. A leader is useless without its state, so it does stop.
+   */
+  private void onLoadedBack(final long instance, final Throwable thrown) {
+    if (thrown == null) {
+      installWaiting();
+      worker.execute(() -> admitOwn(instance, true));
+      return;
+    }
+    final SnapshotException reason =
+        new SnapshotException(
+            "the state machine cannot load the snapshot that it has just saved, so the log is kept;"
+                + " correct saveSnapshot or loadSnapshot, and restart the node: instance="
+                + instance
+                + " reason="
+                + thrown,
+            thrown);
+    endFailedSave(reason);
+    if (replica.status().isLeader()) {
+      throw reason;
+    }
+    isUnloadable = true;
+    task.quarantine();
+    logger.onError("has lost its state, and only votes from now on", reason);
+  }
+
+  private void admitOwn(final long instance, final boolean isLoaded) {
     try {
       directory.admit(directory.outgoing(), instance);
       final Stored stored = stored();
-      worker.complete(() -> onSaved(stored));
+      worker.complete(
+          () -> {
+            if (isLoaded) {
+              loadCheck.onLoaded(instance, nowNs);
+            }
+            onSaved(stored);
+          });
     } catch (final RuntimeException | Error e) {
       // Report every failure, or the save would stay in progress forever.
       worker.complete(() -> onFailed(e, false));
@@ -458,15 +563,20 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         thrown instanceof SnapshotException known
             ? known
             : new SnapshotException("the state cannot be saved: " + thrown, thrown);
-    isSaving = false;
-    failed++;
     if (isAbandoned) {
+      isDue = true;
       logger.onWarning(
           "a snapshot was abandoned because the node may have to lead or must load a newer"
-              + " snapshot");
+              + " snapshot; it will be taken again");
     } else {
       logger.onError("could not take a snapshot and will retry at its next scheduled one", reason);
     }
+    endFailedSave(reason);
+  }
+
+  private void endFailedSave(final SnapshotException reason) {
+    isSaving = false;
+    failed++;
     if (waiting != null) {
       waiting.completeExceptionally(reason);
       waiting = null;
@@ -563,10 +673,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     logger.onInfo(Kind.RECOVERY, "is loading the snapshot of instance {}", instance);
     isLoading = true;
     task.submit(
-        machine -> load(machine, systemState, snapshot),
+        machine -> load(systemState, snapshot),
         thrown -> {
           onLoaded(systemState, thrown);
           isLoading = false;
+          loadCheck.onLoaded(instance, nowNs);
           logger.onInfo(Kind.RECOVERY, "loaded the snapshot of instance {}", instance);
           loaded.accept(snapshot.head());
         });
@@ -587,58 +698,28 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     applier.supportedVersions().check(head.applicationVersion(), "the snapshot " + file);
   }
 
-  private void load(
-      final StateMachine machine, final SystemState systemState, final SnapshotReader snapshot) {
-    final SnapshotMetadata head = snapshot.head();
-    final Path file = directory.file(head.instance());
-    try (SnapshotReader reader = snapshot) {
-      machine.loadSnapshot(reader);
-      reader.beginSessions();
-      systemState.load(reader);
-      reader.finish();
-    } catch (final IllegalArgumentException e) {
-      throw new SnapshotException(
-          "the state machine rejected an intact snapshot: file="
-              + file
-              + " reason="
-              + e.getMessage()
-              + "; check that it has the same version and configuration as on the node that"
-              + " took the snapshot",
-          e);
-    }
-    if (head.hashVersion() != applier.supportedVersions().max()) {
-      // Code of another version has computed the hash, possibly from other fields.
-      return;
-    }
-    final long hash = CommandApplier.stateHash(machine.stateHash(), systemState.hash());
-    if (hash != head.stateHash()) {
-      throw new SnapshotException(
-          String.format(
-              Locale.ROOT,
-              "the state loaded from a snapshot differs from the state that was saved;"
-                  + " check that saveSnapshot, loadSnapshot and stateHash cover the same fields,"
-                  + " that loadSnapshot replaces the state that it finds,"
-                  + " and that a release that changes stateHash raises maxVersion():"
-                  + " file=%s hash=%016x expected=%016x",
-              file,
-              hash,
-              head.stateHash()));
+  private void load(final SystemState systemState, final SnapshotReader snapshot) {
+    try (snapshot) {
+      snapshot.loadInto(stateMachine, systemState, task::onProgress);
     }
   }
 
   private void pollRequests() {
-    final boolean isBusy = isSaving || task.isInProgress() || waiting != null;
+    final boolean isBusy = !isUnloadable && (isSaving || task.isInProgress() || waiting != null);
     final CompletableFuture<Long> request = isBusy ? null : requests.get();
     if (request == null) {
       return;
     }
     if (!isLearner) {
       refuse(request, "is a witness and has no state machine; ask a follower that has one");
+    } else if (isUnloadable) {
+      refuse(request, "could not load its last snapshot; its log gives the reason");
     } else if (replica.status().isLeader() && !isAlone) {
       refuse(request, "is the leader and must not pause; ask a follower");
     } else if (replica.status().isRecoveringLeader()) {
       refuse(request, "is taking over as leader; try again");
-    } else if (replica.status().appliedThrough() <= newest) {
+    } else if (replica.status().appliedThrough() < newest
+        || (replica.status().appliedThrough() == newest && loadCheck.loadedThrough() >= newest)) {
       compactor.freeSpace(newest);
       request.complete(newest);
     } else {
@@ -653,7 +734,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   }
 
   /** Whether a witness, which takes no snapshots itself, should fetch a newer one. */
-  private boolean isDue() {
+  private boolean isCopyDue() {
     final long bytes = settings.intervalBytes();
 
     final long ns = settings.intervalNs();
@@ -715,6 +796,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
               : "it needs one to compact its journal");
       fetchProblem = "";
       wantsCopy = false;
+      isDue = false;
       if (replica.prefix().lacks(instance)) {
         toInstall = lastFetched;
         if (task.isInProgress()) {

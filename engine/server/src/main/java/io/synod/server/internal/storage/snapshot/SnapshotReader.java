@@ -2,17 +2,22 @@ package io.synod.server.internal.storage.snapshot;
 
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
 import io.synod.codec.snapshot.MessageHeaderDecoder;
 import io.synod.codec.snapshot.Section;
 import io.synod.codec.snapshot.SnapshotChunkDecoder;
 import io.synod.codec.snapshot.SnapshotEndDecoder;
 import io.synod.paxos.AgreedSettings;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.replica.rsm.SystemState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Locale;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
@@ -44,6 +49,9 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
 
   /** Whether every part is intact, but the parts come from different files. */
   private boolean isMixed;
+
+  /** Receives the state machine's bytes during {@link #loadInto}, and is otherwise null. */
+  private SnapshotHash stateBytes;
 
   private Section wanted = Section.STATE;
   private Section section = Section.STATE;
@@ -217,6 +225,46 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   }
 
   /**
+   * Loads the whole snapshot, and checks that the result is the state that was saved. A state
+   * machine without a hash of its own is saved again for that.
+   *
+   * @param progress runs at least once for each chunk.
+   * @return false if the check was impossible, because code of another version took the snapshot.
+   * @throws SnapshotException if the file is corrupt, or the state machine fails or ends in another
+   *     state.
+   */
+  public boolean loadInto(
+      final StateMachine machine, final SystemState systemState, final Runnable progress) {
+    stateBytes = new SnapshotHash(applicationVersion(), progress);
+    try {
+      machine.loadSnapshot(this);
+      beginSessions();
+      systemState.load(this);
+      finish();
+    } catch (final IllegalArgumentException e) {
+      throw new SnapshotException(
+          "the state machine rejected an intact snapshot: file="
+              + file
+              + " reason="
+              + e.getMessage()
+              + "; check that it has the same version and configuration as on the node that"
+              + " took the snapshot",
+          e);
+    }
+    if (head.hashVersion() != machine.maxVersion()) {
+      return false;
+    }
+    final long machineHash = machine.stateHash();
+    requireEqual(CommandApplier.stateHash(machineHash, systemState.hash()), head.stateHash());
+    if (machineHash == 0) {
+      final SnapshotHash savedAgain = new SnapshotHash(applicationVersion(), progress);
+      machine.saveSnapshot(savedAgain);
+      requireEqual(savedAgain.value(), stateBytes.value());
+    }
+    return true;
+  }
+
+  /**
    * Copies the rest of the current section: the state machine's bytes or, after {@link
    * #beginSessions}, the system state.
    *
@@ -263,6 +311,23 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   @Override
   public void close() {
     CloseHelper.quietClose(channel);
+  }
+
+  private void requireEqual(final long hash, final long expected) {
+    if (hash != expected) {
+      throw new SnapshotException(
+          String.format(
+              Locale.ROOT,
+              "the state loaded from a snapshot differs from the state that was saved;"
+                  + " check that saveSnapshot, loadSnapshot and any stateHash cover the same fields,"
+                  + " that saveSnapshot writes them in a fixed order,"
+                  + " that loadSnapshot replaces the state that it finds,"
+                  + " and that a release that changes stateHash raises maxVersion():"
+                  + " file=%s hash=%016x expected=%016x",
+              file,
+              hash,
+              expected));
+    }
   }
 
   /** Protects the tools. A node checks the format version before it loads a snapshot. */
@@ -352,6 +417,9 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     count(ByteBuffer.wrap(extension), extension.length);
     count(bytes, length);
     available = length;
+    if (stateBytes != null && section == Section.STATE) {
+      stateBytes.write(buffer, 0, length);
+    }
   }
 
   private void readEnd() {

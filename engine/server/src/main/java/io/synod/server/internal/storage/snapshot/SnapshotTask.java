@@ -21,7 +21,7 @@ final class SnapshotTask implements AutoCloseable {
   private final ChosenPrefix prefix;
   private boolean isInProgress;
   private volatile boolean isAbandoned;
-  private final AtomicLong writes = new AtomicLong();
+  private final AtomicLong steps = new AtomicLong();
 
   SnapshotTask(final StateMachine stateMachine, final ChosenPrefix prefix, final Worker worker) {
     this.prefix = prefix;
@@ -74,16 +74,28 @@ final class SnapshotTask implements AutoCloseable {
   }
 
   /**
-   * Wraps an output so that it can be aborted and pauses regularly. If cores are scarce, the node's
-   * thread must not be starved by this one.
+   * Wraps an output so that it can be aborted.
+   *
+   * @param isThrottled whether the save pauses regularly, so that it does not starve the node's
+   *     thread if cores are scarce.
    */
-  SnapshotOutput paced(final SnapshotOutput output) {
-    return new PacedOutput(output);
+  SnapshotOutput paced(final SnapshotOutput output, final boolean isThrottled) {
+    return new PacedOutput(output, isThrottled);
   }
 
-  /** Returns the number of writes of all snapshots so far. */
-  long writes() {
-    return writes.get();
+  /** Never takes the state machine back, because its state is lost. Call this as a task returns. */
+  void quarantine() {
+    isInProgress = true;
+  }
+
+  /** Notes that the task has advanced. Only the other thread may call this. */
+  void onProgress() {
+    steps.lazySet(steps.get() + 1);
+  }
+
+  /** Returns the number of steps of all tasks so far. */
+  long steps() {
+    return steps.get();
   }
 
   int doWork() {
@@ -107,15 +119,19 @@ final class SnapshotTask implements AutoCloseable {
   private final class PacedOutput implements SnapshotOutput {
     private static final int PART_LENGTH = 32 * 1024;
 
-    /** Reading the clock for every number would cost more than writing it. */
-    private static final int NUMBERS_PER_THROTTLE = 64;
+    /** Reading the clock for every field would cost more than writing it. */
+    private static final int SHORT_WRITES_PER_THROTTLE = 64;
+
+    private static final int SHORT_LENGTH = 256;
 
     /** Reused, so that a large state that is saved number by number creates no garbage. */
     private final UnsafeBuffer number = new UnsafeBuffer(new byte[Long.BYTES]);
 
     private final SnapshotOutput output;
+    private final boolean isThrottled;
 
-    private PacedOutput(final SnapshotOutput output) {
+    private PacedOutput(final SnapshotOutput output, final boolean isThrottled) {
+      this.isThrottled = isThrottled;
       this.output = output;
     }
 
@@ -136,8 +152,8 @@ final class SnapshotTask implements AutoCloseable {
         final int part = Math.min(PART_LENGTH, length - taken);
         output.write(buffer, offset + taken, part);
         taken += part;
-        writes.lazySet(writes.get() + 1);
-        if (length > Long.BYTES || writes.get() % NUMBERS_PER_THROTTLE == 0) {
+        onProgress();
+        if (isThrottled && (part > SHORT_LENGTH || steps.get() % SHORT_WRITES_PER_THROTTLE == 0)) {
           worker.throttle();
         }
       }

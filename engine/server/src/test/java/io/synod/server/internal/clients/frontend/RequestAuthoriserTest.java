@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
+import io.synod.server.internal.replica.rsm.CallbackGate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,15 +16,16 @@ class RequestAuthoriserTest {
   private final FrontendCounts counts = new FrontendCounts();
 
   @Test
-  void shouldRejectAndWarnOnceIfTheAuthoriserThrows() {
+  void shouldRejectAndReportIfTheAuthoriserReadsBeyondItsInput() {
+    final CallbackGate gate = new CallbackGate();
+    gate.failureListener((callback, call, thrown) -> warnings.add(call));
     final RequestAuthoriser authoriser =
         new RequestAuthoriser(
-            (operation, principal, buffer, offset, length) -> {
-              throw new IllegalStateException("no list of rights");
-            },
+            (operation, principal, buffer, offset, length) ->
+                buffer.getByte(offset - 1) == 0 ? null : "no",
             null,
             counts,
-            warnings::add);
+            gate);
     final UnsafeBuffer query = new UnsafeBuffer(new byte[8]);
     query.putByte(4, (byte) EntryKind.NEXT_COMMAND.value());
     final CommandRun run = new CommandRun();
@@ -35,7 +37,7 @@ class RequestAuthoriserTest {
     }
 
     assertEquals(3, counts.authorisationFailures);
-    assertEquals(1, warnings.size(), warnings::toString);
-    assertTrue(warnings.get(0).contains("no list of rights"), warnings::toString);
+    assertEquals(3, warnings.size(), warnings::toString);
+    assertTrue(warnings.get(0).contains("the authoriser (principal=client)"), warnings::toString);
   }
 }

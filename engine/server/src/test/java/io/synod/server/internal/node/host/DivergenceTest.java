@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("essential")
 class DivergenceTest {
   private static final int BASE_PORT = TestPorts.reserve();
-  private static final int INTERVAL = 16;
-  private static final int COMMANDS = 3 * INTERVAL;
+  private static final int INTERVAL_MS = 50;
+  private static final int COMMANDS = 48;
 
   @TempDir private Path directory;
 
@@ -48,7 +48,7 @@ class DivergenceTest {
       for (int id = 1; id <= 3; id++) {
         final int node = id;
         cluster.await(
-            "agreement", () -> cluster.metric(node, Metric.STATE_AGREED_INSTANCE) >= 2 * INTERVAL);
+            "agreement", () -> cluster.metric(node, Metric.STATE_AGREED_INSTANCE) >= COMMANDS);
         assertEquals(0, cluster.metric(id, Metric.PEER_DIVERGED_INSTANCE));
       }
     }
@@ -74,11 +74,11 @@ class DivergenceTest {
       final StateDivergedException first =
           assertThrows(StateDivergedException.class, () -> runToTheEndOfANode(cluster, client));
       assertTrue(first.getMessage().contains("no majority"), first::getMessage);
-      final int stopped = Files.exists(evidence(1, INTERVAL)) ? 1 : 2;
+      final int stopped = cluster.node(1).failure().isEmpty() ? 2 : 1;
       cluster.stop(stopped);
       assertThrows(
           StateDivergedException.class, () -> cluster.await("the end of the other", () -> false));
-      assertTrue(Files.exists(evidence(3 - stopped, INTERVAL)));
+      assertTrue(Files.exists(evidence(3 - stopped)));
     }
   }
 
@@ -95,7 +95,6 @@ class DivergenceTest {
           assertThrows(StateDivergedException.class, () -> cluster.await("its end", () -> false));
 
       assertTrue(thrown.getMessage().contains("this node 3="), thrown::getMessage);
-      assertFalse(Files.exists(evidence(3, INTERVAL)), "a periodic comparison found it");
     }
   }
 
@@ -105,7 +104,7 @@ class DivergenceTest {
         new TestCluster(
             directory,
             BASE_PORT,
-            context -> context.set("state.hash.interval", 0),
+            context -> context.set("state.hash.interval.ms", 0),
             "server",
             "server",
             "server")) {
@@ -130,7 +129,7 @@ class DivergenceTest {
       final StateDivergedException thrown =
           assertThrows(StateDivergedException.class, () -> runToTheEndOfANode(cluster, client));
 
-      assertTrue(thrown.getMessage().contains("instance=" + INTERVAL), thrown::getMessage);
+      assertTrue(thrown.getMessage().contains(evidence(odd).toString()), thrown::getMessage);
       assertTrue(thrown.getMessage().contains("this node " + odd + "="), thrown::getMessage);
       assertEquals(thrown.getMessage(), cluster.node(odd).failure());
       assertEquals(
@@ -149,11 +148,11 @@ class DivergenceTest {
           assertThrows(
               SafetyStopException.class, () -> cluster.start(odd, false, new EchoMachine()));
       assertTrue(refused.getMessage().contains("report.txt"), refused::getMessage);
-      Files.delete(evidence(odd, INTERVAL).resolveSibling(SafetyStop.FILE_NAME));
+      Files.delete(evidence(odd).resolveSibling(SafetyStop.FILE_NAME));
       cluster.start(odd, false, new EchoMachine());
       run(cluster, client, COMMANDS);
       cluster.await(
-          "agreement", () -> cluster.metric(odd, Metric.STATE_AGREED_INSTANCE) >= 4 * INTERVAL);
+          "agreement", () -> cluster.metric(odd, Metric.STATE_AGREED_INSTANCE) >= 2 * COMMANDS);
     }
   }
 
@@ -166,20 +165,24 @@ class DivergenceTest {
   }
 
   private void checkEvidence(final int odd) throws IOException {
-    final String report = Files.readString(evidence(odd, INTERVAL).resolve("report.txt"));
+    final String report = Files.readString(evidence(odd).resolve("report.txt"));
     assertTrue(report.contains("node=" + odd + " appliedThrough="), report);
-    final List<Path> states = SnapshotDirectory.list(evidence(odd, INTERVAL));
+    final List<Path> states = SnapshotDirectory.list(evidence(odd));
     assertEquals(1, states.size());
     final SnapshotMetadata head = SnapshotReader.verify(states.get(0), TestCluster.CLUSTER_ID);
-    assertTrue(head.instance() >= INTERVAL);
+    assertTrue(report.contains("appliedThrough=" + head.instance()));
     // The evidence must not be among the snapshots that a restart loads.
     assertFalse(
         SnapshotDirectory.list(directory.resolve("node-" + odd).resolve("snapshots")).stream()
             .anyMatch(file -> file.getFileName().equals(states.get(0).getFileName())));
   }
 
-  private Path evidence(final int id, final long instance) {
-    return directory.resolve("node-" + id).resolve("evidence-" + instance);
+  private Path evidence(final int id) {
+    return directory
+        .resolve("node-" + id)
+        .toFile()
+        .listFiles((parent, name) -> name.startsWith("evidence-"))[0]
+        .toPath();
   }
 
   private TestCluster cluster(final int count) {
@@ -187,7 +190,10 @@ class DivergenceTest {
     java.util.Arrays.fill(roles, "server");
     final TestCluster cluster =
         new TestCluster(
-            directory, BASE_PORT, context -> context.set("state.hash.interval", INTERVAL), roles);
+            directory,
+            BASE_PORT,
+            context -> context.set("state.hash.interval.ms", INTERVAL_MS),
+            roles);
     cluster.startAll(count);
     return cluster;
   }
@@ -199,12 +205,8 @@ class DivergenceTest {
             .replyListener((sequence, instance, buffer, offset, length) -> replies++));
   }
 
-  /**
-   * Runs past exactly one state hash. Nodes exchange only their newest hash, and do so after
-   * sending the replies.
-   */
   private void runToTheEndOfANode(final TestCluster cluster, final SynodClient client) {
-    run(cluster, client, INTERVAL);
+    run(cluster, client, 1);
     cluster.await("the end of a node that differs", () -> false);
   }
 

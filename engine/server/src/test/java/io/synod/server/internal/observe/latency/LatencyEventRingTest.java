@@ -41,7 +41,7 @@ class LatencyEventRingTest {
   @Timeout(60)
   void shouldSeeThePauseWhenTheJvmCollects() throws InterruptedException {
     final StageHistograms histograms = new StageHistograms();
-    final HiccupMeter meter = new HiccupMeter(1, HiccupMeter.SLEEP_NS, histograms, log);
+    final HiccupMeter meter = new HiccupMeter(1, HiccupMeter.SLEEP_NS, histograms, log, () -> {});
     try (meter) {
       // Repeat until the meter has started and the JVM has reported a collection.
       while (histograms.encode().isEmpty()

@@ -29,12 +29,16 @@ public final class CheckingHandler
 
   @Override
   public void onStateHash(
-      final int from, final long instance, final long hash, final int hashVersion) {
+      final int from,
+      final long instance,
+      final long systemHash,
+      final long machineHash,
+      final int hashVersion) {
     check(from, hashVersion >= 1 && instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
   }
 
   @Override
-  public void onStateHashRequest(final int from, final long instance) {
+  public void onSnapshotLoaded(final int from, final long instance) {
     check(from, instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
   }
 

@@ -29,8 +29,8 @@ import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
 import io.synod.codec.peer.SenderEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
+import io.synod.codec.peer.SnapshotLoadedEncoder;
 import io.synod.codec.peer.StateHashEncoder;
-import io.synod.codec.peer.StateHashRequestEncoder;
 import io.synod.codec.peer.VotedValueEncoder;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
@@ -196,14 +196,14 @@ public final class Messages {
             message.application("ledger");
             yield message.encodedLength();
           }
-          case STATE_HASH_REQUEST ->
-              new StateHashRequestEncoder()
+          case SNAPSHOT_LOADED ->
+              new SnapshotLoadedEncoder()
                   .wrapAndApplyHeader(buffer, 0, header)
                   .instance(3)
                   .encodedLength();
           case STATE_HASH -> {
             final var message = new StateHashEncoder().wrapAndApplyHeader(buffer, 0, header);
-            message.instance(3).hash(-5).hashVersion(1);
+            message.instance(3).systemHash(-5).machineHash(7).hashVersion(1);
             yield message.encodedLength();
           }
         };

@@ -158,8 +158,8 @@ class PeerEncoderTest {
       case MEMBER_PROBE -> encoder.memberProbe(2, -8);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case HELLO -> encoder.hello(2, "ledger");
-      case STATE_HASH_REQUEST -> encoder.stateHashRequest(2, 3);
-      case STATE_HASH -> encoder.stateHash(2, 3, -5, 1);
+      case SNAPSHOT_LOADED -> encoder.snapshotLoaded(2, 3);
+      case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1);
     };
   }
 

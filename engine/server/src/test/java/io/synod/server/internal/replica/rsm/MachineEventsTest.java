@@ -397,6 +397,11 @@ class MachineEventsTest {
     public long stateHash() {
       return count * 31 + skipped;
     }
+
+    @Override
+    public boolean stopsOn(final Exception exception) {
+      return true;
+    }
   }
 
   private final class Pushed implements PushSink {

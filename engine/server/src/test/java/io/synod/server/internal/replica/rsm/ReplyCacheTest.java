@@ -8,6 +8,7 @@ import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.codec.snapshot.Outcome;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -121,7 +122,12 @@ class ReplyCacheTest implements StateMachine, ReplySink {
     for (int i = 0; i < 60_000; i++) {
       final SessionReplies replies = sessions[random.nextInt(sessions.length)];
       final long sequence = replies.appliedThrough() + 1;
-      replies.add(sequence * 3, sequence % 5 == 0, payload, offsetOf(sequence), lengthOf(sequence));
+      replies.add(
+          sequence * 3,
+          sequence % 5 == 0 ? Outcome.REJECTED : Outcome.APPLIED,
+          payload,
+          offsetOf(sequence),
+          lengthOf(sequence));
       evicted += cache.enforceLimit();
       if (random.nextInt(300) == 0) {
         replies.confirm(sequence - random.nextLong(3) * random.nextInt(100));
@@ -162,7 +168,7 @@ class ReplyCacheTest implements StateMachine, ReplySink {
   private void assertReply(final SessionReplies replies, final long sequence) {
     final SessionReplies.Reader reply = replies.read(sequence);
     assertEquals(sequence * 3, reply.instance());
-    assertEquals(sequence % 5 == 0, reply.isRejection());
+    assertEquals(sequence % 5 == 0, reply.outcome() == Outcome.REJECTED);
     final int offset = offsetOf(sequence);
     assertArrayEquals(
         Arrays.copyOfRange(payload.byteArray(), offset, offset + lengthOf(sequence)),

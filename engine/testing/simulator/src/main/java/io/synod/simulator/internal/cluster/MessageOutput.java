@@ -24,14 +24,15 @@ import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
+import io.synod.codec.peer.SnapshotLoadedDecoder;
 import io.synod.codec.peer.StateHashDecoder;
-import io.synod.codec.peer.StateHashRequestDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.VoteRanges;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.PeerOutput;
 import io.synod.server.internal.peers.wire.PeerStream;
+import io.synod.server.internal.replica.rsm.CommandApplier;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -175,12 +176,13 @@ public abstract class MessageOutput implements PeerOutput {
         final var m = new ClockProbeDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.ClockProbe(m.reply() == Flag.YES, m.originNs(), m.wallNs());
       }
-      case STATE_HASH_REQUEST ->
-          new Message.StateHashRequest(
-              new StateHashRequestDecoder().wrapAndApplyHeader(buffer, 0, header).instance());
+      case SNAPSHOT_LOADED ->
+          new Message.SnapshotLoaded(
+              new SnapshotLoadedDecoder().wrapAndApplyHeader(buffer, 0, header).instance());
       case STATE_HASH -> {
         final var m = new StateHashDecoder().wrapAndApplyHeader(buffer, 0, header);
-        yield new Message.StateHash(m.instance(), m.hash());
+        yield new Message.StateHash(
+            m.instance(), CommandApplier.stateHash(m.machineHash(), m.systemHash()));
       }
       default -> throw new IllegalArgumentException("no parser for " + kind);
     };

@@ -14,6 +14,7 @@ import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.Journal;
+import io.synod.server.internal.storage.journal.LogSpace;
 import io.synod.server.internal.storage.journal.TestSettings;
 import io.synod.server.internal.storage.journal.Truncation;
 import java.io.IOException;
@@ -296,9 +297,8 @@ class CompactionTest {
             machine,
             new CommandApplier(machine, new SnapshotManagerTest.NoReplies(), 1),
             replica,
-            () -> journal.maxBytes() + extraJournalBytes,
-            () -> isSegmentLate ? "" : journal.outOfSpaceReason(),
-            through -> truncations.apply(through),
+            new Space(),
+            id -> false,
             new Others(),
             name -> name.contains("state") ? ofState : ofFiles,
             () -> {
@@ -427,6 +427,23 @@ class CompactionTest {
     @Override
     public void onError(final String words, final Throwable cause) {
       errors.add(words + ": " + cause);
+    }
+  }
+
+  private final class Space implements LogSpace {
+    @Override
+    public String outOfSpaceReason() {
+      return isSegmentLate ? "" : journal.outOfSpaceReason();
+    }
+
+    @Override
+    public long maxBytes() {
+      return journal.maxBytes() + extraJournalBytes;
+    }
+
+    @Override
+    public Deletion truncate(final long through) {
+      return truncations.apply(through);
     }
   }
 }

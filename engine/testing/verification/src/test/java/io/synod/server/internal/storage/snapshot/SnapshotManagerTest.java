@@ -30,6 +30,7 @@ import io.synod.server.internal.peers.wire.WireConfig;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.replica.rsm.SystemState;
+import io.synod.server.internal.storage.journal.LogSpace;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.MessageOutput;
 import io.synod.simulator.internal.cluster.SimulatedStore;
@@ -86,9 +87,8 @@ class SnapshotManagerTest {
             machine,
             new CommandApplier(machine, new NoReplies(), 1),
             replica,
-            () -> 0,
-            () -> "",
-            through -> null,
+            new EmptyLog(),
+            id -> false,
             new SilentSnapshotSender(),
             name -> name.contains("state") ? ofState : ofFiles,
             () -> null,
@@ -259,9 +259,8 @@ class SnapshotManagerTest {
             machine,
             applier,
             replica,
-            () -> 0,
-            () -> "",
-            through -> null,
+            new EmptyLog(),
+            id -> false,
             new SilentSnapshotSender(),
             name -> name.contains("state") ? ofState : ofFiles,
             () -> null,
@@ -290,9 +289,8 @@ class SnapshotManagerTest {
             machine,
             new CommandApplier(machine, new NoReplies(), 1),
             replica,
-            () -> 0,
-            () -> "",
-            through -> null,
+            new EmptyLog(),
+            id -> false,
             new SilentSnapshotSender(),
             name -> name.contains("state") ? ofState : ofFiles,
             () -> null,
@@ -346,9 +344,8 @@ class SnapshotManagerTest {
             machine,
             new CommandApplier(machine, new NoReplies(), 1),
             replica,
-            () -> 0,
-            () -> "",
-            through -> null,
+            new EmptyLog(),
+            id -> false,
             new SilentSnapshotSender(),
             name -> name.contains("state") ? ofState : ofFiles,
             questions::poll,
@@ -555,6 +552,23 @@ class SnapshotManagerTest {
     @Override
     public void onError(final String words, final Throwable cause) {
       throw new AssertionError(words, cause);
+    }
+  }
+
+  private static final class EmptyLog implements LogSpace {
+    @Override
+    public String outOfSpaceReason() {
+      return "";
+    }
+
+    @Override
+    public long maxBytes() {
+      return 0;
+    }
+
+    @Override
+    public Deletion truncate(final long through) {
+      return null;
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.synod.server;
+package io.synod.server.internal.replica.rsm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,22 +13,23 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Tests the default implementation of {@link StateMachine#stateHash()}. */
-class DefaultStateHashTest {
-  private static final int LENGTH = 29;
+class SnapshotHashTest {
+  private static final int LENGTH = 45;
 
-  /** Snapshot files record the hash, so a different algorithm would make them unloadable. */
+  /**
+   * Snapshot files record hashes of this algorithm, so a different one would make them unloadable.
+   */
   private static final long HASH_OF_PATTERN = 0xB5BED0AC76D93639L;
 
   @Test
   void shouldGiveTheSameHashWhenTheBytesAreSplitDifferently() {
-    final byte[] pattern = new byte[LENGTH];
-    for (int i = 0; i < LENGTH; i++) {
+    final byte[] pattern = new byte[2_500];
+    for (int i = 0; i < pattern.length; i++) {
       pattern[i] = (byte) (i * 37);
     }
-    for (int first = 0; first <= LENGTH; first++) {
-      for (int second = first; second <= LENGTH; second++) {
-        assertEquals(HASH_OF_PATTERN, new Bytes(pattern, first, second).stateHash());
+    for (int first = 0; first <= pattern.length; first += 32) {
+      for (int second = first; second <= pattern.length; second += 101) {
+        assertEquals(HASH_OF_PATTERN, SnapshotHash.of(new Bytes(pattern, first, second), 1));
       }
     }
   }
@@ -37,14 +38,14 @@ class DefaultStateHashTest {
   void shouldGiveAnotherHashWhenTheLengthOrUpToTwoBitsDiffer() {
     final Set<Long> hashes = new HashSet<>();
     for (int length = 0; length <= LENGTH; length++) {
-      assertTrue(hashes.add(new Bytes(new byte[length], 0, 0).stateHash()));
+      assertTrue(hashes.add(SnapshotHash.of(new Bytes(new byte[length], 0, 0), 1)));
     }
     for (int first = 0; first < LENGTH * Byte.SIZE; first++) {
       for (int second = first; second < LENGTH * Byte.SIZE; second++) {
         final byte[] state = new byte[LENGTH];
         state[first / Byte.SIZE] |= (byte) (1 << first % Byte.SIZE);
         state[second / Byte.SIZE] |= (byte) (1 << second % Byte.SIZE);
-        assertTrue(hashes.add(new Bytes(state, 0, 0).stateHash()));
+        assertTrue(hashes.add(SnapshotHash.of(new Bytes(state, 0, 0), 1)));
       }
     }
   }

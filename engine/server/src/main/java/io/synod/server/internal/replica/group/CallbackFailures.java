@@ -1,0 +1,57 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.replica.rsm.Callback;
+import io.synod.server.internal.replica.rsm.CallbackGate;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Counts and logs the exceptions of callbacks. A client can provoke them at will, so each kind is
+ * logged at most once in an interval, and a flood of one kind does not hide another.
+ */
+final class CallbackFailures implements CallbackGate.FailureListener {
+  static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+
+  private record Kind(Callback callback, Class<?> exception) {}
+
+  private final Map<Kind, Long> loggedNs = new HashMap<>();
+  private final long[] counts = new long[Callback.values().length];
+  private final NanoClock clock;
+  private final ErrorLogger logger;
+
+  CallbackFailures(final NanoClock clock, final ErrorLogger logger, final Metrics metrics) {
+    this.clock = clock;
+    this.logger = logger;
+    for (final Callback callback : EnumSet.complementOf(EnumSet.of(Callback.STATE_HASH))) {
+      metrics.register(
+          Metric.CALLBACK_FAILURES,
+          callback.name().toLowerCase(Locale.ROOT),
+          () -> counts[callback.ordinal()]);
+    }
+  }
+
+  @Override
+  public void onFailure(final Callback callback, final String call, final Throwable thrown) {
+    final long count = ++counts[callback.ordinal()];
+    final Kind kind = new Kind(callback, thrown.getClass());
+    final long nowNs = clock.nanoTime();
+    if (nowNs - loggedNs.getOrDefault(kind, nowNs - INTERVAL_NS) >= INTERVAL_NS) {
+      loggedNs.put(kind, nowNs);
+      logger.onError(
+          "caught "
+              + thrown.getClass().getSimpleName()
+              + " from "
+              + call
+              + " and continues; failures of this callback so far: "
+              + count,
+          thrown);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.paxos.Replica;
+import io.synod.server.internal.clients.frontend.ClientFrontend;
+import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.replica.rsm.CallbackGate;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Keeps a node alive in the eyes of its peers and clients while slow callbacks hold up its duty
+ * cycle. An election would not help, because the next leader would run the same command or be sent
+ * the same query. A single callback that exceeds {@code callback.timeout.ms} counts as hung, and
+ * the node then falls silent.
+ *
+ * <p>One thread other than the node's calls {@link #check} every few milliseconds.
+ */
+public final class CallbackWatchdog {
+  /**
+   * The shortest duty cycle in which the watchdog steps in, unless heartbeats are more frequent.
+   */
+  private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** Each client costs a system call, so they hear less often than the peers. */
+  private static final long CLIENT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private static final long TRACE_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The node's host. Its methods are called while the watchdog has borrowed the engine. */
+  public interface Host {
+    /** Sends the queued messages to the peers, and keeps the transport alive. */
+    void serveTransport(long nowNs);
+
+    /** Returns the stack of the node's thread. */
+    StackTraceElement[] stackTrace();
+  }
+
+  private final CallbackGate gate;
+  private final Replica replica;
+  private final ClientFrontend frontend;
+  private final ErrorLogger logger;
+  private final long slowNs;
+  private final long timeoutNs;
+  private long call;
+  private long callStartNs;
+  private long ageNs;
+  private long clientsToldNs;
+
+  CallbackWatchdog(
+      final GroupConfig config,
+      final CallbackGate gate,
+      final Replica replica,
+      final ClientFrontend frontend,
+      final ErrorLogger logger) {
+    this.gate = gate;
+    this.replica = replica;
+    this.frontend = frontend;
+    this.logger = logger;
+    slowNs = Math.min(SLOW_NS, config.replica().heartbeatIntervalNs());
+    timeoutNs = config.callbackTimeoutNs();
+  }
+
+  /**
+   * Sends the keep-alives if the duty cycle is late and a callback is running.
+   *
+   * @param stalledNs the time since the duty cycle began.
+   */
+  public void check(final long nowNs, final long stalledNs, final Host host) {
+    if (stalledNs < slowNs || !gate.tryBorrow()) {
+      return;
+    }
+    try {
+      measure(nowNs, host);
+      if (ageNs < timeoutNs) {
+        keepAlive(nowNs);
+      }
+      host.serveTransport(nowNs);
+    } finally {
+      gate.release();
+    }
+  }
+
+  private void measure(final long nowNs, final Host host) {
+    final long previousAgeNs = ageNs;
+    callStartNs = call == gate.calls() ? callStartNs : nowNs;
+    call = gate.calls();
+    ageNs = nowNs - callStartNs;
+    if (previousAgeNs < timeoutNs && ageNs >= timeoutNs) {
+      logStack("exceeded callback.timeout.ms and counts as hung: it has spent ", host);
+    } else if (previousAgeNs < TRACE_NS && ageNs >= TRACE_NS) {
+      logStack("keeps its clients waiting: it has spent ", host);
+    }
+  }
+
+  private void keepAlive(final long nowNs) {
+    replica.keepAlive();
+    if (Math.abs(nowNs - clientsToldNs) >= CLIENT_INTERVAL_NS) {
+      clientsToldNs = nowNs;
+      frontend.keepAlive(nowNs);
+    }
+  }
+
+  private void logStack(final String prefix, final Host host) {
+    final Throwable stack = new TimeoutException("the stack of the node's thread");
+    stack.setStackTrace(host.stackTrace());
+    logger.onError(
+        prefix
+            + TimeUnit.NANOSECONDS.toMillis(ageNs)
+            + " ms in "
+            + gate.callback().describe(gate.principal()),
+        stack);
+  }
+}

@@ -1,0 +1,32 @@
+package io.synod.server.internal.storage.journal;
+
+/** The disk space of a log, which compaction frees. Only the node's thread may use it. */
+public interface LogSpace {
+  /** The deletion of records that {@link #truncate} has released. */
+  interface Deletion {
+    /** Whether nothing was released. */
+    boolean isEmpty();
+
+    /** Deletes the records. May run on any thread, and again after a failure. */
+    void run();
+  }
+
+  /** Why the store will soon refuse votes, or an empty string if it has enough space. */
+  String outOfSpaceReason();
+
+  /** An upper bound of the store's size in bytes. */
+  long maxBytes();
+
+  /** Whether the store has used more than half of the space that is available to it. */
+  default boolean isShortOfSpace() {
+    return !outOfSpaceReason().isEmpty();
+  }
+
+  /**
+   * Releases the records up to an instance.
+   *
+   * @param through a chosen instance that a durable, verified snapshot covers.
+   * @return the deletion of the released files, which may run on another thread.
+   */
+  Deletion truncate(long through);
+}
