@@ -160,9 +160,22 @@ public final class SynodNode implements AutoCloseable {
     return runner.failure();
   }
 
-  /** Requests the hash of the node's current state. */
+  /**
+   * Requests the running hash, which covers all that the state machine has emitted, and its {@link
+   * StateMachine#stateHash()}. The cost does not depend on the size of the state. The request waits
+   * while the node saves or loads a snapshot, and fails on a witness.
+   */
   public CompletableFuture<StateHash> stateHash() {
     return runner.stateHash();
+  }
+
+  /**
+   * Requests a hash that covers the whole state, besides what {@link #stateHash()} covers. The node
+   * keeps voting, but applies nothing and answers no query for the length of one {@link
+   * StateMachine#saveSnapshot}. If it leads, its clients wait.
+   */
+  public CompletableFuture<StateHash> fullStateHash() {
+    return runner.fullStateHash();
   }
 
   /**

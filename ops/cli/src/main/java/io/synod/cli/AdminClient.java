@@ -45,6 +45,7 @@ public final class AdminClient {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
   private static final Duration POST_TIMEOUT = Duration.ofSeconds(40);
+  private static final Duration FULL_HASH_TIMEOUT = Duration.ofMinutes(16);
   private static final int OK = 200;
   private static final int ACCEPTED = 202;
 
@@ -104,10 +105,19 @@ public final class AdminClient {
     return call(node, request(node, path, readToken, timeout).timeout(timeout));
   }
 
-  /** Asks a node for its state hash and the instance that the hash belongs to. */
+  /** Asks a node for its running hash. */
   public Hash stateHash(final Endpoint node) throws IOException, InterruptedException {
-    final JsonObject answer =
-        call(node, request(node, "/v1/state-hash", adminToken, TIMEOUT).timeout(TIMEOUT));
+    return hash(node, "/v1/state-hash", TIMEOUT);
+  }
+
+  /** Asks a node for the hash of its whole state, during which it applies nothing. */
+  public Hash fullStateHash(final Endpoint node) throws IOException, InterruptedException {
+    return hash(node, "/v1/state-hash?full=true", FULL_HASH_TIMEOUT);
+  }
+
+  private Hash hash(final Endpoint node, final String path, final Duration timeout)
+      throws IOException, InterruptedException {
+    final JsonObject answer = call(node, request(node, path, adminToken, TIMEOUT).timeout(timeout));
     return new Hash(
         answer.get("appliedThrough").getAsLong(), answer.get("stateHash").getAsString());
   }

@@ -140,6 +140,8 @@ public final class AdminExchange {
       final Duration timeout,
       final Function<T, JsonResponses.Fields> onResult,
       final Function<Throwable, AdminResponse> onError) {
+    // The given timeout may be longer than the connection's idle timeout.
+    request.addIdleTimeoutListener(idle -> false);
     result
         .thenApplyAsync(
             value -> JsonResponses.response(HttpStatus.OK_200, onResult.apply(value)),

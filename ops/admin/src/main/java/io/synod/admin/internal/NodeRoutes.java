@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  */
 final class NodeRoutes {
   private static final Duration HASH_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration FULL_HASH_TIMEOUT = Duration.ofMinutes(15);
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(35);
@@ -169,11 +170,21 @@ final class NodeRoutes {
   }
 
   private static void stateHash(final AdminExchange exchange) {
+    final AdminSource node = exchange.node();
+    final boolean isFull = exchange.query() != null;
+    if (isFull && !exchange.query().equals("full=true")) {
+      throw new BadRequestException("the only parameter of GET /v1/state-hash is full=true");
+    }
     exchange.sendLater(
-        unlessStale(exchange.node(), exchange.node()::stateHash),
-        HASH_TIMEOUT,
+        watched(node, isFull ? node::fullStateHash : node::stateHash),
+        isFull ? FULL_HASH_TIMEOUT : HASH_TIMEOUT,
         hash -> json -> StatusJson.stateHash(json, hash),
-        NodeRoutes::unavailable);
+        error ->
+            error instanceof TimeoutException
+                ? JsonResponses.error(
+                    SERVICE_UNAVAILABLE_503,
+                    "the node is saving, loading or hashing its state: try again later")
+                : unavailable(error));
   }
 
   /** Makes a request of the node's thread, unless that thread is blocked. */
@@ -189,10 +200,7 @@ final class NodeRoutes {
     return unlessStale(node, () -> watch(node, request.get()));
   }
 
-  /**
-   * Fails a pending request once the node's thread is blocked. This does not suit a snapshot or a
-   * state hash, which may themselves occupy the thread for long.
-   */
+  /** Fails a pending request once the node's thread is blocked. */
   private static <T> CompletableFuture<T> watch(
       final AdminSource node, final CompletableFuture<T> result) {
     failOnceStale(node, result);

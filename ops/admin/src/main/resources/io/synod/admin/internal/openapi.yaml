@@ -243,7 +243,7 @@ paths:
   /v1/snapshot:
     post:
       operationId: takeSnapshot
-      summary: Takes a snapshot. A witness refuses, and so does a leader that is not alone.
+      summary: Saves a snapshot and loads it back. A witness refuses, and so does a leader that is not alone.
       security: [{adminToken: []}]
       responses:
         "200":
@@ -256,7 +256,7 @@ paths:
                 properties:
                   instance: {type: integer, format: int64}
         "202":
-          description: The snapshot is still being written. Repeat the request.
+          description: The snapshot is still being saved or loaded back. Repeat the request.
           content:
             application/json:
               schema: {type: object}
@@ -267,8 +267,15 @@ paths:
   /v1/state-hash:
     get:
       operationId: getStateHash
-      summary: Hashes the current state on the node's thread, which delays commits.
+      summary: Returns the running hash, after any snapshot that is being saved or loaded.
       security: [{adminToken: []}]
+      parameters:
+        - name: full
+          in: query
+          description: >-
+            Hashes the whole state instead. The node applies nothing meanwhile, so the clients of a
+            leader wait. The response may take up to 15 minutes.
+          schema: {type: boolean, enum: [true]}
       responses:
         "200":
           description: Nodes with the same `appliedThrough` and `hashVersion` have the same hash.
@@ -281,6 +288,7 @@ paths:
                   appliedThrough: {type: integer, format: int64}
                   stateHash: {type: string, pattern: "^[0-9a-f]{16}$"}
                   hashVersion: {type: integer}
+        "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}

@@ -54,6 +54,7 @@ class AdminServerTest implements AdminSource {
   static final List<String> ADMIN_OPERATIONS =
       List.of(
           "GET /v1/state-hash",
+          "GET /v1/state-hash?full=true",
           "POST /v1/snapshot {}",
           "POST /v1/leader {}",
           "POST /v1/leader {\"leader\":1}",
@@ -64,6 +65,7 @@ class AdminServerTest implements AdminSource {
   private final AtomicInteger operations = new AtomicInteger();
   private final List<Socket> sockets = new ArrayList<>();
   private AdminServer server;
+  private volatile long fullHashMs;
   private String host = "synod_1";
   private InetAddress address = InetAddress.getLoopbackAddress();
 
@@ -102,6 +104,17 @@ class AdminServerTest implements AdminSource {
     assertEquals(0, operations.get());
     host = "synod_1";
     assertEquals(200, status(operation));
+  }
+
+  @Test
+  void shouldWaitForAFullHashBeyondTheIdleTimeout() throws IOException {
+    start(null);
+    assertTrue(text("GET /v1/state-hash").contains("0000000000000002"));
+
+    server.connector().setIdleTimeout(500);
+    fullHashMs = 1_500;
+
+    assertTrue(text("GET /v1/state-hash?full=true").contains("0000000000000003"));
   }
 
   @Test
@@ -419,6 +432,13 @@ class AdminServerTest implements AdminSource {
   public CompletableFuture<StateHash> stateHash() {
     operations.incrementAndGet();
     return CompletableFuture.completedFuture(new StateHash(1, 2, 1));
+  }
+
+  @Override
+  public CompletableFuture<StateHash> fullStateHash() {
+    operations.incrementAndGet();
+    return new CompletableFuture<StateHash>()
+        .completeOnTimeout(new StateHash(1, 3, 1), fullHashMs, TimeUnit.MILLISECONDS);
   }
 
   @Override

@@ -128,6 +128,8 @@ class OpenApiTest {
     call(node, 200, "GET /v1/latency?after=0", "");
     call(node, 400, "GET /v1/latency?after=x", "");
     call(node, 200, "GET /v1/state-hash", "");
+    call(node, 200, "GET /v1/state-hash?full=true", "");
+    call(node, 400, "GET /v1/state-hash?full=1", "");
     assertFalse(call(node, 200, "GET /v1/members", "").get("statuses").isEmpty());
     while (call(node, 200, "GET /v1/latency/recent", "").at("/intervals/0/stages").isEmpty()) {
       cluster.doWork();

@@ -201,6 +201,11 @@ class StatusTest {
       }
 
       @Override
+      public CompletableFuture<StateHash> fullStateHash() {
+        throw new AssertionError("the full hash pauses a node");
+      }
+
+      @Override
       public CompletableFuture<Long> takeSnapshot() {
         // Longer than the admin API waits before it answers 202.
         return new CompletableFuture<Long>().completeOnTimeout(7L, 6, TimeUnit.SECONDS);

@@ -453,6 +453,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return unlessEnded(agent.group().stateHash());
   }
 
+  @Override
   public CompletableFuture<StateHash> fullStateHash() {
     return unlessEnded(agent.group().fullStateHash());
   }

@@ -96,8 +96,11 @@ public interface AdminSource {
     return 0;
   }
 
-  /** Requests the state hash, which the node's thread computes. */
+  /** Requests the running hash. */
   CompletableFuture<StateHash> stateHash();
+
+  /** Requests the hash of the whole state, during which the node applies nothing. */
+  CompletableFuture<StateHash> fullStateHash();
 
   /**
    * Requests a snapshot of the node's state.
