@@ -200,6 +200,7 @@ class ForwardingTest {
             keepAliveNs,
             keepAliveNs,
             4 * keepAliveNs,
+            Long.MAX_VALUE,
             "",
             null,
             0,

@@ -17,9 +17,10 @@ import org.agrona.DirectBuffer;
  *
  * <p>The client's thread completes the futures, and so runs their dependent stages. Move slow or
  * blocking stages to another thread, for example with {@link CompletableFuture#thenApplyAsync}. The
- * client's thread also calls the listeners of the {@link ClientContext}. The reply and query
- * listeners receive only the outcomes that arrive after their future has timed out. If a listener
- * throws its own exception, the client stops. The thread is a daemon thread.
+ * client's thread also calls the listeners of the {@link ClientContext}. The reply listener
+ * receives only the outcomes that arrive after their future has timed out, and the query listener
+ * is not used. If a listener throws its own exception, the client stops. The thread is a daemon
+ * thread.
  *
  * <p>Requests that cannot be sent yet wait in a bounded queue, which holds at least {@link
  * ClientContext#maxInFlightCommands(int)} requests. If the queue is full, further requests fail
@@ -73,6 +74,8 @@ public final class AsyncClient implements AutoCloseable {
    *     {@link SessionEndedException} if the session has ended.
    * @throws OutcomeUnknownException if the command may have been sent, but no reply arrived before
    *     the timeout expired or the client stopped.
+   * @throws CommandFailedException if the state machine threw, so the command may be applied in
+   *     part.
    * @throws ReplyEvictedException if the command was applied, but its reply is lost.
    * @throws ReplyTooLongException if the command was applied, but its reply is too long to send.
    * @throws RejectedException if this client is not authorised to send the command.

@@ -49,6 +49,7 @@ public final class ClientContext {
   private long keepAliveIntervalMs = 100;
   private long idleKeepAliveIntervalMs = 1000;
   private long leaderTimeoutMs = 400;
+  private long queryTimeoutMs = 10_000;
   private String name = "";
 
   private List<Path> tlsFiles = List.of();
@@ -193,6 +194,16 @@ public final class ClientContext {
   /** Returns how long the leader may be silent, in milliseconds. */
   public long leaderTimeoutMs() {
     return leaderTimeoutMs;
+  }
+
+  /**
+   * Sets how many milliseconds after {@link SynodClient#offerQuery} a query without a result
+   * {@linkplain QueryListener#onTimeout times out}, whether or not the client is connected. It must
+   * be at least 1, and the default is 10,000. Methods that take a timeout use that instead.
+   */
+  public ClientContext queryTimeoutMs(final long milliseconds) {
+    queryTimeoutMs = milliseconds;
+    return this;
   }
 
   /**
@@ -356,6 +367,7 @@ public final class ClientContext {
     final List<String> problems = new ArrayList<>();
     checkTransport(problems);
     checkLimits(problems);
+    checkTimers(problems);
     final SessionToken token = checkSession(problems);
     tls = loadTls(problems, isForFeed);
     checkName(problems);
@@ -372,6 +384,7 @@ public final class ClientContext {
         TimeUnit.MILLISECONDS.toNanos(keepAliveIntervalMs),
         TimeUnit.MILLISECONDS.toNanos(idleKeepAliveIntervalMs),
         TimeUnit.MILLISECONDS.toNanos(leaderTimeoutMs),
+        TimeUnit.MILLISECONDS.toNanos(queryTimeoutMs),
         name,
         token,
         resumeFrom,
@@ -454,6 +467,12 @@ public final class ClientContext {
               + minBytes
               + ", to hold two commands of maxCommandLength="
               + maxCommandLength);
+    }
+  }
+
+  private void checkTimers(final List<String> problems) {
+    if (queryTimeoutMs < 1) {
+      problems.add("queryTimeoutMs=" + queryTimeoutMs + " must be at least 1");
     }
     if (keepAliveIntervalMs < 1) {
       problems.add("keepAliveIntervalMs=" + keepAliveIntervalMs + " must be at least 1");

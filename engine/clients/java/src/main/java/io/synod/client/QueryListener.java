@@ -24,4 +24,13 @@ public interface QueryListener {
   default void onRejected(final long number, final String reason) {
     throw new RejectedException("query rejected: number=" + number + " reason=" + reason);
   }
+
+  /**
+   * Called if the client gives up a query, because its {@linkplain ClientContext#queryTimeoutMs
+   * deadline} has passed or it may not be resent again. A later result is discarded. By default,
+   * {@link SynodClient#poll} throws {@link QueryTimeoutException}.
+   */
+  default void onTimeout(final long number, final String reason) {
+    throw new QueryTimeoutException("no answer: number=" + number + " reason=" + reason, null);
+  }
 }

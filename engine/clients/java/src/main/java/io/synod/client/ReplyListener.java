@@ -29,6 +29,18 @@ public interface ReplyListener {
   }
 
   /**
+   * Called if the state machine threw an exception at a command, which may therefore be applied in
+   * part. The session continues. By default, {@link SynodClient#poll} throws {@link
+   * CommandFailedException}.
+   *
+   * @param instance the log instance that holds the command, or 0 if it is no longer known.
+   * @param exception the exception's class name, or an empty string if the outcome was resent.
+   */
+  default void onFailed(final long sequence, final long instance, final String exception) {
+    throw new CommandFailedException(sequence, instance, exception);
+  }
+
+  /**
    * Called if a command was processed exactly once, but the cluster evicted its reply before this
    * client received it. Later commands are not affected. By default, {@link SynodClient#poll}
    * throws {@link ReplyEvictedException}.

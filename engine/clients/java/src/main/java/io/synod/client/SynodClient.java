@@ -107,6 +107,8 @@ public final class SynodClient implements AutoCloseable {
    *     the first such exception.
    * @throws ReplyEvictedException in the same way, if the listener does not override {@link
    *     ReplyListener#onReplyEvicted}.
+   * @throws CommandFailedException in the same way, for {@link ReplyListener#onFailed}.
+   * @throws QueryTimeoutException in the same way, for {@link QueryListener#onTimeout}.
    * @throws IllegalStateException if the client is closed, or one of its listeners is the caller.
    */
   public int poll() {
@@ -123,6 +125,8 @@ public final class SynodClient implements AutoCloseable {
    *     #isPermanentlyRejected is permanently rejected}. The command is never applied.
    * @throws OutcomeUnknownException if the command may have been sent, but no reply arrived in
    *     time.
+   * @throws CommandFailedException if the state machine threw, so the command may be applied in
+   *     part.
    * @throws ReplyEvictedException if the command was applied, but its reply is lost.
    * @throws ReplyTooLongException if the command was applied, but its reply is too long to send.
    * @throws RejectedException if this client is not authorised to send the command.
@@ -136,8 +140,10 @@ public final class SynodClient implements AutoCloseable {
 
   /**
    * Copies a query into the send buffer. The next {@link #poll} sends it, and its result goes to
-   * the {@link QueryListener}. A query is not written to the log, and is resent after a failover.
-   * Queries have their own in-flight window, of the same size as that of commands.
+   * the {@link QueryListener}. A query is not written to the log, and times out after {@link
+   * ClientContext#queryTimeoutMs}. It is resent after at most two failovers, and not if it seems to
+   * have made a node hang. Queries have their own in-flight window, of the same size as that of
+   * commands.
    *
    * @return the query's positive number, one above that of the previous query; or {@link
    *     #NOT_CONNECTED}, {@link #BACK_PRESSURED} or {@link #WINDOW_FULL} if it was not accepted.

@@ -1,6 +1,7 @@
 package io.synod.client.internal;
 
 import io.synod.api.ReadConsistency;
+import io.synod.client.CommandFailedException;
 import io.synod.client.NotSentException;
 import io.synod.client.QueryListener;
 import io.synod.client.QueryTimeoutException;
@@ -100,7 +101,7 @@ public final class BlockingCalls {
       final Duration timeout) {
     core.checkMayPoll();
     final long deadlineNs = Failures.deadlineNs(timeout);
-    long number = core.offerQuery(buffer, offset, length, consistency);
+    long number = core.offerQuery(buffer, offset, length, consistency, ClientCore.UNTIL_CANCELLED);
     while (number < 0) {
       if (core.isPermanentlyRejected()) {
         throw new QueryTimeoutException("query not sent: " + core.connectionProblem(), null);
@@ -109,7 +110,7 @@ public final class BlockingCalls {
         throw Failures.queryTimeout(core, number, consistency, timeout);
       }
       pollOrIdle();
-      number = core.offerQuery(buffer, offset, length, consistency);
+      number = core.offerQuery(buffer, offset, length, consistency, ClientCore.UNTIL_CANCELLED);
     }
     awaitedQuery = number;
     failure = null;
@@ -150,7 +151,11 @@ public final class BlockingCalls {
   private void pollOrIdle() {
     try {
       idle.idle(core.poll());
-    } catch (final RejectedException | ReplyEvictedException | ReplyTooLongException e) {
+    } catch (final RejectedException
+        | ReplyEvictedException
+        | ReplyTooLongException
+        | CommandFailedException
+        | QueryTimeoutException e) {
       deferred = deferred == null ? e : deferred;
     }
   }
@@ -181,6 +186,15 @@ public final class BlockingCalls {
         failure = new RejectedException("command rejected: " + reason);
       } else {
         replies.onRejected(sequence, reason);
+      }
+    }
+
+    @Override
+    public void onFailed(final long sequence, final long instance, final String exception) {
+      if (sequence == awaitedCommand) {
+        failure = new CommandFailedException(sequence, instance, exception);
+      } else {
+        replies.onFailed(sequence, instance, exception);
       }
     }
 
@@ -228,6 +242,16 @@ public final class BlockingCalls {
         failure = new RejectedException("query rejected: " + reason);
       } else {
         queries.onRejected(number, reason);
+      }
+    }
+
+    @Override
+    public void onTimeout(final long number, final String reason) {
+      if (number == awaitedQuery) {
+        awaitedQuery = 0;
+        failure = new QueryTimeoutException("no answer: " + reason, null);
+      } else {
+        queries.onTimeout(number, reason);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.synod.client.internal;
 
+import io.synod.client.CommandFailedException;
 import io.synod.client.NotSentException;
 import io.synod.client.OutcomeUnknownException;
 import io.synod.client.QueryListener;
@@ -70,7 +71,6 @@ public final class RequestLoop {
   private final Thread thread = new Thread(this::run, "synod-client");
   private final ClientCore core;
   private final ReplyListener lateReplies;
-  private final QueryListener lateResults;
   private final IdleStrategy idle;
   private final int maxInFlight;
   private final ManyToOneConcurrentArrayQueue<Request<?>> submitted;
@@ -89,7 +89,7 @@ public final class RequestLoop {
   /** Why the loop has ended, or null while it runs. */
   private volatile RuntimeException end;
 
-  /** Creates the core. The listeners get the outcomes that arrive after their deadline. */
+  /** Creates the core. The reply listener gets the outcomes that arrive after their deadline. */
   public RequestLoop(
       final NetworkConnector connector,
       final ClientListeners listeners,
@@ -98,7 +98,6 @@ public final class RequestLoop {
     this.maxInFlight = maxInFlight;
     this.idle = idle;
     lateReplies = listeners.replies();
-    lateResults = listeners.queries();
     submitted = new ManyToOneConcurrentArrayQueue<>(Math.max(2, maxInFlight));
     core = connector.newClient(listeners.with(new Replies(), new Results()));
     status = Status.of(core);
@@ -247,7 +246,8 @@ public final class RequestLoop {
       final long number =
           request.isCommand()
               ? core.offer(request.bytes, 0, length)
-              : core.offerQuery(request.bytes, 0, length, request.consistency);
+              : core.offerQuery(
+                  request.bytes, 0, length, request.consistency, ClientCore.UNTIL_CANCELLED);
       if (number < 0) {
         lastOfferResult = number;
         return false;
@@ -300,7 +300,7 @@ public final class RequestLoop {
     if (!request.isCommand()) {
       waiting.remove(request);
       if (queries.remove(request.number, request)) {
-        core.withdrawQuery(request.number);
+        core.cancelQuery(request.number);
       }
       request.fail(Failures.queryTimeout(core, result, request.consistency, request.timeout));
     } else if (request.number == 0) {
@@ -378,7 +378,10 @@ public final class RequestLoop {
   private static void notifyLate(final Runnable callback) {
     try {
       callback.run();
-    } catch (final RejectedException | ReplyEvictedException | ReplyTooLongException ignored) {
+    } catch (final RejectedException
+        | ReplyEvictedException
+        | ReplyTooLongException
+        | CommandFailedException ignored) {
       // A default listener threw. The request's future is complete, so the client can continue.
     }
   }
@@ -406,6 +409,16 @@ public final class RequestLoop {
         notifyLate(() -> lateReplies.onRejected(sequence, reason));
       } else {
         request.fail(new RejectedException("command rejected: " + reason));
+      }
+    }
+
+    @Override
+    public void onFailed(final long sequence, final long instance, final String exception) {
+      final Request<?> request = commands.remove(sequence);
+      if (request == null) {
+        notifyLate(() -> lateReplies.onFailed(sequence, instance, exception));
+      } else {
+        request.fail(new CommandFailedException(sequence, instance, exception));
       }
     }
 
@@ -438,22 +451,17 @@ public final class RequestLoop {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      final Request<?> request = queries.remove(number);
-      if (request == null) {
-        lateResults.onResult(number, instance, buffer, offset, length);
-      } else {
-        request.complete(instance, buffer, offset, length);
-      }
+      queries.remove(number).complete(instance, buffer, offset, length);
     }
 
     @Override
     public void onRejected(final long number, final String reason) {
-      final Request<?> request = queries.remove(number);
-      if (request == null) {
-        notifyLate(() -> lateResults.onRejected(number, reason));
-      } else {
-        request.fail(new RejectedException("query rejected: " + reason));
-      }
+      queries.remove(number).fail(new RejectedException("query rejected: " + reason));
+    }
+
+    @Override
+    public void onTimeout(final long number, final String reason) {
+      queries.remove(number).fail(new QueryTimeoutException("no answer: " + reason, null));
     }
   }
 }

@@ -27,11 +27,29 @@ final class ClientCoreMutants {
               .edit("CommandStream", "inFlight.window(response.window());", ""),
           mutant("queries not resent", "every new connection resends the in-flight queries")
               .edit("QueryStream", "if (inFlight != null) { restart(inFlight); }", ""),
+          mutant("query without a deadline", "every query times out")
+              .edit("QueryStream", "Math.min(timeoutNs, MAX_TIMEOUT_NS)", "MAX_TIMEOUT_NS")
+              .failsTest(
+                  "client.internal.core.ClientCoreTest", "shouldTimeOutAQueryWhileDisconnected"),
+          mutant("query resent for ever", "a query has three attempts")
+              .edit("QueryStream", "query.attemptsLeft - 1", "query.attemptsLeft")
+              .failsTest(
+                  "client.internal.core.ClientCoreTest", "shouldSendAQueryToAtMostThreeLeaders"),
+          mutant("hanging query resent", "a query that hung a node is not resent")
+              .edit("ClientCore", "queries.onAlive();", "")
+              .failsTest(
+                  "client.internal.core.ClientCoreTest",
+                  "shouldNotResendAQueryThatANodeHeldForLong"),
+          mutant("rejection costs an attempt", "a node that rejects a client does not hang")
+              .edit("ClientCore", "queries.rewind();", "")
+              .failsTest(
+                  "client.internal.core.ClientCoreTest",
+                  "shouldNotCountAnAttemptThatEndsInARejection"),
           mutant("query sent as stale", "a query keeps its consistency")
               .edit(
                   "QueryStream",
-                  "consistencies[slot(inFlight.next())] = consistency;",
-                  "consistencies[slot(inFlight.next())] = ReadConsistency.STALE;"),
+                  "query.consistency = consistency;",
+                  "query.consistency = ReadConsistency.STALE;"),
           mutant("query result delivered twice", "a query has one result")
               .edit(
                   "QueryStream",

@@ -17,6 +17,7 @@ public record ClientConfig(
     long keepAliveIntervalNs,
     long idleKeepAliveIntervalNs,
     long leaderTimeoutNs,
+    long queryTimeoutNs,
     String name,
     SessionToken resumeToken,
     long resumeFrom,

@@ -26,6 +26,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * from the ports passed to its constructor, so the simulator can run the same code as production.
  */
 public final class ClientCore {
+  /** The timeout of a query whose caller keeps the deadline, and calls {@link #cancelQuery}. */
+  public static final long UNTIL_CANCELLED = Long.MAX_VALUE;
+
   /** The range of a random offset, which separates two clients that skip past the same epoch. */
   private static final long EPOCH_SPREAD = 1L << 32;
 
@@ -41,6 +44,7 @@ public final class ClientCore {
   private final QueryStream queries;
   private final PushSequencer pushes;
   private final int window;
+  private final long queryTimeoutNs;
   private final boolean acceptsPushes;
 
   /** A fencing token. After the log has named it, the session's earlier clients are ignored. */
@@ -80,10 +84,11 @@ public final class ClientCore {
             : config.resumeToken().next();
     window = config.readOnly() ? 0 : config.maxInFlightCommands();
     acceptsPushes = listeners.pushes() != null;
+    queryTimeoutNs = config.queryTimeoutNs();
     epoch = token.epoch(TimeUnit.NANOSECONDS.toMicros(wallClock.nanoTime()));
     connection = new LeaderConnection(config, connector, publisher, new Events(), clock.nanoTime());
     commands = new CommandStream(config, connection, publisher);
-    queries = new QueryStream(config, connection, publisher, listeners.queries());
+    queries = new QueryStream(config, connection, publisher, listeners.queries(), clock);
     session = new ClientSessionState(token, config.resumeFrom(), commands);
     pushes = new PushSequencer(listeners.pushes(), isNewSession);
   }
@@ -107,18 +112,20 @@ public final class ClientCore {
       final int offset,
       final int length,
       final ReadConsistency consistency) {
+    return offerQuery(buffer, offset, length, consistency, queryTimeoutNs);
+  }
+
+  public long offerQuery(
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final ReadConsistency consistency,
+      final long timeoutNs) {
     Objects.requireNonNull(consistency, "consistency");
     commands.checkLength(length);
     buffer.boundsCheck(offset, length);
     session.checkNotEnded();
-    return queries.offer(buffer, offset, length, consistency);
-  }
-
-  /** Drops a query if it has not been sent on the current connection. */
-  public void withdrawQuery(final long number) {
-    if (number >= queries.nextToSend()) {
-      queries.cancel(number);
-    }
+    return queries.offer(buffer, offset, length, consistency, timeoutNs);
   }
 
   /** Drops a query. If it was sent already, its result is discarded. */
@@ -132,7 +139,8 @@ public final class ClientCore {
     session.checkNotEnded();
     isPolling = true;
     try {
-      return doWork();
+      final int expired = expireQueries();
+      return isClosed ? expired : expired + doWork();
     } finally {
       isPolling = false;
       if (isClosed) {
@@ -259,6 +267,14 @@ public final class ClientCore {
     return session.isOpen() ? session.token().toString() : "";
   }
 
+  private int expireQueries() {
+    int count = 0;
+    while (!isClosed && queries.expireNext()) {
+      count++;
+    }
+    return count;
+  }
+
   private int doWork() {
     int work = connection.isConnected() ? commands.send() + queries.send() : 0;
     connection.flush();
@@ -342,6 +358,12 @@ public final class ClientCore {
       }
     }
 
+    /** A node that can send the client away does not hang, so its queries use up no attempt. */
+    @Override
+    public void onRejected(final RejectCode code, final long latestEpoch, final String text) {
+      queries.rewind();
+    }
+
     @Override
     public void onDisconnected(final String reason) {
       if (!isClosed) {
@@ -382,6 +404,8 @@ public final class ClientCore {
         duplicateReplies++;
       } else if (kind == ReplyKind.COMMAND) {
         replies.onReply(number, instance, buffer, offset, length);
+      } else if (kind == ReplyKind.FAILED_COMMAND) {
+        replies.onFailed(number, instance, buffer.getStringWithoutLengthAscii(offset, length));
       } else if (kind == ReplyKind.EVICTED_COMMAND) {
         replies.onReplyEvicted(number);
       } else if (kind == ReplyKind.TOO_LONG_REPLY) {
@@ -408,6 +432,7 @@ public final class ClientCore {
 
     @Override
     public void onAlive(final long pushedThrough) {
+      queries.onAlive();
       if (!isClosed) {
         pushes.advanceTo(pushedThrough);
       }

@@ -57,7 +57,7 @@ public final class EgressAdapter {
       final DirectBuffer buffer, final int offset, final int end, final EgressHandler handler) {
     if (!frame.hasBlock(RepliesDecoder.BLOCK_LENGTH)
         || replies.wrapAndApplyHeader(buffer, offset, frame.header()).kindRaw()
-            > ReplyKind.TOO_LONG_REPLY.value()) {
+            > ReplyKind.FAILED_COMMAND.value()) {
       return false;
     }
     final ReplyKind kind = replies.kind();

@@ -109,6 +109,11 @@ final class LeaderConnection {
     rejectedNs = nowNs - REJECTION_TTL_NS;
   }
 
+  /** Returns the time of the latest duty cycle. */
+  long polledNs() {
+    return nowNs;
+  }
+
   boolean isConnected() {
     return leader != null;
   }
@@ -456,6 +461,9 @@ final class LeaderConnection {
     @Override
     public void onRejected(final RejectCode code, final long latestEpoch, final String text) {
       final String reason = "the node at " + link.endpoint + " rejected the client: " + text;
+      if (link == leader) {
+        listener.onRejected(code, latestEpoch, text);
+      }
       close(link, reason);
       if (code == RejectCode.FENCED) {
         listener.onFenced(latestEpoch);

@@ -3,31 +3,63 @@ package io.synod.client.internal.core;
 import io.synod.api.ReadConsistency;
 import io.synod.client.QueryListener;
 import io.synod.net.protocol.FrameChannel;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
- * Numbers and buffers queries, and sends them on every new connection until they have a result. A
- * query changes nothing, so it is harmless if two nodes execute it.
+ * Numbers and buffers queries, and sends them on every new connection until they have a result or
+ * time out. A query changes nothing, so two nodes may execute it. It may however be the reason why
+ * a node was lost, so it is not resent indefinitely.
  */
 final class QueryStream extends Retransmitter {
+  private static final int MAX_ATTEMPTS = 3;
+
+  /**
+   * A node that hangs in a query sends keep-alives for {@code callback.timeout.ms}, by default 5 s.
+   * A query that a lost node had held for nearly that long would probably hang the next one too.
+   */
+  private static final long MAX_HELD_NS = TimeUnit.SECONDS.toNanos(4);
+
+  /** Keeps the difference of two deadlines from overflowing. */
+  private static final long MAX_TIMEOUT_NS = Long.MAX_VALUE / 4;
+
+  private static final class Query {
+    ReadConsistency consistency;
+    long deadlineNs;
+    long sentNs;
+    int attemptsLeft;
+  }
 
   private final QueryListener listener;
+  private final NanoClock clock;
   private final int maxInFlight;
   private final int maxBytes;
 
   /** Allocated by the first query, because many clients never send one. */
   private InFlightBuffer inFlight;
 
-  private ReadConsistency[] consistencies;
+  private Query[] slots;
+
+  /** No query times out before this time. */
+  private long nextDeadlineNs;
+
+  /** When the last keep-alive arrived on an admitted connection. */
+  private long aliveNs;
 
   QueryStream(
       final ClientConfig config,
       final LeaderConnection connection,
       final IngressPublisher publisher,
-      final QueryListener listener) {
+      final QueryListener listener,
+      final NanoClock clock) {
     super(connection, publisher);
 
     this.listener = listener;
+    this.clock = clock;
+    nextDeadlineNs = connection.polledNs();
+    aliveNs = connection.polledNs();
     maxInFlight = config.maxInFlightCommands();
     maxBytes = config.maxInFlightBytes();
   }
@@ -37,13 +69,15 @@ final class QueryStream extends Retransmitter {
       final DirectBuffer buffer,
       final int offset,
       final int length,
-      final ReadConsistency consistency) {
+      final ReadConsistency consistency,
+      final long timeoutNs) {
     if (!connection.isConnected()) {
       return OfferResult.NOT_CONNECTED;
     }
     if (inFlight == null) {
       inFlight = new InFlightBuffer(maxInFlight, maxBytes);
-      consistencies = new ReadConsistency[maxInFlight];
+      slots = new Query[maxInFlight];
+      Arrays.setAll(slots, i -> new Query());
       restart(inFlight);
     }
     if (!inFlight.hasCapacity(length)) {
@@ -52,7 +86,10 @@ final class QueryStream extends Retransmitter {
     if (isBackPressured()) {
       return OfferResult.BACK_PRESSURED;
     }
-    consistencies[slot(inFlight.next())] = consistency;
+    final Query query = query(inFlight.next());
+    query.consistency = consistency;
+    query.attemptsLeft = MAX_ATTEMPTS;
+    expireAt(query, clock.nanoTime() + Math.min(timeoutNs, MAX_TIMEOUT_NS));
     return inFlight.add(buffer, offset, length);
   }
 
@@ -60,10 +97,54 @@ final class QueryStream extends Retransmitter {
     inFlight.complete(number);
   }
 
+  void onAlive() {
+    aliveNs = connection.polledNs();
+  }
+
+  /** Charges an attempt to the queries that the previous connection left unanswered. */
   void onConnected() {
+    if (inFlight == null) {
+      return;
+    }
+    for (long number = inFlight.first(); number < nextToSend(); number++) {
+      final Query query = query(number);
+      query.attemptsLeft = aliveNs - query.sentNs >= MAX_HELD_NS ? 0 : query.attemptsLeft - 1;
+      if (query.attemptsLeft == 0) {
+        expireAt(query, connection.polledNs());
+      }
+    }
+    rewind();
+  }
+
+  /** Makes all queries count as unsent. */
+  void rewind() {
     if (inFlight != null) {
       restart(inFlight);
     }
+  }
+
+  /**
+   * Times out one query that was overdue when the connection was last read, and returns false if
+   * there is none. No query may be sent before this has returned false.
+   */
+  boolean expireNext() {
+    final long nowNs = connection.polledNs();
+    if (isIdle() || nowNs - nextDeadlineNs < 0) {
+      return false;
+    }
+    long remainingNs = MAX_TIMEOUT_NS;
+    for (long number = inFlight.first(); number < inFlight.next(); number++) {
+      if (inFlight.contains(number)) {
+        remainingNs = Math.min(remainingNs, query(number).deadlineNs - nowNs);
+        if (remainingNs <= 0) {
+          inFlight.complete(number);
+          listener.onTimeout(number, describeTimeout(query(number)));
+          return true;
+        }
+      }
+    }
+    nextDeadlineNs = nowNs + remainingNs;
+    return false;
   }
 
   void onResult(
@@ -87,7 +168,7 @@ final class QueryStream extends Retransmitter {
   @Override
   long limitBatch(final long first, final long end) {
     long limit = first + 1;
-    while (limit < end && consistencies[slot(limit)] == consistencies[slot(first)]) {
+    while (limit < end && query(limit).consistency == query(first).consistency) {
       limit++;
     }
     return limit;
@@ -100,11 +181,28 @@ final class QueryStream extends Retransmitter {
       final long end,
       final int offset,
       final int length) {
-    publisher.queries(
-        channel, first, consistencies[slot(first)], inFlight.buffer(), offset, length);
+    final long nowNs = clock.nanoTime();
+    for (long number = first; number < end; number++) {
+      query(number).sentNs = nowNs;
+    }
+    publisher.queries(channel, first, query(first).consistency, inFlight.buffer(), offset, length);
   }
 
-  private int slot(final long number) {
-    return (int) number & (maxInFlight - 1);
+  private void expireAt(final Query query, final long deadlineNs) {
+    query.deadlineNs = deadlineNs;
+    nextDeadlineNs = deadlineNs - nextDeadlineNs < 0 ? deadlineNs : nextDeadlineNs;
+  }
+
+  private String describeTimeout(final Query query) {
+    if (query.attemptsLeft <= 0) {
+      return "the query is not resent, because it may make nodes hang; see the nodes' logs";
+    }
+    return connection.isConnected()
+        ? "queryTimeoutMs has passed; the node could not confirm that it is up to date, or is busy"
+        : "queryTimeoutMs has passed, and no node is connected: " + connection.problem();
+  }
+
+  private Query query(final long number) {
+    return slots[(int) number & (maxInFlight - 1)];
   }
 }

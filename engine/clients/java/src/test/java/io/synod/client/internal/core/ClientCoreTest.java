@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
+import io.synod.client.CommandFailedException;
 import io.synod.client.ConnectionListener;
+import io.synod.client.QueryTimeoutException;
 import io.synod.client.SessionEndedException;
 import io.synod.codec.client.ClusterEncoder;
 import io.synod.codec.client.ConnectDecoder;
@@ -48,6 +50,7 @@ class ClientCoreTest {
   private final Map<String, Node> nodes = new LinkedHashMap<>();
 
   private final List<Long> replied = new ArrayList<>();
+  private final List<Long> answered = new ArrayList<>();
   private SessionToken token;
   private ClientCore core;
   private long nowNs;
@@ -272,6 +275,106 @@ class ClientCoreTest {
     assertEquals(Set.of("a:1", "b:1", "d:1"), nodes.keySet());
   }
 
+  @Test
+  void shouldReportAFailedCommandAndContinue() {
+    final Node leader = start("a:1").lead(1);
+    core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    run(1);
+    assertThrows(CommandFailedException.class, () -> leader.reply(ReplyKind.FAILED_COMMAND, 1));
+    leader.reply(ReplyKind.FAILED_COMMAND, 1).reply(2);
+    assertEquals(List.of(2L), replied);
+    assertEquals(1, core.connectionCount());
+  }
+
+  @Test
+  void shouldTimeOutEachQueryAtItsDeadlineAndDiscardALateResult() {
+    final Node leader = start("a:1").lead(1);
+    final long patient =
+        core.offerQuery(
+            new UnsafeBuffer(new byte[1]), 0, 1, ReadConsistency.STALE, ClientCore.UNTIL_CANCELLED);
+    final long late = query();
+    run(9990);
+    final long recent = query();
+    assertThrows(QueryTimeoutException.class, () -> run(10));
+    leader
+        .reply(ReplyKind.QUERY, late)
+        .reply(ReplyKind.QUERY, recent)
+        .reply(ReplyKind.QUERY, patient);
+    assertEquals(List.of(recent, patient), answered);
+  }
+
+  @Test
+  void shouldTimeOutAQueryWhileDisconnected() {
+    final Node leader = start("a:1").lead(1);
+    query();
+    leader.stream.close();
+    run(9990);
+    assertThrows(QueryTimeoutException.class, () -> run(10));
+  }
+
+  @Test
+  void shouldSendAQueryToAtMostThreeLeaders() {
+    final Node leader = start("a:1").lead(1);
+    query();
+    leader.name(1, 11).admit(11).name(1, 12).admit(12).name(1, 13);
+    assertThrows(QueryTimeoutException.class, () -> leader.admit(13));
+    run(10);
+    assertEquals(3, Collections.frequency(leader.received, "Queries"));
+  }
+
+  @Test
+  void shouldNotCountAnAttemptThatEndsInARejection() {
+    start("a:1").lead(1);
+    final long number = query();
+    for (int i = 0; i < 4; i++) {
+      nodes.get("a:1").reject(RejectCode.UNAVAILABLE, 0);
+      run(350);
+      nodes.get("a:1").lead(1);
+    }
+    nodes.get("a:1").reply(ReplyKind.QUERY, number);
+    assertEquals(List.of(number), answered);
+  }
+
+  @Test
+  void shouldNotResendAQueryThatANodeHeldForLong() {
+    final Node leader = start("a:1").lead(1);
+    run(500);
+    final Node standby = nodes.get("b:1").accept(2).name(1, 0);
+    query();
+    query();
+    leader.stall(2000);
+    final long recent = query();
+    leader.stall(3000);
+    // The time after the node's last keep-alive does not count.
+    run(2000);
+
+    assertThrows(QueryTimeoutException.class, () -> standby.name(2, 20).admit(20));
+    assertThrows(QueryTimeoutException.class, () -> run(1));
+    standby.reply(ReplyKind.QUERY, recent);
+    assertEquals(1, Collections.frequency(standby.received, "Queries"));
+    assertEquals(List.of(recent), answered);
+  }
+
+  @Test
+  void shouldStayWithASlowNodeBeforeAndAfterItsAdmission() {
+    final Node leader = start("a:1").accept(1).stall(5000).name(1, 10).stall(5000).admit(10);
+    core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    run(1);
+    leader.reply(1);
+    core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    leader.stall(5000).reply(2);
+    assertEquals(List.of(1L, 2L), replied);
+    // The probes back off, although acknowledgements keep arriving.
+    assertTrue(core.tailLossProbes() > 0 && core.tailLossProbes() < 14);
+  }
+
+  private long query() {
+    final long number = core.offerQuery(new UnsafeBuffer(new byte[1]), 0, 1, ReadConsistency.STALE);
+    run(1);
+    return number;
+  }
+
   private Node start(final String... endpoints) {
     final ClientConfig config =
         new ClientConfig(
@@ -283,6 +386,7 @@ class ClientCoreTest {
             100 * MS,
             1000 * MS,
             400 * MS,
+            10_000 * MS,
             "",
             token,
             0,
@@ -297,7 +401,7 @@ class ClientCoreTest {
     final ClientListeners listeners =
         new ClientListeners(
             (sequence, b, c, d, e) -> replied.add(sequence),
-            (a, b, c, d, e) -> {},
+            (number, b, c, d, e) -> answered.add(number),
             null,
             ConnectionListener.NONE);
     core = new ClientCore(config, listeners, connector, () -> nowNs, () -> nowNs, new Random(1));
@@ -375,13 +479,27 @@ class ClientCoreTest {
               .limit());
     }
 
+    /** Plays a slow callback, during which the node sends keep-alives and answers none. */
+    Node stall(final int ms) {
+      isSilent = true;
+      for (int i = 0; i < ms; i += 50) {
+        run(49);
+        send(keepAliveAck());
+      }
+      return this;
+    }
+
     Node reply(final long sequence) {
+      return reply(ReplyKind.COMMAND, sequence);
+    }
+
+    Node reply(final ReplyKind kind, final long sequence) {
       final int offset =
           new RepliesEncoder()
               .wrapAndApplyHeader(message, 0, header)
               .instance(1)
               .replyCount(1)
-              .kind(ReplyKind.COMMAND)
+              .kind(kind)
               .limit();
       return send(
           new ReplyEncoder().wrap(message, offset).sequence(sequence).payloadLength(0).limit());
@@ -408,15 +526,17 @@ class ClientCoreTest {
       if (type.templateId() == ConnectDecoder.TEMPLATE_ID) {
         epoch = new ConnectDecoder().wrapAndApplyHeader(buffer, offset, type).epoch();
       } else if (type.templateId() == KeepAliveDecoder.TEMPLATE_ID && !isSilent) {
-        channel.send(
-            message,
-            new KeepAliveAckEncoder()
-                .wrapAndApplyHeader(message, 0, header)
-                .pushedThrough(0)
-                .limit());
+        channel.send(message, keepAliveAck());
         channel.flush();
       }
       return true;
+    }
+
+    private int keepAliveAck() {
+      return new KeepAliveAckEncoder()
+          .wrapAndApplyHeader(message, 0, header)
+          .pushedThrough(0)
+          .limit();
     }
 
     private Node send(final int length) {

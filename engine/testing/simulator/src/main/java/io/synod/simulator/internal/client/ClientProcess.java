@@ -210,5 +210,12 @@ class ClientProcess implements ConnectionListener {
     public void onRejected(final long number, final String reason) {
       completeQuery(number, false);
     }
+
+    @Override
+    public void onTimeout(final long number, final String reason) {
+      if (queries.remove(number) == null) {
+        throw failure("a query that is not in flight times out:");
+      }
+    }
   }
 }

@@ -285,6 +285,7 @@ public final class SimulatedClient {
             timeoutNs / 4,
             plan.sessionTimeoutNs() / 3,
             timeoutNs,
+            plan.clientRetryNs(),
             environment.principals().statedName(number),
             token,
             isReplay ? session.firstUnanswered() : 0,

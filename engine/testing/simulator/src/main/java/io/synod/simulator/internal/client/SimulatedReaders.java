@@ -184,6 +184,7 @@ public final class SimulatedReaders {
               Math.min(plan.sessionTimeoutNs() / 4, NODE_TIMEOUT_NS / 2),
               plan.sessionTimeoutNs() / 3,
               NODE_TIMEOUT_NS,
+              plan.clientRetryNs(),
               environment.principals().statedName(client),
               null,
               0,

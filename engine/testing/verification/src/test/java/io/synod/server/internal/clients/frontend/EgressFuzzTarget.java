@@ -1,7 +1,9 @@
 package io.synod.server.internal.clients.frontend;
 
 import io.synod.api.ReadConsistency;
+import io.synod.client.CommandFailedException;
 import io.synod.client.ConnectionListener;
+import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.ReplyEvictedException;
 import io.synod.client.ReplyTooLongException;
@@ -49,6 +51,7 @@ public final class EgressFuzzTarget implements FuzzTarget {
                 SECOND_NS,
                 SECOND_NS,
                 2 * SECOND_NS,
+                SECOND_NS,
                 "",
                 null,
                 0,
@@ -66,6 +69,8 @@ public final class EgressFuzzTarget implements FuzzTarget {
         client.poll();
       } catch (final SessionEndedException
           | RejectedException
+          | CommandFailedException
+          | QueryTimeoutException
           | ReplyEvictedException
           | ReplyTooLongException e) {
         break;
