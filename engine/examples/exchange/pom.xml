@@ -96,6 +96,13 @@
         <artifactId>build-helper-maven-plugin</artifactId>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- MemoryTest must see objects as large as they are under ZGC. -->
+          <argLine>${test.jvm.flags} -XX:-UseCompressedOops -Dsynod.test.fork=${surefire.forkNumber}</argLine>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

@@ -54,13 +54,14 @@ launch() {
   set -f
   find_kind "$@"
   if is_service "$@"; then options=${SYNOD_JAVA_OPTS:-}; else options=${SYNOD_TOOL_OPTS:-}; fi
+  find_collector
   flags=
   while IFS='=' read -r name value; do
     case $name in
-      base | compiler) flags="$flags $value" ;;
+      base | compiler | "$kind" | "$kind.$collector") flags="$flags $value" ;;
       jdk24) [ "$release" -lt 24 ] || flags="$flags $value" ;;
       steps) for step in $value; do flags="$flags -XX:CompileCommand=dontinline,io.synod.$step"; done ;;
-      "$kind") add_memory_flags "$value" ;;
+      generational) case $collector:$release in ZGC:2[12]) flags="$flags $value" ;; esac ;;
     esac
   done <"$properties"
   if [ -t 1 ]; then
@@ -74,7 +75,7 @@ launch() {
     -cp "$jars/*${SYNOD_CLASS_PATH:+:$SYNOD_CLASS_PATH}" io.synod.cli.Synod "$@"
 }
 
-# Sets $kind to the line of jvm.properties that has the collector and the heap for a command line:
+# Sets $kind to the line of jvm.properties that has the heap flags for a command line:
 # tool, node or small. The JVM needs these flags before it can read the settings, so the setting
 # "profile" is looked up here too. As for every setting, --set overrides the environment, which
 # overrides the file.
@@ -103,21 +104,21 @@ read_profile() {
   done
 }
 
-# The default collector and the size of its young generation give way to the user's collector.
-add_memory_flags() {
-  for flag in $1; do
-    case $flag in -XX:+Use*GC | -Xmn* | -XX:MaxTenuringThreshold=*) ! has_collector || continue ;; esac
-    flags="$flags $flag"
+# Sets $collector to the user's garbage collector, because the JVM refuses to start with two, or else
+# to the default for $kind. A JVM that cannot run ZGC chooses for itself.
+find_collector() {
+  for option in $options ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}; do
+    collector=${option#-XX:+Use}
+    case $collector in SerialGC | ParallelGC | G1GC | ZGC | ShenandoahGC | EpsilonGC) return 0 ;; esac
   done
+  case $kind in
+    tool) collector=ParallelGC ;;
+    small) collector=SerialGC ;;
+    node) if has_zgc; then collector=ZGC; else collector=; fi ;;
+  esac
 }
 
-# Succeeds if the user has selected a garbage collector. The JVM refuses to start with two.
-has_collector() {
-  for option in $options ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}; do
-    case $option in
-      -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC) return 0 ;;
-      -XX:+UseShenandoahGC | -XX:+UseEpsilonGC) return 0 ;;
-    esac
-  done
-  return 1
-}
+has_zgc() (
+  drop_jvm_variables
+  "$java" -XX:+UseZGC -Xmx32m -version >/dev/null 2>&1
+)

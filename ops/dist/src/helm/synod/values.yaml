@@ -58,7 +58,8 @@ args: []
 # Further environment variables of the nodes, such as SYNOD_LOG_FORMAT.
 env: []
 
-# JVM options. The limit on direct memory equals the heap unless it is set here.
+# JVM options. The default collector is ZGC, which needs a heap of twice the live data.
+# The limit on direct memory equals the heap unless it is set here.
 javaOptions: -Xmx512m
 
 # The memory limit must cover the heap, direct memory, about 256 MiB for the JVM, and /dev/shm.

@@ -57,7 +57,7 @@ public final class SynodNode implements AutoCloseable {
    * @throws RuntimeException if a port or the data directory cannot be used.
    */
   public static SynodNode launch(final NodeContext context, final StateMachine stateMachine) {
-    return new SynodNode(NodeRunner.launch(context.config(), stateMachine));
+    return new SynodNode(NodeRunner.launch(context.config(), stateMachine).checkJvm());
   }
 
   /**
@@ -68,7 +68,7 @@ public final class SynodNode implements AutoCloseable {
   public static SynodNode launchOnCallerThread(
       final NodeContext context, final StateMachine stateMachine) {
     return new SynodNode(
-        NodeRunner.launchOnCallerThread(context.config(), stateMachine, Journal::new));
+        NodeRunner.launchOnCallerThread(context.config(), stateMachine, Journal::new).checkJvm());
   }
 
   /**

@@ -1,13 +1,13 @@
 package io.synod.cli;
 
-import io.synod.server.internal.node.config.Profile;
+import io.synod.server.internal.node.startup.JvmCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
-import org.agrona.DirectBuffer;
+import java.util.Set;
 
 /**
  * The JVM flags from {@code jvm.properties}: those that Aeron, Agrona and Chronicle require, and
@@ -17,13 +17,7 @@ public final class JvmFlags {
   /** The prefix of a flag that makes the JIT compile a method on its own instead of inlining it. */
   static final String STEP = "-XX:CompileCommand=dontinline,io.synod.";
 
-  /**
-   * Disables Agrona's bounds checks. A JVM that has this flag passes it on to the JVMs that it
-   * starts.
-   */
-  private static final String UNCHECKED =
-      "-D" + DirectBuffer.DISABLE_BOUNDS_CHECKS_PROP_NAME + "=true";
-
+  private static final Set<Integer> JDKS_WITH_OPTIONAL_GENERATIONS = Set.of(21, 22);
   private static final int JDK_24 = 24;
 
   private JvmFlags() {}
@@ -37,15 +31,29 @@ public final class JvmFlags {
     }
     flags.addAll(split(properties.getProperty("compiler")));
     split(properties.getProperty("steps")).forEach(step -> flags.add(STEP + step));
-    if (!DirectBuffer.SHOULD_BOUNDS_CHECK) {
-      flags.add(UNCHECKED);
-    }
     return flags;
   }
 
-  /** Returns the collector and heap flags that the launchers add for a node. */
-  public static List<String> ofNode(final Profile profile) {
-    return split(load().getProperty(profile == Profile.SMALL ? "small" : "node"));
+  /** Returns the heap and collector flags that the launchers add for a node by default. */
+  public static List<String> ofNode() {
+    return ofNode(hasZgc() ? "ZGC" : "G1GC");
+  }
+
+  /** Returns a node's flags for a collector, which is named as in {@code -XX:+UseSerialGC}. */
+  public static List<String> ofNode(final String collector) {
+    final Properties properties = load();
+    final List<String> flags = new ArrayList<>(split(properties.getProperty("node")));
+    flags.addAll(split(properties.getProperty("node." + collector, "-XX:+Use" + collector)));
+    if (collector.equals("ZGC")
+        && JDKS_WITH_OPTIONAL_GENERATIONS.contains(Runtime.version().feature())) {
+      flags.add(properties.getProperty("generational"));
+    }
+    return List.copyOf(flags);
+  }
+
+  /** A JVM that was built without ZGC lacks its options. */
+  private static boolean hasZgc() {
+    return JvmCheck.option("ZUncommit").isPresent();
   }
 
   private static Properties load() {

@@ -146,10 +146,17 @@ class ArchiveTest {
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod restore | <-Db> | <-Da>",
         "17 | JAVA_TOOL_OPTIONS=-XX:+UseZGC synod status | ParallelGC | ZGC",
         "17 | JAVA_TOOL_OPTIONS=-XX:+UseZGC synod node | <-XX:+UseZGC> | SerialGC",
-        "17 | synod node small | -Xmx | InitialRAM",
-        "17 | SYNOD_PROFILE=small synod node | -Xmx | InitialRAM",
-        "17 | SYNOD_PROFILE=default synod node small | SerialGC | -Xmx",
-        "17 | SYNOD_PROFILE=default synod node --set profile=small | -Xmx | InitialRAM",
+        "17 | synod node small | SerialGC | ZGC",
+        "17 | SYNOD_PROFILE=small synod node | -Xmx | ZGC",
+        "17 | SYNOD_PROFILE=default synod node small | ZGC | -Xmx",
+        "17 | SYNOD_PROFILE=default synod node --set profile=small | -Xmx | ZGC",
+        "17 | synod node | <-XX:+UseZGC> | InitialRAM",
+        "21 | synod node | <-XX:+ZGenerational> | -Xmn",
+        "25 | synod node | <-XX:+UseZGC> | ZGenerational",
+        "17 | REFUSED=-XX:+UseZGC synod node | MetaspaceSize | GC>",
+        "21 | SYNOD_JAVA_OPTS=-XX:+UseSerialGC synod node | <-Xmn8m> | ZG",
+        "17 | SYNOD_JAVA_OPTS=-XX:+UseShenandoahGC synod node | Shenandoah | -Xmn",
+        "17 | SYNOD_JAVA_OPTS=-XX:+UseG1GC synod node small | -Xmx | -Xmn",
         "17 | synod bench agent | /bench/*: | -Xmx",
         "17 | synod node bench | /lib/*> | /bench/",
         "17 | synod status small | ParallelGC | -Xmx"
@@ -160,7 +167,8 @@ class ArchiveTest {
     final Path java = Files.createDirectories(directory.resolve("a jre/bin")).resolve("java");
     Files.writeString(
         java,
-        "#!/bin/sh\n[ \"$1\" = -version ] && [ -z \"$JAVA_TOOL_OPTIONS\" ] && echo 'openjdk version \""
+        "#!/bin/sh\n[ \"$1\" != \"$REFUSED\" ] || exit 1\n"
+            + "[ \"$1\" = -version ] && [ -z \"$JAVA_TOOL_OPTIONS\" ] && echo 'openjdk version \""
             + release
             + ".0.1\"' || printf '<%s>' $JAVA_TOOL_OPTIONS \"$@\"\n");
     assertTrue(java.toFile().setExecutable(true));
@@ -175,6 +183,7 @@ class ArchiveTest {
     assertTrue(arguments.contains("<--add-exports=java.base/sun.nio.ch=ALL-UNNAMED>"), arguments);
     assertTrue(arguments.contains(present), arguments);
     assertFalse(arguments.contains(absent), arguments);
+    assertFalse(arguments.contains("bounds.checks"), arguments);
   }
 
   private static Set<String> matches(final String regex, final String text) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.cli.CommandRun;
+import io.synod.cli.JvmFlags;
 import io.synod.cli.process.Hosts;
 import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.ConnectionListener;
@@ -80,7 +81,9 @@ class CopiesTest implements ConnectionListener {
                     .client()
                     .connectionListener(this)
                     .replyListener((sequence, instance, buffer, at, length) -> replied++))) {
-      // The test reads the whole heap.
+      // The test reads the whole heap, which ZGC maps several times.
+      cluster.addJvmFlag("-XX:-UseZGC");
+      JvmFlags.ofNode("SerialGC").forEach(cluster::addJvmFlag);
       cluster.addJvmFlag("-Xmx256m");
       LoopbackCluster.IDS.forEach(cluster::start);
       assumeTrue(

@@ -10,7 +10,6 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.node.config.ClusterMember;
-import io.synod.server.internal.node.config.Profile;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
 import io.synod.server.internal.node.runtime.OwnedDirectory;
 import io.synod.server.internal.observe.metrics.CountersFile;
@@ -46,7 +45,7 @@ public final class LoopbackCluster extends ProcessCluster {
   public static final int MTU = 8192;
 
   /** The heap and collector flags of {@code synod node} in the default profile. */
-  public static final List<String> JVM_FLAGS = JvmFlags.ofNode(Profile.DEFAULT);
+  public static final List<String> JVM_FLAGS = JvmFlags.ofNode();
 
   private static final long DISK_BYTES_PER_NODE = 1L << 30;
   private static final long SHARED_MEMORY_BYTES_PER_NODE = 400L << 20;

@@ -174,7 +174,10 @@ public final class ExchangeMachine implements StateMachine {
 
   @Override
   public long maxHeapBytes() {
-    return maxHeapBytes;
+    // ZGC and heaps from 32 GiB on do not compress references. The capacity must not depend on
+    // that.
+    final boolean isCompressed = System.getProperty("java.vm.compressedOopsMode") != null;
+    return isCompressed ? maxHeapBytes : maxHeapBytes + maxHeapBytes / 3;
   }
 
   /** Every open order can be good-till-date, so the accounts do not compete for timers. */

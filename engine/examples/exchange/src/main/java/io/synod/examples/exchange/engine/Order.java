@@ -12,7 +12,7 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
 public final class Order {
   /**
    * An upper bound of an order's heap with its id and index entries. All such bounds assume
-   * compressed references, which the JVM uses below 32 GiB unless it runs ZGC.
+   * compressed references. {@link ExchangeMachine#maxHeapBytes} allows for longer ones.
    */
   static final int HEAP_BYTES = 264;
 

@@ -16,6 +16,7 @@ import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.node.startup.ConfigurationSearch;
 import io.synod.server.internal.node.startup.EndpointCheck;
+import io.synod.server.internal.node.startup.JvmCheck;
 import io.synod.server.internal.node.startup.MemberService;
 import io.synod.server.internal.node.startup.MemoryBudget;
 import io.synod.server.internal.node.startup.NodeEntry;
@@ -148,6 +149,12 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       pin(config);
       Affinity.setAffinity(allowedCores);
     }
+  }
+
+  /** Logs the warnings about the JVM. They would only be noise for the nodes of a test. */
+  public NodeRunner checkJvm() {
+    JvmCheck.warnings().forEach(logger::onWarning);
+    return this;
   }
 
   /** Finds the node's place in its cluster. A joining node answers probes while it waits. */

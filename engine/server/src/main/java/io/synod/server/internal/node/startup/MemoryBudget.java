@@ -1,6 +1,5 @@
 package io.synod.server.internal.node.startup;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import io.synod.api.StateMachine;
 import io.synod.codec.frame.ReplyBuilder;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
@@ -9,7 +8,6 @@ import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.node.config.Setting;
 import io.synod.server.internal.replica.rsm.ReplyCache;
 import io.synod.server.internal.replica.rsm.Timers;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -238,10 +236,7 @@ public final class MemoryBudget {
 
   /** Without -XX:MaxDirectMemorySize, the JVM allows as much direct memory as heap. */
   private static long maxDirectMemory() {
-    final HotSpotDiagnosticMXBean vm =
-        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-    final long configured =
-        vm == null ? 0 : Long.parseLong(vm.getVMOption("MaxDirectMemorySize").getValue());
+    final long configured = JvmCheck.option("MaxDirectMemorySize").map(Long::parseLong).orElse(0L);
     return configured > 0 ? configured : Runtime.getRuntime().maxMemory();
   }
 }
