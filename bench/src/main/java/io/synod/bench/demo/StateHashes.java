@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Collects the state hash of every node at the same log instance. */
+/** Collects a hash of every node's whole state at the same log instance. */
 final class StateHashes {
   private static final long TIMEOUT_S = 60;
   private static final long NOTICE_S = 3;
@@ -51,7 +51,7 @@ final class StateHashes {
       final List<String> late = new ArrayList<>();
       for (int i = 0; i < nodes.size(); i++) {
         try {
-          hashes.add(admin.stateHash(nodes.get(i)));
+          hashes.add(admin.fullStateHash(nodes.get(i)));
         } catch (final IOException e) {
           hashes.add(null);
           late.add("node " + (i + 1) + " does not report its state: " + AdminClient.describe(e));

@@ -27,20 +27,25 @@ public class ClusterBenchmark extends ForkedBenchmark {
   /** Gives the checks enough to count, however short the run is. */
   private static final int FIRST_COMMANDS = 2500;
 
+  /** A pause of the host skips intervals, and may add a hash of the idle log. */
+  private static final int TOLERANCE = 4;
+
   /**
-   * The second value is 64 times as frequent as the default, because the cost would otherwise be
+   * The second value is 50 times as frequent as the default, because the cost would otherwise be
    * invisible.
    */
-  @Param({"0", "1024"})
-  private long stateHashInterval;
+  @Param({"0", "20"})
+  private long stateHashIntervalMs;
 
   private InvokedCluster cluster;
+  private long startNs;
 
   /** Starts the nodes and the client, and waits for a leader. */
   @Setup
   public void open() {
     cluster =
-        new InvokedCluster(Map.of("state.hash.interval.ms", Long.toString(stateHashInterval)));
+        new InvokedCluster(Map.of("state.hash.interval.ms", Long.toString(stateHashIntervalMs)));
+    startNs = System.nanoTime();
     for (int i = 0; i < FIRST_COMMANDS; i++) {
       command();
     }
@@ -52,12 +57,13 @@ public class ClusterBenchmark extends ForkedBenchmark {
     try {
       cluster.check();
       final long hashes = cluster.count(Metric.STATE_HASHES) / InvokedCluster.NODES;
-      if (stateHashInterval == 0) {
+      if (stateHashIntervalMs == 0) {
         WorkCheck.exactly(0, hashes, "state hashes");
       } else {
-        // The last one may still be due.
-        WorkCheck.atLeast(
-            cluster.count(Metric.BATCHES_PROPOSED) / stateHashInterval - 1, hashes, "state hashes");
+        final long intervals =
+            TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs) / stateHashIntervalMs;
+        WorkCheck.atLeast(Math.max(1, intervals / TOLERANCE), hashes, "state hashes");
+        WorkCheck.atMost((intervals + 1) * TOLERANCE, hashes, "state hashes");
       }
     } finally {
       cluster.close();

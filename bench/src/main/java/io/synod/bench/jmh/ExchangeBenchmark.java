@@ -70,12 +70,6 @@ public class ExchangeBenchmark extends ForkedBenchmark {
     return context.reason();
   }
 
-  /** Hashes the state, as every node does for divergence detection. */
-  @Benchmark
-  public long stateHash() {
-    return machine.stateHash();
-  }
-
   /** Generates a command without applying it. */
   @Benchmark
   public int flowAlone() {

@@ -19,7 +19,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 public enum JmhSuite {
   CODEC("Encode, decode and checksum messages", CodecBenchmark.class),
   JOURNAL("Append and read votes, against a plain mapped file", JournalBenchmark.class),
-  ORDER_BOOK("Apply order flows to the exchange, and hash the state", ExchangeBenchmark.class),
+  ORDER_BOOK("Apply order flows to the exchange", ExchangeBenchmark.class),
   ORDER_MIX("Apply the commands of 100 accounts to the exchange", MatchingBenchmark.class),
   SESSIONS("Apply new and duplicate commands of 1 and 1,000 sessions", SessionBenchmark.class),
   BOOK_SNAPSHOT("Save and load the exchange's state", SnapshotBenchmark.class),

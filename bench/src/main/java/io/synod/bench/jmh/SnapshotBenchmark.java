@@ -4,6 +4,7 @@ import io.synod.bench.flow.NoOpCommandContext;
 import io.synod.bench.flow.RestingOrders;
 import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -36,7 +37,7 @@ public class SnapshotBenchmark extends ForkedBenchmark {
   private int snapshotLength;
   private int position;
 
-  /** Fills the book, and saves and loads it once. */
+  /** Fills the book, and checks that its snapshot restores the same state. */
   @Setup
   public void open() {
     final NoOpCommandContext context = new NoOpCommandContext();
@@ -46,19 +47,19 @@ public class SnapshotBenchmark extends ForkedBenchmark {
     }
     snapshotLength = save();
     load();
+    if (SnapshotHash.of(other, 1) != SnapshotHash.of(machine, 1)) {
+      throw new IllegalStateException("the loaded state differs from the saved one");
+    }
   }
 
   /**
-   * Checks that the snapshot holds every order, and restores the same state. JMH counts the
-   * allocations of this method in the last iteration, so it neither saves nor loads.
+   * Checks that the snapshot holds every order. JMH counts the allocations of this method in the
+   * last iteration, so it neither saves nor loads.
    */
   @TearDown
   public void check() {
     WorkCheck.exactly(snapshotLength, position, "bytes of the snapshot");
     WorkCheck.exactly(orders, other.exchange().account("").openOrders(), "loaded orders");
-    if (other.stateHash() != machine.stateHash()) {
-      throw new IllegalStateException("the loaded state differs from the saved one");
-    }
   }
 
   /** Saves the state. */

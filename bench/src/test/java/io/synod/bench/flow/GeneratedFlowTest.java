@@ -10,6 +10,7 @@ import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.engine.Book;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import java.lang.management.ManagementFactory;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -85,8 +86,8 @@ class GeneratedFlowTest {
     same.run(20_000);
     other.run(20_000);
 
-    assertEquals(one.machine.stateHash(), same.machine.stateHash());
-    assertNotEquals(one.machine.stateHash(), other.machine.stateHash());
+    assertEquals(SnapshotHash.of(one.machine, 1), SnapshotHash.of(same.machine, 1));
+    assertNotEquals(SnapshotHash.of(one.machine, 1), SnapshotHash.of(other.machine, 1));
   }
 
   @Test

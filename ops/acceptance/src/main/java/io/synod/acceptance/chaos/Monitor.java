@@ -113,7 +113,7 @@ final class Monitor {
     require(() -> testbed.hasSucceeded(node) ? "" : "removed node " + node + " still runs");
   }
 
-  /** Waits until all learners have applied the same instances, and compares their states. */
+  /** Waits until all learners have applied the same instances, and compares their whole states. */
   void checkStateHashes() throws IOException, InterruptedException {
 
     final List<AdminClient.Hash> hashes = new ArrayList<>();
@@ -122,7 +122,7 @@ final class Monitor {
           hashes.clear();
           for (final int id : testbed.nodes().stream().filter(topology::isLearner).toList()) {
             try {
-              hashes.add(testbed.admin().stateHash(Testbed.endpoint(id).adminApi()));
+              hashes.add(testbed.admin().fullStateHash(Testbed.endpoint(id).adminApi()));
             } catch (final IOException e) {
               return "node " + id + " gives no state hash: " + AdminClient.describe(e);
             }
