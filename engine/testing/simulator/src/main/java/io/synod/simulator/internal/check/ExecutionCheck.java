@@ -143,11 +143,11 @@ public final class ExecutionCheck {
     loaded.put(node, instance);
   }
 
-  /** Called for each snapshot, to check that the state hash distinguishes different states. */
+  /** Called for each snapshot, to check that a state machine's own hash, if any, ever changes. */
   void onSaved(final long stateHash, final long checksum) {
     stateHashes.add(stateHash);
     snapshots.add(checksum);
-    if (stateHashes.size() == 1 && snapshots.size() == MAX_SNAPSHOTS_PER_HASH) {
+    if (stateHash != 0 && stateHashes.size() == 1 && snapshots.size() == MAX_SNAPSHOTS_PER_HASH) {
       throw new SimulationFailure(
           "stateHash() does not distinguish states: "
               + MAX_SNAPSHOTS_PER_HASH

@@ -10,7 +10,7 @@ import io.synod.simulator.SimulationFailure;
  * fit the limit that the log has set, and an eviction is reported only if there was one.
  */
 public final class ReplyCacheCheck {
-  private static final int HEADER_LENGTH = 24;
+  private static final int HEADER_LENGTH = 16;
   private static final int ALIGNMENT_MASK = 31;
 
   private final int node;

@@ -601,7 +601,10 @@ public final class SafetyChecker {
     return snapshots;
   }
 
-  /** Called after a node has loaded a snapshot: its own at start-up, or one from another node. */
+  /**
+   * Called after a node has loaded a snapshot: its own, at start-up or after saving it, or one from
+   * another node.
+   */
   public void onRestored(
       final SimulatedNode node,
       final long instance,
@@ -613,7 +616,7 @@ public final class SafetyChecker {
     history.note(ChangeFeature.SNAPSHOT_AFTER_CHANGE, history.isChange(instance - 1));
     final Seen mine = seen.get(node.id());
     require(
-        mine.appliedIncarnation != node.incarnation() || instance > mine.applied,
+        mine.appliedIncarnation != node.incarnation() || instance >= mine.applied,
         () ->
             "a snapshot rolled back applied instances: node="
                 + node.id()

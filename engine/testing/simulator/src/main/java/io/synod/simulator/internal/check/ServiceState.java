@@ -23,7 +23,8 @@ public final class ServiceState {
   }
 
   long hash() {
-    return applier.stateHash();
+    return CommandApplier.stateHash(
+        machine.wholeHash(applier.applicationVersion()), applier.systemState().hash());
   }
 
   /** Serialises the length of the state machine's snapshot, that snapshot, and the system state. */

@@ -11,9 +11,11 @@ import io.synod.codec.frame.Bytes;
 import io.synod.server.internal.observe.metrics.ApplicationMetrics;
 import io.synod.server.internal.replica.rsm.ForwardingContext;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.history.AppliedEvent;
 import io.synod.simulator.internal.history.Operation;
+import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.Arrays;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,7 +29,11 @@ import org.agrona.DirectBuffer;
  * machine for another instance that is loaded from a snapshot.
  */
 public final class SimulatedMachine implements StateMachine {
+  /** No session has this id. */
+  private static final long NO_SESSION = Long.MAX_VALUE;
+
   private final int node;
+  private final SimulationPlan plan;
   private final Supplier<? extends StateMachine> machines;
   private final Function<StateMachine, String> invariant;
   private final ExecutionCheck check;
@@ -44,6 +50,7 @@ public final class SimulatedMachine implements StateMachine {
   private boolean executing;
   private boolean isLoaded;
   private boolean isHashWrong;
+  private boolean isOutputWrong;
 
   /**
    * Creates the wrapper and a state machine in its initial state.
@@ -53,10 +60,12 @@ public final class SimulatedMachine implements StateMachine {
    */
   public SimulatedMachine(
       final int node,
+      final SimulationPlan plan,
       final Supplier<? extends StateMachine> machines,
       final Function<StateMachine, String> invariant,
       final ExecutionCheck check) {
     this.node = node;
+    this.plan = plan;
     this.machines = machines;
     this.invariant = invariant;
     this.check = check;
@@ -87,6 +96,16 @@ public final class SimulatedMachine implements StateMachine {
   /** Sets whether {@link #stateHash} returns a wrong value. */
   public void reportWrongHash(final boolean isWrong) {
     isHashWrong = isWrong;
+  }
+
+  /** Makes every later command emit a message that only the engine's running hash sees. */
+  public void emitWrongOutput() {
+    isOutputWrong = true;
+  }
+
+  /** Returns a hash of the whole state. A workload's own hash covers it, and is cheaper. */
+  public long wholeHash(final int version) {
+    return plan.hasCustomWorkload() ? SnapshotHash.of(current, version) : current.stateHash();
   }
 
   public byte[] lastCommand() {
@@ -147,6 +166,9 @@ public final class SimulatedMachine implements StateMachine {
     executing = true;
     lastTimeNs = context.clusterTimeNs();
     lastCommand = Bytes.copy(buffer, offset, length);
+    if (isOutputWrong) {
+      context.push(NO_SESSION, buffer, offset, length);
+    }
     try {
       current.onCommand(watched.of(context), buffer, offset, length);
     } catch (final RuntimeException ex) {
@@ -214,9 +236,9 @@ public final class SimulatedMachine implements StateMachine {
         context.instance() != queriedInstance || !Arrays.equals(query, lastQuery);
     queriedInstance = context.instance();
     lastQuery = query;
-    final long before = isChecked ? current.stateHash() : 0;
+    final long before = isChecked ? wholeHash(context.applicationVersion()) : 0;
     current.onQuery(context, buffer, offset, length);
-    if (isChecked && current.stateHash() != before) {
+    if (isChecked && wholeHash(context.applicationVersion()) != before) {
       throw new SimulationFailure(
           "a query changed the state: node="
               + node
@@ -264,7 +286,13 @@ public final class SimulatedMachine implements StateMachine {
 
   @Override
   public long stateHash() {
-    return isHashWrong ? ~current.stateHash() : current.stateHash();
+    final long hash = plan.hidesMachineHash() ? 0 : current.stateHash();
+    return isHashWrong ? ~hash : hash;
+  }
+
+  @Override
+  public boolean stopsOn(final Exception exception) {
+    return current.stopsOn(exception);
   }
 
   private void deliver(

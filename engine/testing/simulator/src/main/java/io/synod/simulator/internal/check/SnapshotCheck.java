@@ -17,9 +17,19 @@ public final class SnapshotCheck {
   /** A file's header holds a state hash, so the files of different releases differ. */
   private boolean hasMixedReleases;
 
+  private int divergedNode;
+
+  /** Exempts a node from the checks, because it is about to diverge on purpose. */
+  public void exempt(final int node) {
+    divergedNode = node;
+  }
+
   /** Called after a node has saved its state. */
   public void onSaved(
       final int node, final long instance, final ServiceState state, final byte[] snapshot) {
+    if (node == divergedNode) {
+      return;
+    }
     hasMixedReleases |= state.hashVersion() > 1;
     final Long hash = hashes.putIfAbsent(new Hashed(instance, state.hashVersion()), state.hash());
     final Saved first = saved.putIfAbsent(instance, new Saved(node, snapshot));
@@ -36,6 +46,9 @@ public final class SnapshotCheck {
    */
   public void onFile(
       final int node, final long instance, final byte[] snapshot, final byte[] file) {
+    if (node == divergedNode) {
+      return;
+    }
     final Saved taken = saved.get(instance);
     require(
         taken != null && Arrays.equals(taken.snapshot, snapshot),
@@ -49,6 +62,9 @@ public final class SnapshotCheck {
   /** Called after a node has loaded its own snapshot or that of another node. */
   void onRestored(
       final int node, final long instance, final ServiceState state, final byte[] snapshot) {
+    if (node == divergedNode) {
+      return;
+    }
     final Saved taken = saved.get(instance);
     require(
         taken != null && Arrays.equals(taken.snapshot, snapshot),
@@ -58,6 +74,9 @@ public final class SnapshotCheck {
 
   /** Checks that a loaded state has the hash of the state that was saved. */
   public void onReloaded(final int node, final long instance, final ServiceState state) {
+    if (node == divergedNode) {
+      return;
+    }
     final Saved taken = saved.get(instance);
     final Long hash = hashes.putIfAbsent(new Hashed(instance, state.hashVersion()), state.hash());
     if (hash != null && hash != state.hash()) {

@@ -87,7 +87,7 @@ public final class NodeContexts {
         .set(
             NodeSettings.MAX_CLOCK_SKEW_MS,
             SimulationPlan.MAX_CLOCK_SKEW_NS / SimulationPlan.MILLISECOND)
-        .set(NodeSettings.STATE_HASH_INTERVAL_MS, plan.stateHashInterval())
+        .set(NodeSettings.STATE_HASH_INTERVAL_MS, plan.stateHashIntervalMs())
         .set(
             "preferred.leaders",
             plan.preferredLeader() == 0 ? "" : Integer.toString(plan.preferredLeader()))

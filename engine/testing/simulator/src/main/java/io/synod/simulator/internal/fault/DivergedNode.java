@@ -4,6 +4,7 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.SimulatedClients;
+import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
@@ -15,8 +16,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ends some runs with a node whose state hashes are wrong. Only that node may stop, and it must. If
- * the node has just restarted, it must stop even though no client sends a command.
+ * Ends some runs with a node whose output or own state hash is wrong. Only that node may stop, and
+ * it must. If the node has just restarted, it must stop even though no client sends a command.
  */
 public final class DivergedNode {
 
@@ -30,9 +31,10 @@ public final class DivergedNode {
       final SimulationPlan plan,
       final SimulatedCluster cluster,
       final SimulatedClients clients,
+      final FaultInjector faults,
       final Set<Integer> dead) {
     final SeededRandom random = plan.random("diverged node");
-    if (plan.stateHashInterval() == 0
+    if (plan.stateHashIntervalMs() == 0
         || plan.has(Fault.UPGRADE)
         || !plan.has(Fault.DIVERGED_NODE)) {
       return;
@@ -53,13 +55,17 @@ public final class DivergedNode {
         GroupProcess.of(node).expectDivergedPeer();
       }
     }
-    final boolean isRestarted = random.nextBoolean();
+    final boolean isInOutput = random.nextBoolean();
+    final boolean isRestarted = !isInOutput && random.nextBoolean();
     if (isRestarted) {
       cluster.crash(id);
       cluster.start(id);
     }
     final GroupProcess wrong = GroupProcess.of(cluster.node(id));
-    wrong.diverge();
+    wrong.diverge(isInOutput);
+    // A node that installed one of its snapshots would diverge as well.
+    faults.restrict(
+        (from, to, message) -> from != id || !(message instanceof Message.SnapshotChunk));
     final BooleanSupplier hasStopped =
         () -> {
           if (!isRestarted && clients.areDone()) {

@@ -10,6 +10,7 @@ import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNetwork;
 import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -197,6 +198,9 @@ public final class FaultInjector {
       node.disk().stallsState(false);
       node.clock().rate(cluster.nowNs(), 1);
       cluster.pause(node.id(), false);
+      if (node.isUp() && GroupProcess.of(node).hasLostState()) {
+        cluster.crash(node.id());
+      }
       if (dead.contains(node.id())) {
         if (node.isUp() && (kills || lost.contains(node.id()))) {
           crash(node);

@@ -97,6 +97,11 @@ public final class EventfulMachine implements StateMachine {
   }
 
   @Override
+  public boolean stopsOn(final Exception exception) {
+    return machine.stopsOn(exception);
+  }
+
+  @Override
   public long stateHash() {
     return machine.stateHash() * 31 + callHash + lastSender;
   }

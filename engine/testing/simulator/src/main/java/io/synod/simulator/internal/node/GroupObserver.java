@@ -52,7 +52,7 @@ final class GroupObserver implements Interceptor {
   private final ClusterTimeCheck.Incarnation clusterTime;
   private int position;
   private long chosenAtStart;
-  private boolean isDiverged;
+  private boolean isHashWrong;
 
   /** Creates an observer. Call {@link #attach} before the group starts. */
   GroupObserver(
@@ -109,14 +109,19 @@ final class GroupObserver implements Interceptor {
     leadership.onQuorum();
   }
 
-  /** Makes the divergence detector, and nothing else, see a wrong state hash from now on. */
-  void diverge() {
-    isDiverged = true;
+  /** Makes the divergence detector see a wrong running hash or machine hash from now on. */
+  void diverge(final boolean isInOutput) {
+    if (isInOutput) {
+      machine.emitWrongOutput();
+      checker.snapshots().exempt(node.id());
+    } else {
+      isHashWrong = true;
+    }
   }
 
   /** Runs a step of the group in which the divergence detector may hash the state. */
   void runDetector(final Runnable step) {
-    machine.reportWrongHash(isDiverged);
+    machine.reportWrongHash(isHashWrong);
     step.run();
     machine.reportWrongHash(false);
   }
@@ -167,6 +172,11 @@ final class GroupObserver implements Interceptor {
         position = 0;
         runDetector(() -> target.onChosen(instance, ballot, value));
         onApplied(instance);
+      }
+
+      @Override
+      public boolean hasTimeAfter(final int delivered) {
+        return target.hasTimeAfter(delivered);
       }
 
       @Override
@@ -254,7 +264,8 @@ final class GroupObserver implements Interceptor {
     replyCache.onApplied(instance);
     machine.check(instance);
     if (plan.hasCustomWorkload()) {
-      checker.states().onApplied(node.id(), instance, machine.stateHash());
+      final int version = group.applier().applicationVersion();
+      checker.states().onApplied(node.id(), instance, machine.wholeHash(version));
     }
     if (group.isSnapshotInProgress()) {
       onSaving();
@@ -342,6 +353,12 @@ final class GroupObserver implements Interceptor {
         checker.executions().onRefused(node.id(), sessionId, sequence, instance, reason);
       }
       target.onCommandRejected(sessionId, sequence, instance, buffer, offset, length);
+    }
+
+    @Override
+    public void onCommandFailed(
+        final long sessionId, final long sequence, final long instance, final String exception) {
+      target.onCommandFailed(sessionId, sequence, instance, exception);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.node.startup.PackageSettings;
 import io.synod.server.internal.observe.latency.CommitTracer;
+import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.group.DivergenceException;
 import io.synod.server.internal.replica.group.Environment;
@@ -127,15 +128,24 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     throw new CrashSignal();
   }
 
-  /** Makes this node report wrong state hashes, so that it must stop. */
-  public void diverge() {
+  /** Makes either the output or the hash of the state machine wrong, so that the node must stop. */
+  public void diverge(final boolean isInOutput) {
     isDiverged = true;
-    observer.diverge();
+    observer.diverge(isInOutput);
+  }
+
+  /** Whether the node only votes, because it has failed to load its own snapshot back. */
+  public boolean hasLostState() {
+    return metrics.values().get(Metric.SNAPSHOT_UNLOADABLE.key()) != 0;
   }
 
   /** Allows this node to report that a peer has diverged. */
   public void expectDivergedPeer() {
     mayPeerDiverge = true;
+  }
+
+  public boolean isDiverged() {
+    return isDiverged;
   }
 
   public boolean hasStoppedForDivergence() {

@@ -108,6 +108,11 @@ public final class VersionedMachine implements StateMachine {
   }
 
   @Override
+  public boolean stopsOn(final Exception exception) {
+    return machine.stopsOn(exception);
+  }
+
+  @Override
   public long stateHash() {
     return SeededRandom.mix(machine.stateHash() * 31 + Arrays.hashCode(counts)) + release;
   }

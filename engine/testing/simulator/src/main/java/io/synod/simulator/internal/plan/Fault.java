@@ -99,7 +99,7 @@ public enum Fault {
   LATENT_SECTOR_ERROR(0.25),
   /** After the other faults, only one lagging server reaches a quorum. */
   PARTIAL_PARTITION(0.25),
-  /** After the other faults, the state hashes of one node are wrong. */
+  /** After the other faults, the output or the state hash of one node is wrong. */
   DIVERGED_NODE(0.25),
   /** After the other faults, the clocks of one node are wrong, and often a bare majority is up. */
   WRONG_CLOCK(0.15),

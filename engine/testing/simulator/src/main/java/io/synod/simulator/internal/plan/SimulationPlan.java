@@ -88,7 +88,8 @@ public record SimulationPlan(
   public static final long MILLISECOND = 1_000_000;
   public static final long MAX_CLOCK_SKEW_NS = 100 * MILLISECOND;
 
-  private static final int MAX_STATE_HASH_INTERVAL = 16;
+  private static final int MAX_STATE_HASH_INTERVAL_MS = 200;
+  private static final int DEFAULT_STATE_HASH_INTERVAL_MS = 1000;
   private static final int SESSION_RETRIES = 6;
 
   /** The mean number of instances between premature proposals to expire sessions. */
@@ -467,14 +468,19 @@ public record SimulationPlan(
     return window == LONG_RUN_WINDOW ? LONG_RUN_RARITY : 1;
   }
 
-  /**
-   * Returns the number of instances between the nodes' own comparisons of state hashes, or 0 for
-   * none.
-   */
-  public int stateHashInterval() {
-    return oneIn(4, "no state hashes")
-        ? 0
-        : 1 + random("state hashes").nextInt(MAX_STATE_HASH_INTERVAL);
+  /** Returns the milliseconds between the nodes' own comparisons of hashes, or 0 for none. */
+  public long stateHashIntervalMs() {
+    final SeededRandom drawn = random("state hashes");
+    return switch (drawn.nextInt(4)) {
+      case 0 -> 0;
+      case 1 -> DEFAULT_STATE_HASH_INTERVAL_MS;
+      default -> 1 + drawn.nextInt(MAX_STATE_HASH_INTERVAL_MS);
+    };
+  }
+
+  /** In half of the runs, the workload's state machine gives the nodes no hash of its own. */
+  public boolean hidesMachineHash() {
+    return !hasCustomWorkload() && oneIn(2, "no machine hash");
   }
 
   /** In a third of the runs, nodes may receive several messages before their next duty cycle. */

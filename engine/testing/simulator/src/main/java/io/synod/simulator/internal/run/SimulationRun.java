@@ -184,6 +184,7 @@ public final class SimulationRun {
                 clients.contexts().of(node),
                 new SimulatedMachine(
                     node.id(),
+                    plan,
                     machinesOf(node.release(), machines),
                     invariant,
                     checker.executions()),
@@ -433,7 +434,7 @@ public final class SimulationRun {
     await(this::isCaughtUp, "a clock went wrong");
     new ElectionFaults(plan, cluster, faults, dead, this::commit).attempt();
     await(this::isCaughtUp, "an election was disturbed");
-    DivergedNode.attempt(plan, cluster, clients, dead);
+    DivergedNode.attempt(plan, cluster, clients, faults, dead);
     if (plan.has(Fault.RECONFIGURATION)) {
       faults.operator().makeMistake();
     }
@@ -565,8 +566,9 @@ public final class SimulationRun {
       if (node.isUp()
           && !dead.contains(node.id())
           && node.self().isLearner()
+          && !GroupProcess.of(node).isDiverged()
           && !GroupProcess.of(node).group().isSnapshotInProgress()) {
-        final long mine = GroupProcess.of(node).group().applier().stateHash();
+        final long mine = GroupProcess.of(node).group().applier().fullStateHash(() -> {});
         final long hashVersion = GroupProcess.of(node).group().applier().supportedVersions().max();
         final Long other = hashes.putIfAbsent(List.of(node.appliedThrough(), hashVersion), mine);
         if (other != null && other != mine) {
