@@ -81,8 +81,8 @@ public final class AuditedExchange implements StateMachine {
   }
 
   @Override
-  public long stateHash() {
-    return machine.stateHash();
+  public boolean stopsOn(final Exception exception) {
+    return machine.stopsOn(exception);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.synod.examples.exchange;
 import static io.synod.examples.exchange.Trader.id;
 import static io.synod.examples.exchange.Venue.ACME;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -155,7 +154,6 @@ class MemoryTest {
     machine.onSessionClosed(context, context.sessionId(), SessionCloseReason.CLOSED);
     acknowledge("alice");
     acknowledge("bob");
-    assertNotEquals(0, machine.stateHash());
   }
 
   private void queryEverything() {

@@ -14,6 +14,7 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -243,14 +244,14 @@ class OrderTypesTest {
     final ExchangeCommands commands = new ExchangeCommands();
     commands.newOrder(id("a"), ACME, Side.BUY, 100, 1).requestId(1).side(Side.NULL_VAL);
     final byte[] command = commands.toBytes();
-    final long hash = venue.harness.stateMachine().stateHash();
+    final long hash = SnapshotHash.of(venue.harness.stateMachine(), 1);
 
     for (int length = 0; length <= command.length + 1; length++) {
       assertEquals(Reason.MALFORMED, alice.sendBytes(Arrays.copyOf(command, length)));
     }
     assertEquals(Reason.MALFORMED, alice.send(c -> c.instrumentsQuery()));
     assertEquals(Reason.MALFORMED, alice.refusal(c -> c.massCancel()));
-    assertEquals(hash, venue.harness.stateMachine().stateHash());
+    assertEquals(hash, SnapshotHash.of(venue.harness.stateMachine(), 1));
   }
 
   private Consumer<NewOrderEncoder> expiresIn(final long nanoseconds) {

@@ -12,6 +12,7 @@ import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.server.NodeContext;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -36,14 +37,14 @@ class SnapshotTest {
     final Trader alice = venue.open("alice");
     final byte[] empty = venue.harness.snapshotRoundTrip();
     final ExchangeMachine machine = venue.harness.stateMachine();
-    final long hash = machine.stateHash();
+    final long hash = SnapshotHash.of(machine, 1);
     alice.buy("a", 1, 100);
-    assertNotEquals(hash, machine.stateHash());
+    assertNotEquals(hash, SnapshotHash.of(machine, 1));
 
     final ByteBuffer bytes = ByteBuffer.wrap(empty);
     machine.loadSnapshot((buffer, offset, length) -> buffer.putBytes(offset, bytes, length));
 
-    assertEquals(hash, machine.stateHash());
+    assertEquals(hash, SnapshotHash.of(machine, 1));
     assertEquals(Reason.NONE, alice.buy("a", 2, 99));
     assertEquals("BUY 2@99", venue.depth());
   }

@@ -34,9 +34,6 @@ public final class Book {
   private int bestBid = NO_LEVEL;
   private int bestAsk = NO_LEVEL;
 
-  /** The sum of a hash of each order, which is maintained incrementally. */
-  private long hash;
-
   Book(final InstrumentSpec spec) {
     this.spec = spec;
     lowPrice = spec.lowPrice();
@@ -110,10 +107,6 @@ public final class Book {
     return lowest == NO_LEVEL || (other.isInBand(price(lowest)) && other.isInBand(price(highest)));
   }
 
-  long hash() {
-    return hash;
-  }
-
   /** Appends an order to the queue at its price. It must not cross the book. */
   void add(final Order order) {
     final int level = level(order);
@@ -128,13 +121,13 @@ public final class Book {
       head.ahead = order;
     }
     counts[level]++;
-    addQuantity(order, level, order.leavesQuantity());
+    quantities[level] += order.leavesQuantity();
   }
 
   /** Removes a resting order. Its status must still be open. */
   void remove(final Order order) {
     final int level = level(order);
-    addQuantity(order, level, -order.leavesQuantity());
+    quantities[level] -= order.leavesQuantity();
     if (--counts[level] == 0) {
       closeLevel(order.side, level);
     } else {
@@ -149,12 +142,7 @@ public final class Book {
 
   /** Records that the open quantity of a resting order has shrunk by this many shares. */
   void reduce(final Order order, final long shares) {
-    addQuantity(order, level(order), -shares);
-  }
-
-  private void addQuantity(final Order order, final int level, final long shares) {
-    quantities[level] += shares;
-    hash += shares * (ExchangeHash.mix(ExchangeHash.mix(0, order.reference), order.price) | 1);
+    quantities[level(order)] -= shares;
   }
 
   private void openLevel(final Side side, final int level) {

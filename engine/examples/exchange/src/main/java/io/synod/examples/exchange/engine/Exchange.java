@@ -96,7 +96,7 @@ public final class Exchange {
     final ClosedAccount closed = closedAccounts.remove(name);
     if (closed != null) {
       account.lastRequestId = closed.lastRequestId;
-      account.reports.restore(closed.lastSequence + 1, closed.lastSequence, 0);
+      account.reports.restore(closed.lastSequence + 1, closed.lastSequence);
     }
     return account;
   }

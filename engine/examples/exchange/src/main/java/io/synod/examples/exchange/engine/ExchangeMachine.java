@@ -161,15 +161,16 @@ public final class ExchangeMachine implements StateMachine {
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
-    // The old state goes first, so that the heap need not hold both. A failed load stops the node.
+    // The old state goes first, so that the heap need not hold both.
     reset();
     new StateReader(input, exchange).read(maxHeapBytes);
     metrics.setOpenOrders(exchange.accounts.stream().mapToLong(Account::openOrders).sum());
   }
 
+  /** Only a bug throws, and an outage is better than trading on after half a match. */
   @Override
-  public long stateHash() {
-    return StateHasher.of(exchange);
+  public boolean stopsOn(final Exception exception) {
+    return true;
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.synod.examples.exchange.engine;
 
 import io.synod.examples.exchange.protocol.Messages;
-import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -9,7 +8,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * replicated state, so a client can fetch them from any later leader.
  */
 final class ReportRing {
-  private final CRC32C checksum = new CRC32C();
   private UnsafeBuffer ring = new UnsafeBuffer(new byte[0]);
   private int capacity;
   private long firstSequence = 1;
@@ -17,9 +15,6 @@ final class ReportRing {
 
   /** The slot of the first report. An empty log starts again at slot 0, which is in the cache. */
   private int firstSlot;
-
-  /** A running hash of every report that the account has ever had. */
-  private long digest;
 
   /** Makes room for the given number of reports, which must not decrease. */
   void reserve(final int reports) {
@@ -34,10 +29,9 @@ final class ReportRing {
   }
 
   /** Sets the state from a snapshot. The caller then fills in the reports. */
-  void restore(final long first, final long last, final long savedDigest) {
+  void restore(final long first, final long last) {
     firstSequence = first;
     lastSequence = last;
-    digest = savedDigest;
   }
 
   long firstSequence() {
@@ -50,10 +44,6 @@ final class ReportRing {
 
   int size() {
     return (int) (lastSequence - firstSequence + 1);
-  }
-
-  long digest() {
-    return digest;
   }
 
   UnsafeBuffer buffer() {
@@ -75,10 +65,7 @@ final class ReportRing {
     return offset(lastSequence + 1);
   }
 
-  void commit(final int offset) {
-    checksum.reset();
-    checksum.update(ring.byteArray(), offset, Messages.REPORT_LENGTH);
-    digest = ExchangeHash.mix(digest, checksum.getValue());
+  void commit() {
     lastSequence++;
   }
 

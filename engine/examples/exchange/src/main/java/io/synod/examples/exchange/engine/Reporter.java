@@ -133,7 +133,7 @@ final class Reporter {
 
   private void commit(final EventContext context, final Account account) {
     final int offset = encoder.offset() - Messages.HEADER_LENGTH;
-    account.reports.commit(offset);
+    account.reports.commit();
     if (account.subscriber != Order.NO_SESSION) {
       context.push(account.subscriber, encoder.buffer(), offset, Messages.REPORT_LENGTH);
     }

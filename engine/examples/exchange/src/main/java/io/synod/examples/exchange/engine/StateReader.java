@@ -18,8 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads the output of {@link StateWriter}, and rebuilds the books and the totals from the open
- * orders. The node verifies the snapshot's checksum and state hash, so this class checks only that
- * the snapshot is one of an equally configured exchange.
+ * orders. The node verifies the snapshot's checksum and the loaded state, so this class checks only
+ * that the snapshot is one of an equally configured exchange.
  */
 final class StateReader {
   private final UnsafeBuffer field = new UnsafeBuffer(new byte[ClientOrderId.LENGTH]);
@@ -151,7 +151,7 @@ final class StateReader {
   }
 
   private void readReports(final ReportRing log) {
-    log.restore(get(), get(), get());
+    log.restore(get(), get());
     for (long sequence = log.firstSequence(); sequence <= log.lastSequence(); sequence++) {
       input.read(log.buffer(), log.offset(sequence), Messages.REPORT_LENGTH);
     }

@@ -101,7 +101,7 @@ final class StateWriter {
   }
 
   private void writeReports(final ReportRing log) {
-    put(log.firstSequence()).put(log.lastSequence()).put(log.digest());
+    put(log.firstSequence()).put(log.lastSequence());
     for (long sequence = log.firstSequence(); sequence <= log.lastSequence(); sequence++) {
       output.write(log.buffer(), log.offset(sequence), Messages.REPORT_LENGTH);
     }

@@ -21,7 +21,7 @@ class ReportRingTest {
       } else {
         final int offset = log.claim();
         log.buffer().putLong(offset, log.lastSequence() + 1);
-        log.commit(offset);
+        log.commit();
       }
       for (long sequence = log.firstSequence(); sequence <= log.lastSequence(); sequence++) {
         assertEquals(sequence, log.buffer().getLong(log.offset(sequence)));
