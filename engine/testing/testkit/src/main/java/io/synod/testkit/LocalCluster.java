@@ -221,10 +221,10 @@ public final class LocalCluster implements AutoCloseable {
 
   /**
    * Waits until all nodes that are neither stopped nor isolated have applied the same instance, and
-   * compares their states. Clients must pause meanwhile, or the nodes may never be level. Only
-   * nodes whose state machines have the same {@link StateMachine#maxVersion()} are compared.
+   * compares their whole states. Clients must pause meanwhile, or the nodes may never be level.
+   * Only nodes whose state machines have the same {@link StateMachine#maxVersion()} are compared.
    *
-   * @return the instance and the leader's hash.
+   * @return the instance and the leader's {@linkplain SynodNode#fullStateHash() full hash}.
    * @throws AssertionError if the states differ, the wait takes more than 60 seconds, or a node has
    *     failed.
    */

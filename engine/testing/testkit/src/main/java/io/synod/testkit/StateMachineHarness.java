@@ -17,6 +17,7 @@ import io.synod.server.internal.node.config.Setting;
 import io.synod.server.internal.observe.metrics.ApplicationMetrics;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.BatchBuilder;
+import io.synod.server.internal.replica.rsm.Callback;
 import io.synod.server.internal.replica.rsm.ClientSession;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.DeterminismChecker;
@@ -25,6 +26,7 @@ import io.synod.server.internal.replica.rsm.QueryInvoker;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.replica.rsm.SessionTable;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import io.synod.server.internal.replica.rsm.SupportedVersions;
 import io.synod.server.internal.replica.rsm.Timers;
 import java.time.Duration;
@@ -56,7 +58,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * #START_TIME} and moves only when the test moves it. Sessions never expire by themselves.
  *
  * <p>If the state machine throws from a command, timer or session event, the method that caused the
- * call throws {@link StateMachineException}. A node would stop, so every later action throws {@link
+ * call completes its action and then throws {@link StateMachineException}. As on a node, the
+ * effects before the exception remain, and the harness stays usable. If a node would {@linkplain
+ * StateMachine#stopsOn stop}, or a message is too long, every later action throws {@link
  * IllegalStateException}.
  *
  * <p>Returned buffers are copies that span from index 0 to their capacity. This class is not
@@ -67,9 +71,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class StateMachineHarness<M extends StateMachine> {
   /** The cluster time at which every harness starts: 2030-01-01T00:00:00Z. */
   public static final Instant START_TIME = Instant.parse("2030-01-01T00:00:00Z");
-
-  /** A node never passes a query at offset 0, so a state machine must not ignore the offset. */
-  private static final int QUERY_OFFSET = 24;
 
   private static final long EPOCH = 1;
 
@@ -91,6 +92,9 @@ public final class StateMachineHarness<M extends StateMachine> {
   private long instance;
   private long nowNs = toNanos(START_TIME);
   private Throwable failure;
+
+  /** The first exception of the current action after which a node would continue, or null. */
+  private StateMachineException thrown;
 
   private StateMachineHarness(final Supplier<M> machines, final NodeContext settings) {
     this.machines = machines;
@@ -189,7 +193,7 @@ public final class StateMachineHarness<M extends StateMachine> {
    * @throws IllegalArgumentException if the session is not open.
    */
   public void expireSession(final long sessionId) {
-    advanceTime(Duration.ofNanos(session(sessionId).timeoutNs()));
+    advanceTo(after(Duration.ofNanos(session(sessionId).timeoutNs())));
     batch.appendSessionEvent(EntryKind.SESSION_EXPIRE, sessionId, 0);
     apply();
   }
@@ -225,7 +229,7 @@ public final class StateMachineHarness<M extends StateMachine> {
    * Runs a query with the principal of a session.
    *
    * @return the result, which is empty if the state machine did not reply.
-   * @throws AssertionError if the query changes {@link StateMachine#stateHash()}.
+   * @throws AssertionError if the query changes the state. The check saves the state twice.
    * @throws RejectedException if {@link StateMachine#onQuery} throws. The harness remains usable.
    * @throws IllegalArgumentException if the session is not open, or the query is longer than {@code
    *     max.command.length}.
@@ -234,13 +238,11 @@ public final class StateMachineHarness<M extends StateMachine> {
       final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
     final String principal = session(sessionId).principal();
     checkLength(length);
-    final UnsafeBuffer query = new UnsafeBuffer(new byte[QUERY_OFFSET + length]);
-    query.putBytes(QUERY_OFFSET, buffer, offset, length);
-    final long hash = machine.stateHash();
-    queries.invoke(principal, instance, query, QUERY_OFFSET, length);
-    if (machine.stateHash() != hash) {
+    final long hash = SnapshotHash.of(machine, applicationVersion());
+    queries.invoke(principal, instance, buffer, offset, length);
+    if (SnapshotHash.of(machine, applicationVersion()) != hash) {
       throw new AssertionError(
-          "the query changed the state hash; onQuery runs on one node only, so it must not change"
+          "the query changed the state; onQuery runs on one node only, so it must not change"
               + " the state");
     }
     if (queries.isRejected()) {
@@ -263,11 +265,8 @@ public final class StateMachineHarness<M extends StateMachine> {
    * @throws IllegalArgumentException if the duration is negative.
    */
   public void advanceTime(final Duration duration) {
-    final long endNs = after(duration);
-    while (timers().nextDeadlineNs() < endNs) {
-      moveTo(timers().nextDeadlineNs());
-    }
-    moveTo(endNs);
+    advanceTo(after(duration));
+    rethrow();
   }
 
   /**
@@ -287,6 +286,7 @@ public final class StateMachineHarness<M extends StateMachine> {
    */
   public void jumpTime(final Duration duration) {
     moveTo(after(duration));
+    rethrow();
   }
 
   /**
@@ -300,6 +300,7 @@ public final class StateMachineHarness<M extends StateMachine> {
       throw new IllegalStateException("no timer is set");
     }
     moveTo(timers().nextDeadlineNs());
+    rethrow();
   }
 
   /** Returns the number of timers that are set. */
@@ -311,9 +312,9 @@ public final class StateMachineHarness<M extends StateMachine> {
    * Saves a snapshot, loads it into a new state machine, and continues with that one, as a
    * restarted node does. Sessions, timers and the captured output are kept.
    *
-   * <p>The default {@link StateMachine#stateHash()} covers only what the snapshot contains, so the
-   * comparison cannot see a field that is never saved. Such a field is reset here, so continue the
-   * test afterwards and assert on the behaviour.
+   * <p>The comparison cannot see a field that is never saved, unless {@link
+   * StateMachine#stateHash()} covers it. Such a field is reset here, so continue the test
+   * afterwards and assert on the behaviour.
    *
    * @return the bytes that {@link StateMachine#saveSnapshot} wrote.
    * @throws AssertionError if the new state machine has a different hash or saves different bytes.
@@ -402,10 +403,12 @@ public final class StateMachineHarness<M extends StateMachine> {
     moveTo(nowNs);
     final byte[] change = ConfigurationCodec.encode(configuration(version));
     apply(new UnsafeBuffer(change), change.length);
+    rethrow();
   }
 
   /**
-   * Returns the replies to a session's commands so far, in order, even if the session has ended.
+   * Returns the replies to a session's commands so far, in order, even if the session has ended. A
+   * command that failed has none.
    */
   public List<DirectBuffer> replies(final long sessionId) {
     return List.copyOf(replies.getOrDefault(sessionId, List.of()));
@@ -497,22 +500,53 @@ public final class StateMachineHarness<M extends StateMachine> {
             (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)),
             maxReplyLength);
     applier.restore(configuration(version));
-    // A node only warns of a message that is too long, but a test should not overlook it.
-    applier.warnings(
-        text -> {
-          throw new IllegalArgumentException(text);
-        });
+    applier.gate().failureListener(this::onFailure);
+    applier.warnings(this::onTooLong);
     queries = new QueryInvoker(checked, applier, maxReplyLength);
+  }
+
+  private void onFailure(final Callback callback, final String call, final Throwable cause) {
+    if (callback != Callback.QUERY && thrown == null) {
+      thrown = new StateMachineException(call, cause);
+    }
+  }
+
+  /** A node only warns of a message that is too long, but a test should not overlook it. */
+  private void onTooLong(final String warning) {
+    thrown =
+        new StateMachineException("instance=" + instance, new IllegalArgumentException(warning));
+    failure = thrown;
+  }
+
+  /** Ends an action. */
+  private void rethrow() {
+    final StateMachineException first = thrown;
+    thrown = null;
+    if (first != null) {
+      throw first;
+    }
+  }
+
+  private void advanceTo(final long endNs) {
+    while (timers().nextDeadlineNs() < endNs) {
+      moveTo(timers().nextDeadlineNs());
+    }
+    moveTo(endNs);
   }
 
   private void moveTo(final long timeNs) {
     nowNs = timeNs;
     batch.appendTime();
-    apply();
+    applyBatch();
+  }
+
+  private void apply() {
+    applyBatch();
+    rethrow();
   }
 
   /** Applies the one entry in the batch as the next instance of the log. */
-  private void apply() {
+  private void applyBatch() {
     batch.finish(nowNs);
     apply(batch.buffer(), batch.length());
   }
@@ -552,7 +586,7 @@ public final class StateMachineHarness<M extends StateMachine> {
   private void checkRunning() {
     if (failure != null) {
       throw new IllegalStateException(
-          "the state machine has failed, which stops a node; create another harness", failure);
+          "the state machine has failed for good; create another harness", failure);
     }
   }
 

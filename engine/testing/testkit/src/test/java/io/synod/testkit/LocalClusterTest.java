@@ -162,15 +162,10 @@ class LocalClusterTest {
 
   @Test
   void shouldTakeASnapshotOnTheLeaderAndAfterAFailedAttempt() {
-    final AtomicBoolean isFirst = new AtomicBoolean(true);
+    final AtomicBoolean isFirst = new AtomicBoolean();
     final Supplier<ScriptedMachine> machines =
         () ->
             new ScriptedMachine() {
-              @Override
-              public long stateHash() {
-                return count;
-              }
-
               @Override
               public void saveSnapshot(final SnapshotOutput output) {
                 if (isFirst.getAndSet(false)) {
@@ -184,6 +179,7 @@ class LocalClusterTest {
       assertEquals("1", call(client, "add"));
       final long applied = cluster.awaitSameState().appliedThrough();
 
+      isFirst.set(true);
       assertTrue(cluster.takeSnapshot(cluster.awaitLeader()) >= applied);
       assertFalse(isFirst.get());
     }

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -118,13 +119,16 @@ class NodeLogTest {
   @Tag("slow")
   void shouldBeLiveButNotReadyWhileTheStateMachineIsSlow() {
     final CompletableFuture<Void> loaded = new CompletableFuture<>();
+    final AtomicBoolean isRestarted = new AtomicBoolean();
     final AtomicReference<CompletableFuture<Void>> hashed = new AtomicReference<>(released);
     final Supplier<ScriptedMachine> machines =
         () ->
             new ScriptedMachine() {
               @Override
               public void loadSnapshot(final SnapshotInput input) {
-                loaded.join();
+                if (isRestarted.get()) {
+                  loaded.join();
+                }
                 super.loadSnapshot(input);
               }
 
@@ -140,6 +144,7 @@ class NodeLogTest {
         cluster.awaitSameState();
         assertTrue(cluster.takeSnapshot(1) > 0);
         cluster.stop(1);
+        isRestarted.set(true);
         cluster.restart(1);
         final SynodNode node = cluster.node(1);
         assertEquals("is loading a snapshot", node.notReadyReason());

@@ -35,6 +35,11 @@ class ScriptedMachine implements StateMachine {
     final String[] words = buffer.getStringWithoutLengthAscii(offset, length).split(" ", -1);
     switch (words[0]) {
       case "add" -> reply(context, Long.toString(++count));
+      case "fail" -> {
+        publish(context, "count " + ++count);
+        reply(context, "lost");
+        buffer.getByte(offset + length);
+      }
       case "who" -> reply(context, context.principal() + " " + context.sequence());
       case "echo" -> reply(context, words[1]);
       case "clock" -> reply(context, Long.toString(System.nanoTime()));

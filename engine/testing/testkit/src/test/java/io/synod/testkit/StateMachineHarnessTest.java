@@ -3,6 +3,7 @@ package io.synod.testkit;
 import static io.synod.testkit.ScriptedMachine.bytes;
 import static io.synod.testkit.ScriptedMachine.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -241,6 +242,59 @@ class StateMachineHarnessTest {
     assertEquals("x".repeat(12), command("echo " + "x".repeat(12)));
 
     assertThrows(StateMachineException.class, () -> command("echo " + "x".repeat(13)));
+    assertThrows(IllegalStateException.class, () -> command("add"));
+  }
+
+  @Test
+  void shouldKeepThePartialEffectsOfAFailedCommand() {
+    final StateMachineException e =
+        assertThrows(StateMachineException.class, () -> command("fail"));
+
+    assertInstanceOf(IndexOutOfBoundsException.class, e.getCause());
+    assertThrows(RejectedException.class, () -> query("what"));
+    harness.snapshotRoundTrip();
+    assertEquals("2", command("add"));
+    assertEquals(List.of("2"), texts(harness.replies(alice)));
+    assertEquals(List.of("opened alice", "count 1"), texts(harness.events()));
+  }
+
+  @Test
+  void shouldCompleteAnActionInWhichATimerThrows() {
+    use(
+        () ->
+            new ScriptedMachine() {
+              @Override
+              public void onTimer(final EventContext context, final long timerId) {
+                throw new IllegalStateException("call " + ++count);
+              }
+            },
+        new NodeContext());
+    command("timer 1 2 2");
+
+    final StateMachineException e =
+        assertThrows(StateMachineException.class, () -> harness.advanceTime(Duration.ofSeconds(7)));
+
+    assertEquals("call 1", e.getCause().getMessage());
+    assertEquals("4", command("add"));
+    assertThrows(StateMachineException.class, harness::fireNextTimer);
+    assertThrows(StateMachineException.class, () -> harness.jumpTime(Duration.ofSeconds(2)));
+    assertThrows(StateMachineException.class, () -> harness.expireSession(alice));
+    assertFalse(harness.isOpen(alice));
+  }
+
+  @Test
+  void shouldStopIfTheStateMachineChoosesTo() {
+    use(
+        () ->
+            new ScriptedMachine() {
+              @Override
+              public boolean stopsOn(final Exception exception) {
+                return true;
+              }
+            },
+        new NodeContext());
+
+    assertThrows(StateMachineException.class, () -> command("fail"));
     assertThrows(IllegalStateException.class, () -> command("add"));
   }
 
