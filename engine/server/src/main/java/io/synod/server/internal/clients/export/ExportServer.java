@@ -202,20 +202,41 @@ public final class ExportServer implements AutoCloseable {
     if (newest >= wanted) {
       return newest;
     }
-    if (readers.appliedThrough() < wanted) {
-      throw new ProtocolException("it has not applied instance " + wanted + " yet");
-    }
+    awaitApplied(connection, wanted);
     final CompletableFuture<Long> taken = group.takeSnapshot();
     while (!taken.isDone()) {
-      checkAccess(connection);
-      connection.send(new FilePart(0, new UnsafeBuffer(new byte[0])));
-      LockSupport.parkNanos(LINGER_NS);
+      keepWaiting(connection);
     }
     try {
       return taken.join();
     } catch (final CompletionException e) {
       throw new ProtocolException(String.valueOf(e.getCause().getMessage()));
     }
+  }
+
+  /**
+   * The only follower may be busy with a large snapshot, so this waits for as long as it advances.
+   */
+  private void awaitApplied(final ExportConnection connection, final long instance)
+      throws IOException {
+    long seen = -1;
+    long advancedNs = 0;
+    while (readers.appliedThrough() < instance) {
+      final long steps = readers.appliedThrough() + group.snapshotProgress();
+      advancedNs = steps == seen ? advancedNs : System.nanoTime();
+      seen = steps;
+      if (readers.chosenThrough() < instance
+          || System.nanoTime() - advancedNs >= ExportConnection.TIMEOUT_NS) {
+        throw new ProtocolException("it has not applied instance " + instance + " yet");
+      }
+      keepWaiting(connection);
+    }
+  }
+
+  private void keepWaiting(final ExportConnection connection) throws IOException {
+    checkAccess(connection);
+    connection.send(new FilePart(0, new UnsafeBuffer(new byte[0])));
+    LockSupport.parkNanos(LINGER_NS);
   }
 
   private void sendSnapshot(final ExportConnection connection, final long instance)

@@ -329,6 +329,11 @@ public final class ReplicaGroup implements AutoCloseable {
     return snapshots.newest();
   }
 
+  /** A number that changes while a snapshot is saved or loaded. Any thread may call this. */
+  public long snapshotProgress() {
+    return snapshots.progress();
+  }
+
   public LogReaders logReaders() {
     return logReaders;
   }
