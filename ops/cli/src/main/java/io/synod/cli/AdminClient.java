@@ -137,7 +137,7 @@ public final class AdminClient {
         return answer.get("instance").getAsLong();
       }
       final long waitedS = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
-      err.println(node + " is writing a snapshot: " + waitedS + " s");
+      err.println(node + " is taking a snapshot: " + waitedS + " s");
     }
   }
 

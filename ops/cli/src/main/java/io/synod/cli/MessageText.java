@@ -1,6 +1,7 @@
 package io.synod.cli;
 
 import io.synod.codec.frame.Bytes;
+import io.synod.server.internal.replica.rsm.InputView;
 import java.util.HexFormat;
 import org.agrona.DirectBuffer;
 
@@ -12,18 +13,28 @@ public final class MessageText {
     String apply(DirectBuffer buffer, int offset, int length);
   }
 
+  private static final ThreadLocal<InputView> VIEW = ThreadLocal.withInitial(InputView::new);
+
   private MessageText() {}
 
   /** Returns the formatter's text on one line, or null if it does not recognise the message. */
   public static String format(
       final Format format, final DirectBuffer buffer, final int offset, final int length) {
+    final InputView view = VIEW.get();
     try {
-      final String text = format.apply(buffer, offset, length);
-      return text == null ? null : text.replaceAll("\\p{Cntrl}", " ");
-    } catch (final RuntimeException e) {
+      final String text = format.apply(view.wrap(buffer, offset, length), 0, length);
+      return text == null ? null : oneLine(text);
+    } catch (final Exception | OutOfMemoryError | StackOverflowError e) {
       // Clients can send any bytes, and one bad message must not end a dump or a feed.
       return null;
+    } finally {
+      view.clear();
     }
+  }
+
+  /** Replaces control characters, because the text may quote a client's bytes. */
+  public static String oneLine(final String text) {
+    return text.replaceAll("\\p{Cntrl}", " ");
   }
 
   public static String hex(final DirectBuffer buffer, final int offset, final int length) {

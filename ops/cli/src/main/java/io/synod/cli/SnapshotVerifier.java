@@ -41,12 +41,12 @@ public final class SnapshotVerifier {
   }
 
   /**
-   * Loads a verified snapshot and compares the state's hash with the recorded one.
+   * Loads a verified snapshot and checks the resulting state, as a node does.
    *
    * @return false if the hashes are not comparable, because code of another version took the
    *     snapshot.
    * @throws UserException if the snapshot belongs to another application, has an unsupported
-   *     version, or the hash differs.
+   *     version, or does not load correctly.
    */
   public static boolean load(
       final Path file,
@@ -65,6 +65,8 @@ public final class SnapshotVerifier {
       return reader.loadInto(machine, systemState, () -> {});
     } catch (final SnapshotException | UnsupportedVersionException e) {
       throw new UserException(application + " cannot load " + file + ": " + e.getMessage(), e);
+    } catch (final RuntimeException e) {
+      throw new UserException(application + " cannot load " + file + ": " + e, e);
     }
   }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.StateMachine;
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.lang.reflect.Proxy;
@@ -61,15 +60,12 @@ class StuckLeaderTest {
   }
 
   private NodeRunner startWithLeader(final SumCluster cluster) {
-    final NodeConfig.Builder config =
-        NodeConfig.builder()
-            .set("bootstrap", "true")
-            .set("application.name", "SumMachine")
-            .set("idle.strategy", "back-off")
-            .set("segment.length", "8MiB")
-            .set("term.length", "1MiB");
-    cluster.settings(1).forEach(config::set);
-    final NodeRunner first = cluster.launch(1, config.build(), blockingMachine());
+    // The election must come before the admin API notices that the thread is blocked.
+    cluster.start(
+        1,
+        cluster.settings(1),
+        Map.of("bootstrap", "true", "application.name", "SumMachine", "callback.timeout.ms", "500"),
+        blockingMachine());
     for (final int id : List.of(2, 3)) {
       cluster.start(id, cluster.settings(id), Map.of("bootstrap", "true"));
     }
@@ -79,7 +75,7 @@ class StuckLeaderTest {
             CommandRun.of("status", "--nodes", cluster.endpoint(1)).exitCode() == 0
                 && CommandRun.of("leader", "transfer", cluster.endpoint(1), "--to=1").exitCode()
                     == 0);
-    return first;
+    return cluster.runner(1);
   }
 
   private StateMachine blockingMachine() {

@@ -58,7 +58,7 @@ class UserApplicationTest {
         public StateMachine createStateMachine() { return new LedgerMachine(); }
         public ApplicationFormatter formatter() { return this; }
         public String formatCommand(DirectBuffer buffer, int offset, int length) {
-          if (buffer.getLong(offset) == 2) throw new IllegalStateException("a formatter's bug");
+          if (buffer.getLong(offset) == 2) return "Leak " + buffer.getByte(offset - 1);
           return "Deposit amount=" + buffer.getLong(offset);
         }
         public String formatReply(DirectBuffer buffer, int offset, int length) {
@@ -68,6 +68,7 @@ class UserApplicationTest {
           return "Changed balance=" + buffer.getLong(offset) + " currency=EUR";
         }
         public String formatState(StateMachine machine, java.util.Map<String, String> options) {
+          if (options.containsKey("bug")) throw new IllegalStateException("a bug");
           return "total " + machine.stateHash() + options;
         }
       }
@@ -154,10 +155,11 @@ class UserApplicationTest {
   void shouldReplayWithTheRecordedApplication() {
     final String text = succeed("journal", "replay", data, jar, "--from=1", "--show=a=b");
     assertContains(text, "application   ledger", "total 6{a=b}");
+    assertContains(succeed("journal", "replay", data, jar, "--show=bug=1"), "full hash", "a bug");
     assertContains(
         succeed("journal", "print", data, jar),
-        "sequence=3 Deposit amount=3\n  event number=3 Changed balance=6",
-        "sequence=3 Ok balance=6");
+        "sequence=3 Deposit amount=3\n  reply ",
+        "sequence=3 Ok balance=6\n  event number=3 Changed balance=6");
 
     for (final List<String> options :
         List.of(

@@ -60,7 +60,7 @@ class DisasterTest {
   private static final String APPLICATION = "--application=" + DigestMachine.class.getName();
   private static final String SHORT_LIVED_JVM = "-XX:TieredStopAtLevel=1";
   private static final Pattern RESTORED =
-      Pattern.compile("instance +(\\d+)\ncluster time .*\nstate hash +(\\w+)\n");
+      Pattern.compile("instance +(\\d+)\ncluster time .*\nstate hash .*\nfull hash +(\\w+)\n");
 
   /** These commands take each node through several snapshots. */
   private static final int COMMANDS_PER_STEP = 2000;
@@ -214,7 +214,8 @@ class DisasterTest {
     for (final int id : IDS) {
       assertEquals(results.get(0), results.get(id - 1));
       assertEquals(
-          results.get(0).hash(), cluster.admin().stateHash(cluster.endpoint(id).adminApi()).hash());
+          results.get(0).hash(),
+          cluster.admin().fullStateHash(cluster.endpoint(id).adminApi()).hash());
     }
     return results.get(0);
   }

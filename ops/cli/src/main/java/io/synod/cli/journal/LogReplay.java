@@ -15,6 +15,7 @@ import io.synod.server.internal.replica.rsm.UnsupportedVersionException;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotSchedule;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.agrona.DirectBuffer;
 
@@ -43,6 +44,9 @@ public final class LogReplay implements ValueVisitor {
   private final CommandApplier applier;
   private long appliedThrough;
   private long logBytes;
+  private long failures;
+  private String lastFailedCall;
+  private Throwable lastFailure;
 
   /** Loads the start into a new state machine, whose replies and events are discarded. */
   public LogReplay(
@@ -69,6 +73,14 @@ public final class LogReplay implements ValueVisitor {
     this.machine = machine;
     clusterId = history.clusterId();
     applier = new CommandApplier(machine, replies, pushes, events, MAX_REPLY_LENGTH);
+    applier
+        .gate()
+        .failureListener(
+            (callback, call, thrown) -> {
+              failures++;
+              lastFailedCall = call;
+              lastFailure = thrown;
+            });
     final SnapshotMetadata head = start.head();
     if (head != null) {
       SnapshotVerifier.load(start.file(), head, application, machine, applier.systemState());
@@ -101,6 +113,23 @@ public final class LogReplay implements ValueVisitor {
 
   public long appliedThrough() {
     return appliedThrough;
+  }
+
+  /** Warns if any callback has thrown, with the stack trace of the last one. */
+  public void reportFailures(final PrintWriter err) {
+    if (failures > 0) {
+      err.println(
+          "warning: the replay continued after exceptions, as a node does: failures="
+              + failures
+              + "; the last one came from "
+              + lastFailedCall);
+      lastFailure.printStackTrace(err);
+      err.flush();
+    }
+  }
+
+  long failures() {
+    return failures;
   }
 
   StateMachine machine() {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "print",
     description = {
-      "Prints the commands, timers and sessions of a period, each with its reply, events and pushes.",
+      "Prints the commands, timers and sessions of a period, each with its reply or failure, events and pushes.",
       "It replays the log with the application, so a command that was resent appears once. By default, the period is all that the source holds."
     },
     exitCodeList = {
@@ -67,9 +67,7 @@ final class PrintCommand implements Callable<Integer> {
   }
 
   private static String text(final Transcript.Step step, final ApplicationFormatter formatter) {
-    final StringBuilder text = new StringBuilder(step.heading(formatter)).append('\n');
-    step.outputs.forEach(each -> text.append("  ").append(each.line(formatter)).append('\n'));
-    return text.toString();
+    return step.heading(formatter) + '\n' + step.outcome("  ", formatter);
   }
 
   private static String json(final Transcript.Step step, final ApplicationFormatter formatter) {
@@ -78,6 +76,9 @@ final class PrintCommand implements Callable<Integer> {
     fields.put("clusterTimeNs", step.timeNs);
     fields.putAll(step.input.fields(formatter));
     fields.put("outputs", step.outputs.stream().map(each -> each.fields(formatter)).toList());
+    if (step.failure != null) {
+      fields.put("failure", step.failure);
+    }
     return Json.line(fields) + '\n';
   }
 }

@@ -1,21 +1,19 @@
 package io.synod.cli.journal;
 
 import io.synod.api.Application;
-import io.synod.codec.frame.Bytes;
 import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.zip.CRC32C;
 
 /**
  * Applies a history to two releases of an application in step, and finds the first call after which
  * their messages or their states differ.
  *
- * <p>A state hash may cost as much as a snapshot, so the first pass compares the states rarely.
- * After a difference, each further pass compares them more often, from the last call at which they
- * were equal. A difference in state that disappears again between two samples is not found.
+ * <p>A hash of the whole state costs as much as a snapshot, so the first pass compares the states
+ * rarely. After a difference, each further pass compares them more often, from the last call at
+ * which they were equal. A difference in state that disappears again between two samples is not
+ * found.
  */
 final class ReleaseComparison {
   private static final int FIRST_STRIDE = 1 << 18;
@@ -28,6 +26,7 @@ final class ReleaseComparison {
   private final Application second;
   private long equalThrough;
   private long calls;
+  private long failures;
   private String difference;
 
   ReleaseComparison(
@@ -59,6 +58,11 @@ final class ReleaseComparison {
     return calls;
   }
 
+  /** Returns how many of those calls have failed in both releases, if there is no difference. */
+  long failures() {
+    return failures;
+  }
+
   private void pass(final int stride) {
     final Transcript one = new Transcript(history, start, first);
     final Transcript other = new Transcript(history, start, second);
@@ -83,6 +87,7 @@ final class ReleaseComparison {
                   other.apply(instance, buffer, offset, length));
           return isEqual[0];
         });
+    failures = one.replay().failures();
     if (isEqual[0] && state(one.replay(), isSameHash) != state(other.replay(), isSameHash)) {
       difference = "the final states differ";
     }
@@ -94,15 +99,17 @@ final class ReleaseComparison {
       final Transcript.Step one = ones.get(i);
       final Transcript.Step other = others.get(i);
       final boolean isSameOutput =
-          one.input.equals(other.input) && one.outputs.equals(other.outputs);
+          one.input.equals(other.input)
+              && one.outputs.equals(other.outputs)
+              && (one.failure == null) == (other.failure == null);
       if (!isSameOutput || !Objects.equals(one.state, other.state)) {
         difference =
             String.format(
                 "the %s first differ at%n%s%n%s%s",
                 isSameOutput ? "states" : "messages",
                 one.heading(first.formatter()),
-                outputs("- ", one, first),
-                outputs("+ ", other, second));
+                one.outcome("- ", first.formatter()),
+                other.outcome("+ ", second.formatter()));
         return false;
       }
       calls = one.number;
@@ -114,26 +121,11 @@ final class ReleaseComparison {
     return ones.size() == others.size();
   }
 
-  private static String outputs(
-      final String prefix, final Transcript.Step step, final Application application) {
-    return step.outputs.stream()
-        .map(each -> prefix + each.line(application.formatter()) + System.lineSeparator())
-        .collect(Collectors.joining());
-  }
-
   /** Code of another version may hash differently, but must save the active version's format. */
   private static long state(final LogReplay replay, final boolean isSameHash) {
-    final long timers = replay.applier().systemState().timers().hash();
-    if (isSameHash) {
-      return CommandApplier.stateHash(replay.machine().stateHash(), timers);
-    }
-    final CRC32C crc = new CRC32C();
-    replay
-        .machine()
-        .saveSnapshot(
-            SnapshotBytes.versioned(
-                (buffer, offset, length) -> crc.update(Bytes.copy(buffer, offset, length)),
-                replay.applier().applicationVersion()));
-    return CommandApplier.stateHash(crc.getValue(), timers);
+    final SnapshotHash bytes = new SnapshotHash(replay.applier().applicationVersion(), () -> {});
+    replay.machine().saveSnapshot(bytes);
+    final long machineHash = isSameHash ? replay.machine().stateHash() : 0;
+    return bytes.with(CommandApplier.stateHash(machineHash, replay.applier().systemState().hash()));
   }
 }

@@ -6,11 +6,12 @@ import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
 import io.synod.cli.Json;
 import io.synod.cli.UserException;
+import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replay",
     description = {
-      "Applies the chosen log to a new state machine, and prints the state and its hash, which is the same on every node at the same instance.",
+      "Applies the chosen log to a new state machine, and prints the state and its hashes, which are the same on every node at the same instance. Like a node, it continues after a command that throws.",
       "It uses the application that the source records, and starts from the newest intact snapshot before --from, or else at or before --to."
     },
     exitCodeList = {
@@ -46,7 +47,7 @@ final class ReplayCommand implements Callable<Integer> {
       names = "--compare-with",
       paramLabel = "PATH",
       description =
-          "The class path of another release of the application. Runs both, by default over all that the source holds, and prints the first command after which their replies, events or states differ.")
+          "The class path of another release of the application. Runs both, by default over all that the source holds, and prints the first command after which their replies, events, failures or states differ.")
   private String otherClassPath;
 
   @Option(
@@ -106,6 +107,9 @@ final class ReplayCommand implements Callable<Integer> {
                       + comparison.calls()
                       + " calls after instance "
                       + start.instance()
+                      + ", of which "
+                      + comparison.failures()
+                      + " failed"
                   : difference.strip());
       return difference == null ? 0 : 1;
     }
@@ -116,7 +120,20 @@ final class ReplayCommand implements Callable<Integer> {
       return application.formatter().formatState(replay.machine(), stateOptions);
     } catch (final IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), "--show: " + e.getMessage(), e);
+    } catch (final Exception e) {
+      return "the formatter cannot show the state: " + e;
     }
+  }
+
+  /** The admin API serves the first two, and a report of a divergence lists one of the others. */
+  private static Map<String, String> hashes(final CommandApplier applier) {
+    final HexFormat hex = HexFormat.of();
+    final Map<String, String> hashes = new LinkedHashMap<>();
+    hashes.put("state", hex.toHexDigits(applier.stateHash()));
+    hashes.put("full", hex.toHexDigits(applier.fullStateHash(() -> {})));
+    hashes.put("system", hex.toHexDigits(applier.systemState().hash()));
+    hashes.put("machine", hex.toHexDigits(applier.machineHash()));
+    return hashes;
   }
 
   private void print(
@@ -124,7 +141,8 @@ final class ReplayCommand implements Callable<Integer> {
     final PrintWriter out = spec.commandLine().getOut();
     final SnapshotMetadata head = replay.head();
     final String state = formatState(application, replay);
-    final String hash = String.format(Locale.ROOT, "%016x", head.stateHash());
+    final Map<String, String> hashes = hashes(replay.applier());
+    replay.reportFailures(spec.commandLine().getErr());
     if (json) {
       final Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("application", head.application());
@@ -132,7 +150,8 @@ final class ReplayCommand implements Callable<Integer> {
       fields.put("instance", head.instance());
       fields.put("snapshot", start.instance());
       fields.put("commands", replay.applier().commands());
-      fields.put("stateHash", hash);
+      fields.put("failures", replay.failures());
+      hashes.forEach((name, hash) -> fields.put(name + "Hash", hash));
       fields.put("clusterTimeNs", head.clusterTimeNs());
       fields.put("state", state);
       out.print(Json.text(fields));
@@ -146,7 +165,8 @@ final class ReplayCommand implements Callable<Integer> {
                   ? "instance 1"
                   : "the snapshot of instance " + start.instance()));
       out.println("commands      " + replay.applier().commands());
-      out.println("state hash    " + hash);
+      out.println("failures      " + replay.failures());
+      hashes.forEach((name, hash) -> out.printf("%-14s%s%n", name + " hash", hash));
       out.println("cluster time  " + Moment.time(head.clusterTimeNs()));
       if (state != null) {
         state.lines().forEach(out::println);

@@ -16,6 +16,7 @@ import io.synod.server.internal.replica.rsm.ReplySink;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,7 +84,7 @@ final class Transcript implements ReplySink, PushSink, EventSink {
     }
   }
 
-  /** One call. Its reply comes last, whenever the state machine has given it. */
+  /** One call, with its messages in the order in which they enter the running hash. */
   static final class Step {
     final long number;
     final long instance;
@@ -94,11 +95,21 @@ final class Transcript implements ReplySink, PushSink, EventSink {
     /** The state's hash after the call, or null if it was not sampled. */
     Long state;
 
+    /** What the call threw, or null. Replicas agree only on whether it threw. */
+    String failure;
+
     Step(final long number, final EventContext context, final Message input) {
       this.number = number;
       this.input = input;
       instance = context.instance();
       timeNs = context.clusterTimeNs();
+    }
+
+    /** Returns a line for each message and for the failure. */
+    String outcome(final String prefix, final ApplicationFormatter formatter) {
+      final StringBuilder text = new StringBuilder();
+      outputs.forEach(each -> text.append(prefix).append(each.line(formatter)).append('\n'));
+      return failure == null ? text.toString() : text + prefix + "failure " + failure + '\n';
     }
 
     String heading(final ApplicationFormatter formatter) {
@@ -112,6 +123,7 @@ final class Transcript implements ReplySink, PushSink, EventSink {
   private Consumer<Step> afterCall = step -> {};
   private long count;
   private Step current;
+  private RuntimeException taskFailure;
 
   Transcript(final ClusterHistory history, final ReplayStart start, final Application application) {
     machine = application.createStateMachine();
@@ -139,22 +151,50 @@ final class Transcript implements ReplySink, PushSink, EventSink {
       final long instance, final DirectBuffer buffer, final int offset, final int length) {
     steps.clear();
     replay.onValue(instance, buffer, offset, length);
+    if (taskFailure != null) {
+      throw taskFailure;
+    }
     return steps;
   }
 
   private Object invoke(final Method method, final Object[] arguments) throws Throwable {
+    if (arguments == null || !(arguments[0] instanceof EventContext context)) {
+      return call(method, arguments);
+    }
+    finishStep();
+    current = new Step(++count, context, input(method.getName(), arguments));
+    steps.add(current);
     try {
-      if (arguments == null || !(arguments[0] instanceof EventContext context)) {
-        return method.invoke(machine, arguments);
-      }
-      current = new Step(++count, context, input(method.getName(), arguments));
-      steps.add(current);
-      method.invoke(machine, arguments);
-      afterCall.accept(current);
-      return null;
+      return call(method, arguments);
+    } catch (final Exception e) {
+      current.failure = MessageText.oneLine(e.toString());
+      throw e;
+    }
+  }
+
+  private Object call(final Method method, final Object[] arguments) throws Throwable {
+    // The proxy wraps a checked exception, but stopsOn must see what it sees on a node.
+    if (arguments != null && arguments[0] instanceof UndeclaredThrowableException wrapper) {
+      arguments[0] = wrapper.getCause();
+    }
+    try {
+      return method.invoke(machine, arguments);
     } catch (final InvocationTargetException e) {
       throw e.getCause();
     }
+  }
+
+  /** A call's messages arrive after it has returned, so its step lasts until the next one. */
+  private void finishStep() {
+    try {
+      if (current != null) {
+        afterCall.accept(current);
+      }
+    } catch (final RuntimeException e) {
+      // The applier would take it for a failure of the next call.
+      taskFailure = e;
+    }
+    current = null;
   }
 
   private static Message input(final String method, final Object[] arguments) {
@@ -192,14 +232,13 @@ final class Transcript implements ReplySink, PushSink, EventSink {
         && current.input.id() == sessionId
         && current.input.sequence() == sequence
         && !hasReply()) {
-      current.outputs.add(
-          new Message(Kind.REPLY, sessionId, sequence, copy(buffer, offset, length)));
+      add(new Message(Kind.REPLY, sessionId, sequence, copy(buffer, offset, length)));
     }
   }
 
   @Override
   public void onBatchApplied() {
-    current = null;
+    finishStep();
   }
 
   @Override
@@ -229,12 +268,11 @@ final class Transcript implements ReplySink, PushSink, EventSink {
   }
 
   private void add(final Message message) {
-    current.outputs.add(current.outputs.size() - (hasReply() ? 1 : 0), message);
+    current.outputs.add(message);
   }
 
   private boolean hasReply() {
-    final List<Message> outputs = current.outputs;
-    return !outputs.isEmpty() && outputs.get(outputs.size() - 1).kind() == Kind.REPLY;
+    return current.outputs.stream().anyMatch(each -> each.kind() == Kind.REPLY);
   }
 
   private static DirectBuffer copy(final DirectBuffer buffer, final int offset, final int length) {

@@ -27,6 +27,7 @@ import io.synod.server.internal.storage.datadir.DirectoryLock;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -148,7 +149,7 @@ public final class RestoreCommand implements Callable<Integer> {
           final SnapshotMetadata head =
               RestoredData.create(config, snapshot, history.origin(), progress::to, approval);
           if (head != null) {
-            print(config, history, head);
+            print(config, history, head, SnapshotReader.fullStateHash(snapshot));
           }
           return head != null;
         }
@@ -248,6 +249,9 @@ public final class RestoreCommand implements Callable<Integer> {
           }
           return replay.onValue(instance, buffer, offset, length);
         });
+    if (replay != null) {
+      replay.reportFailures(spec.commandLine().getErr());
+    }
     if (history instanceof DirectoryHistory directory && target.equals(Moment.END)) {
       checkEnd(directory, replay == null ? start.instance() : replay.appliedThrough(), loader);
     }
@@ -297,7 +301,10 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void print(
-      final NodeConfig config, final ClusterHistory history, final SnapshotMetadata head) {
+      final NodeConfig config,
+      final ClusterHistory history,
+      final SnapshotMetadata head,
+      final long fullHash) {
     final PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "restored node %d of cluster %d from cluster %d: %s%n",
@@ -305,6 +312,7 @@ public final class RestoreCommand implements Callable<Integer> {
     out.println("instance      " + head.instance());
     out.println("cluster time  " + Moment.time(head.clusterTimeNs()));
     out.printf("state hash    %016x%n", head.stateHash());
-    out.println("Restore every other node to the same instance and state hash.");
+    out.printf("full hash     %016x%n", fullHash);
+    out.println("Restore every other node to the same instance and full hash.");
   }
 }

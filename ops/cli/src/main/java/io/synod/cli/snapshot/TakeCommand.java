@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
 /** {@code synod snapshot take}: makes a running node take a snapshot. */
 @Command(
     name = "take",
-    description = "Makes a running node take a snapshot, and waits until it is on disk.")
+    description =
+        "Makes a running node take a snapshot, and waits until the node has loaded it back.")
 final class TakeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 

@@ -7,9 +7,11 @@ import io.synod.cli.SettingsSources;
 import io.synod.cli.SnapshotVerifier;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +30,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "verify",
     description = {
-      "Verifies the checksums of snapshots. The node may be running.",
-      "With --application, also loads each snapshot and compares the state hash."
+      "Verifies the checksums of snapshots, and prints their full hashes. The node may be running.",
+      "With --application, also loads each snapshot and checks the resulting state, as a node does."
     },
     exitCodeList = {
       "0:all snapshots are intact",
@@ -71,6 +73,8 @@ final class VerifySnapshotCommand implements Callable<Integer> {
         final SnapshotMetadata head = SnapshotVerifier.verify(file);
         final boolean isCompared = SnapshotVerifier.checkLoads(file, head, loader);
         fields.putAll(SnapshotFiles.fields(head));
+        final String fullHash = HexFormat.of().toHexDigits(SnapshotReader.fullStateHash(file));
+        fields.put("fullHash", fullHash);
         fields.put("stateHashChecked", isCompared);
         final String unchecked =
             loader.isSelected()
@@ -79,7 +83,15 @@ final class VerifySnapshotCommand implements Callable<Integer> {
                     + " computed it)"
                 : "state hash not checked (needs --application)";
         final String hash = isCompared ? "state hash matches" : unchecked;
-        line = "intact: instance " + head.instance() + ", " + hash + ", " + file;
+        line =
+            "intact: instance "
+                + head.instance()
+                + ", "
+                + hash
+                + ", full hash "
+                + fullHash
+                + ", "
+                + file;
       } catch (final SnapshotException e) {
         fields.put("corruption", e.getMessage());
         line = "CORRUPT: " + e.getMessage();

@@ -3,6 +3,7 @@ package io.synod.cli.restore;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -334,7 +335,10 @@ class RestoreCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "'context.reply(sum, 0, 2); context.publish(sum, 0, 1);'|2|no difference in 91 calls",
+        "'" + ANSWER + "'|2|no difference in 91 calls",
+        "'context.reply(sum, 0, 2); context.publish(sum, 0, 1);'|2|messages first differ at instance=1 ",
+        "'if (n == 33) context.cancel(1);" + ANSWER + "'|1|states first differ at instance=33 ",
+        "'" + ANSWER + "if (n == 44) buffer.getLong(8);'|1|+ failure java.lang.IndexOutOfBounds",
         "'context.publish(sum, 0, 1); context.reply(sum, 0, n < 77 ? 2 : 3);'|1|messages first differ at instance=77 ",
         "'context.publish(sum, n < 78 ? 0 : 1, 1); context.reply(sum, 0, 2);'|1|messages first differ at instance=78 ",
         "'if (n == 71) sum.putLong(8, 1);" + ANSWER + "'|1|states first differ at instance=71 ",
@@ -353,6 +357,33 @@ class RestoreCommandTest {
             "--compare-with=" + compile("new", code, version));
     assertTrue(run.out().replace('\n', ' ').contains(expected), run.toString());
     assertEquals(expected.startsWith("no") ? 0 : 1, run.exitCode());
+  }
+
+  @Test
+  void shouldCompareWhatAFailedCommandLeavesBehindButNotItsException() throws IOException {
+    final String old = "-cp=" + compile("old", "if (n == 9) throw new RuntimeException();", 1);
+    final Path same = compile("same", "if (n == 9) buffer.getLong(8);", 1);
+    final Path other = compile("other", "if (n == 9) { sum.putLong(8, 1); buffer.getLong(8); }", 1);
+
+    assertEquals(
+        "no difference in 91 calls after instance 0, of which 1 failed\n",
+        journal("replay", "archive", "--application=Adder", old, "--compare-with=" + same).out());
+    assertTrue(
+        journal("replay", "archive", "--application=Adder", old, "--compare-with=" + other)
+            .out()
+            .startsWith("the states first differ at\ninstance=9 "));
+  }
+
+  @Test
+  void shouldSeparateRestoredStatesThatHaveGivenTheSameOutput() throws IOException {
+    for (final String name : List.of("1", "2")) {
+      final Path code = compile("code" + name, "sum.putLong(8, " + name + ");", 1);
+      assertEquals(
+          "",
+          restore("archive", name, "--application=Adder", "-cp=" + code, "--to-instance=20").err());
+    }
+
+    assertNotEquals(identity("1"), identity("2"));
   }
 
   @Test
@@ -414,7 +445,7 @@ class RestoreCommandTest {
             "instance      " + instance,
             "cluster time  " + EPOCH.plusSeconds(instance),
             "state hash    " + hashes.get(instance)),
-        run.out().lines().filter(line -> line.contains("  ")).toList());
+        run.out().lines().filter(line -> line.contains("  ")).limit(3).toList());
   }
 
   private void assertRefused(final CommandRun run, final String reason) {

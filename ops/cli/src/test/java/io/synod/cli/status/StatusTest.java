@@ -141,7 +141,7 @@ class StatusTest {
     try (AdminServer server = serve(source("", List.of()))) {
       final CommandRun run = CommandRun.of("snapshot", "take", "127.0.0.1:" + (server.port() - 1));
       assertEquals(0, run.exitCode(), run.err());
-      assertTrue(run.err().contains("is writing a snapshot"), run.err());
+      assertTrue(run.err().contains("is taking a snapshot"), run.err());
       assertEquals("snapshot of instance 7 is on disk\n", run.out());
     }
   }

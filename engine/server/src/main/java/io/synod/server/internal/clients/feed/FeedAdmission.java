@@ -97,7 +97,7 @@ public final class FeedAdmission {
       return Optional.ofNullable(
           authoriser.rejectionReason(
               Authoriser.Operation.FEED, principal, new UnsafeBuffer(new byte[0]), 0, 0));
-    } catch (final RuntimeException e) {
+    } catch (final Exception e) {
       logger.onWarning("rejected a subscriber, because the authoriser threw " + e);
       return Optional.of("the node's authoriser failed; see the node's log");
     }

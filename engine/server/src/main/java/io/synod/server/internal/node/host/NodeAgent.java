@@ -475,10 +475,11 @@ public final class NodeAgent implements Agent {
         """
         %s
         node=%d appliedThrough=%d agreedThrough=%d
-        The snapshot beside this file is the node's state when it stopped. To find the correct hash,
-        run `synod journal replay --to %d` on a copy of the data directory.
-        To start the node again, delete the snapshots of instances above agreedThrough from snapshots/,
-        and delete the file safety-stop. The node then fetches the missing state from its peers.
+        The snapshot beside this file is the node's state when it stopped. The hashes above are system
+        hashes, or machine hashes if those agree. `synod journal replay DATA_DIR --to %d` prints both.
+        Any snapshot of this node may hold the wrong state. To start the node again, fix the cause,
+        replace the files in snapshots/ with a new snapshot of a healthy node, and delete the file
+        safety-stop. See "A replica diverged" in the recovery runbook.
         """,
         cause.getMessage(),
         config.nodeId(),

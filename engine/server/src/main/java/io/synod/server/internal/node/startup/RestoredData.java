@@ -33,7 +33,7 @@ import org.agrona.CloseHelper;
  * Creates the data directory of one node of a new cluster from a snapshot of another cluster. A
  * single node must never be restored from a copy, because the copy lacks its later promises and
  * votes. A whole cluster can be restored safely if it gets a new cluster id and all its nodes start
- * with the same state. The snapshot's instance and state hash are therefore part of the cluster's
+ * with the same state. The snapshot's instance and full hash are therefore part of the cluster's
  * fingerprint, and nodes that were restored differently drop each other's messages.
  *
  * <p>The result is the directory of a node that has cast no votes. It starts without {@code
@@ -48,7 +48,8 @@ public final class RestoredData {
    * @param config the node's settings. Its data directory must be absent or empty.
    * @param snapshot a snapshot of the other cluster.
    * @param former the first configuration of the other cluster, or null if it is not known.
-   * @param progress receives the total number of bytes read so far. The snapshot is read twice.
+   * @param progress receives the number of bytes verified and copied, up to twice the snapshot's
+   *     length.
    * @param approval receives the settings with the new cluster's identity, and may block.
    * @return the metadata of the snapshot that the node starts from, or null without approval.
    * @throws IllegalArgumentException if a setting is unsuitable. Nothing has been written then.
@@ -71,7 +72,9 @@ public final class RestoredData {
     checkVersions(named, origin);
     final Configuration last = origin.change() == null ? former : origin.change();
     final List<Long> revoked = last == null ? List.of() : last.agreed().revoked();
-    return write(restoredFrom(named, origin, revoked), origin, snapshot, progress, approval);
+    final long fullHash = SnapshotReader.fullStateHash(snapshot);
+    return write(
+        restoredFrom(named, origin, fullHash, revoked), origin, snapshot, progress, approval);
   }
 
   /**
@@ -162,13 +165,16 @@ public final class RestoredData {
 
   /** The new cluster accepts the certificates of the former one, so it inherits the revocations. */
   private static NodeConfig restoredFrom(
-      final NodeConfig config, final SnapshotMetadata backup, final List<Long> revoked) {
+      final NodeConfig config,
+      final SnapshotMetadata backup,
+      final long fullHash,
+      final List<Long> revoked) {
     final ByteBuffer fields =
         ByteBuffer.allocate(4 * Long.BYTES)
             .putLong(backup.clusterId())
             .putLong(backup.instance())
             .putLong(backup.clusterTimeNs())
-            .putLong(backup.stateHash());
+            .putLong(fullHash);
     // The version bits of a UUID keep the id from being 0, which means that there is no backup.
     final long backupId = UUID.nameUUIDFromBytes(fields.array()).getMostSignificantBits();
     final AgreedSettings agreed = config.configuration().agreed().withRevoked(revoked);

@@ -259,8 +259,9 @@ public final class CommandApplier {
    * @param progress runs once for each KiB.
    */
   public long fullStateHash(final Runnable progress) {
-    return stateHash(
-        SnapshotHash.of(stateMachine, applicationVersion(), progress), systemState.hash());
+    final SnapshotHash bytes = new SnapshotHash(applicationVersion(), progress);
+    stateMachine.saveSnapshot(bytes);
+    return bytes.with(stateHash(stateMachine.stateHash(), systemState.hash()));
   }
 
   /**

@@ -28,14 +28,9 @@ public final class SnapshotHash implements SnapshotOutput {
    * its own hash. The cost is one serialisation.
    */
   public static long of(final StateMachine machine, final int applicationVersion) {
-    return of(machine, applicationVersion, () -> {});
-  }
-
-  static long of(
-      final StateMachine machine, final int applicationVersion, final Runnable progress) {
-    final SnapshotHash bytes = new SnapshotHash(applicationVersion, progress);
+    final SnapshotHash bytes = new SnapshotHash(applicationVersion, () -> {});
     machine.saveSnapshot(bytes);
-    return Hash.add(bytes.value(), machine.stateHash());
+    return bytes.with(machine.stateHash());
   }
 
   @Override
@@ -68,6 +63,11 @@ public final class SnapshotHash implements SnapshotOutput {
   public void writeLong(final long value) {
     number.putLong(0, value, ByteOrder.LITTLE_ENDIAN);
     write(number, 0, Long.BYTES);
+  }
+
+  /** Combines {@link #value()} with another hash of the same state. */
+  public long with(final long stateHash) {
+    return Hash.add(value(), stateHash);
   }
 
   /** Returns the hash of the bytes written so far. */

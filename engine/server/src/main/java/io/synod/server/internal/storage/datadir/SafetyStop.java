@@ -39,8 +39,8 @@ public final class SafetyStop implements AutoCloseable {
             + Remedies.replace("ID")
             + ". Otherwise keep the directory and report a bug."),
     DIVERGENCE(
-        "Follow report.txt in the evidence directory: delete the snapshots that were taken after"
-            + " the states last agreed."),
+        "Follow report.txt in the evidence directory: replace this node's snapshots with one"
+            + " of a healthy node."),
     NON_DETERMINISM(
         "Fix the state machine, and delete this node's snapshots if their hashes differ from those"
             + " of the other nodes (synod snapshot list)."),

@@ -189,7 +189,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     return task.isInProgress();
   }
 
-  /** Returns a number that changes while a snapshot is being written. */
+  /** Returns a number that changes during a save or a load. Any thread may call this. */
   public long progress() {
     return task.steps();
   }
@@ -427,8 +427,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         machine -> {
           save(metadata(machine, instance, clusterTimeNs, logBytes), isThrottled);
           if (loadsBack) {
-            // A corrupt file must be found before it replaces the state.
-            SnapshotReader.verify(directory.disk(), directory.outgoing(), settings.clusterId());
+            verifyOutgoing();
           }
         },
         thrown -> {
@@ -488,6 +487,14 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       worker.execute(() -> admitOwn(instance, false));
     } else {
       onFailed(thrown, isAbandoned);
+    }
+  }
+
+  /** A corrupt file must be found before it replaces the state. */
+  private void verifyOutgoing() {
+    try (SnapshotReader file =
+        SnapshotReader.open(directory.disk(), directory.outgoing(), settings.clusterId())) {
+      file.readAll(position -> task.onProgress());
     }
   }
 

@@ -117,7 +117,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
 
   static SnapshotMetadata verify(final SnapshotDisk disk, final Path file, final long clusterId) {
     try (SnapshotReader reader = open(disk, file, clusterId)) {
-      return reader.readAll();
+      return reader.readAll(position -> {});
     }
   }
 
@@ -128,11 +128,21 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
    */
   public static SnapshotMetadata verify(final Path file, final LongConsumer progress) {
     try (SnapshotReader reader = open(SnapshotDisk.SYSTEM, file).requireKnownFormat()) {
-      while (!reader.isAtEnd) {
-        reader.next();
-        progress.accept(reader.position);
-      }
-      return reader.head;
+      return reader.readAll(progress);
+    }
+  }
+
+  /**
+   * Returns the {@link CommandApplier#fullStateHash} of the state in a snapshot, without loading
+   * it.
+   *
+   * @throws SnapshotException if the state machine's bytes are corrupt.
+   */
+  public static long fullStateHash(final Path file) {
+    try (SnapshotReader reader = open(SnapshotDisk.SYSTEM, file).requireKnownFormat()) {
+      final SnapshotHash bytes = new SnapshotHash(reader.applicationVersion(), () -> {});
+      reader.copyTo(bytes);
+      return bytes.with(reader.head.stateHash());
     }
   }
 
@@ -147,7 +157,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     }
     try (SnapshotReader reader = open(disk, file, clusterId)) {
       try {
-        reader.readAll();
+        reader.readAll(position -> {});
       } catch (final SnapshotException ex) {
         // Everything before the error is intact. Nodes with different code write different
         // files, so a transfer that has changed its source may have to start again.
@@ -344,9 +354,11 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     return this;
   }
 
-  private SnapshotMetadata readAll() {
+  /** Verifies the rest of the file, and reports the position after each chunk. */
+  SnapshotMetadata readAll(final LongConsumer progress) {
     while (!isAtEnd) {
       next();
+      progress.accept(position);
     }
     return head;
   }
