@@ -44,7 +44,7 @@ public interface SnapshotOutput {
    * unpaired surrogate has no UTF-8 form, so it gets a longer one that preserves every char.
    */
   default void writeString(final String value) {
-    if (value.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE)) {
+    if (SnapshotStreams.hasUnpairedSurrogate(value)) {
       writeInt(SnapshotStreams.CHARS);
       writeInt(value.length());
       value.chars().forEach(this::writeInt);

@@ -19,6 +19,17 @@ final class SnapshotStreams {
 
   private SnapshotStreams() {}
 
+  static boolean hasUnpairedSurrogate(final String text) {
+    for (int i = 0; i < text.length(); ) {
+      final int codePoint = text.codePointAt(i);
+      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
+        return true;
+      }
+      i += Character.charCount(codePoint);
+    }
+    return false;
+  }
+
   static final class Output extends OutputStream {
     private final UnsafeBuffer chunk = new UnsafeBuffer(new byte[CHUNK_LENGTH]);
     private final SnapshotOutput output;

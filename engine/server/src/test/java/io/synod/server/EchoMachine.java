@@ -25,7 +25,8 @@ public final class EchoMachine implements StateMachine {
   private boolean isForgetting;
   private Consumer<SnapshotOutput> whenSaving = output -> {};
   private Runnable whenLoading = () -> {};
-  private Runnable whenAsked = () -> {};
+  private volatile Runnable whenAsked = () -> {};
+  private volatile Runnable whenApplying = () -> {};
 
   /** Replies with this many bytes instead of an echo. */
   public EchoMachine replyLength(final int length) {
@@ -61,6 +62,11 @@ public final class EchoMachine implements StateMachine {
     whenAsked = hook;
   }
 
+  /** Runs a hook before every command. */
+  void whenApplying(final Runnable hook) {
+    whenApplying = hook;
+  }
+
   void failWith(final RuntimeException failure) {
     this.failure = failure;
   }
@@ -75,6 +81,7 @@ public final class EchoMachine implements StateMachine {
     if (failure != null) {
       throw failure;
     }
+    whenApplying.run();
     commands++;
     mix(context.instance());
     mix(context.clusterTimeNs());

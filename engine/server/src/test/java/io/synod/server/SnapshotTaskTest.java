@@ -96,13 +96,7 @@ class SnapshotTaskTest {
       cluster.stop(2);
       cluster.stop(3);
       cluster.await("no leader", () -> cluster.metric(1, Metric.LEADER_ID) < 0);
-      cluster
-          .machine(1)
-          .whenSaving(
-              output -> {
-                LockSupport.parkNanos(200_000_000);
-                output.write(command, 0, 8);
-              });
+      cluster.machine(1).whenSaving(output -> LockSupport.parkNanos(200_000_000));
 
       // The node abandons a save until it notices that it has no quorum.
       final AtomicReference<CompletableFuture<Long>> taken =

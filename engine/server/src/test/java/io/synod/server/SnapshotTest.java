@@ -67,7 +67,8 @@ class SnapshotTest {
           () -> cluster.metric(cluster.awaitLeader(), Metric.SNAPSHOTS_FETCHED) > 0);
       assertSameSnapshots(cluster);
 
-      final StateHash hash = cluster.awaitHashes(1, 2, 3).get(0);
+      assertSameState(cluster, 1, 2, 3);
+      final long hash = cluster.machine(1).stateHash();
       for (int id = 1; id <= 3; id++) {
         cluster.stop(id);
       }
@@ -76,7 +77,7 @@ class SnapshotTest {
       }
       cluster.await("all to be applied", () -> applied(cluster, replies, 1, 2, 3));
       assertTrue(allTruncated(cluster, before, 1, 2, 3), "the compaction point survives a restart");
-      assertEquals(hash.hash(), cluster.awaitHashes(1, 2, 3).get(0).hash());
+      assertEquals(hash, cluster.machine(1).stateHash());
       run(cluster, client, 500);
       assertSameState(cluster, 1, 2, 3);
     }
@@ -203,6 +204,56 @@ class SnapshotTest {
       cluster.stop(1);
       cluster.start(1, false, new EchoMachine());
       cluster.await("all to be applied", () -> applied(cluster, offered, 1));
+    }
+  }
+
+  @Test
+  void shouldKeepTheLogAndServeUntilAFaultyLoadIsCorrected() {
+    try (TestCluster cluster = prepare(SERVERS)) {
+      for (int id = 1; id <= 3; id++) {
+        cluster.start(
+            id,
+            cluster
+                .context(id)
+                .bootstrap(true)
+                .set("election.timeout.ms", TestCluster.LONG_ELECTION_TIMEOUT_MS),
+            new EchoMachine().forgetting());
+      }
+      final SynodClient client = connect(cluster);
+      final int leader = cluster.awaitLeader();
+      final int checker = leader == 3 ? 2 : 3;
+      final int other = 6 - leader - checker;
+      runUntil(
+          cluster,
+          client,
+          "many snapshots",
+          () -> cluster.metric(other, Metric.SNAPSHOTS_TAKEN) >= 4);
+
+      assertTrue(cluster.node(checker).notReadyReason().contains("could not load"));
+      for (int id = 1; id <= 3; id++) {
+        assertEquals(id == checker ? 1 : 0, cluster.metric(id, Metric.SNAPSHOT_UNLOADABLE));
+        assertEquals(0, cluster.metric(id, Metric.JOURNAL_COMPACTED_INSTANCE));
+      }
+      cluster.stop(other);
+      run(cluster, client, 10);
+
+      cluster.start(other, false, new EchoMachine());
+      cluster.stop(checker);
+      cluster.start(checker, false, new EchoMachine());
+      runUntil(cluster, client, "a truncated log", () -> allTruncated(cluster, 0, checker, other));
+      assertSameState(cluster, checker, other);
+    }
+  }
+
+  @Test
+  void shouldLetTheLogGrowRatherThanPauseTheLeader() {
+    try (TestCluster cluster = cluster("server", "server", "witness")) {
+      final SynodClient client = connect(cluster);
+      final int leader = cluster.awaitLeader();
+      cluster.stop(3 - leader);
+      run(cluster, client, 2_000);
+      cluster.awaitHashes(leader);
+      assertEquals(0, cluster.metric(leader, Metric.SNAPSHOTS_TAKEN));
     }
   }
 

@@ -28,7 +28,7 @@ class MachineEventsTest {
   private static final long TIMEOUT_NS = 1000;
 
   private final BatchBuilder builder = new BatchBuilder(4096, 1024);
-  private final UnsafeBuffer payload = new UnsafeBuffer(new byte[16]);
+  private final UnsafeBuffer payload = new UnsafeBuffer(new byte[128]);
   private final List<String> callbacks = new ArrayList<>();
   private final List<String> pushed = new ArrayList<>();
   private final List<String> published = new ArrayList<>();
@@ -246,10 +246,10 @@ class MachineEventsTest {
     builder.clear();
     assertThrown("timer=8 instance=4", bug, () -> time(200));
     builder.clear();
-    assertThrown("the opening of session=", bug, () -> open(3, 210));
+    assertThrown("opened session=", bug, () -> open(3, 210));
     builder.clear();
     builder.appendSessionEvent(EntryKind.SESSION_CLOSE, session, 0);
-    assertThrown("the end of session=" + session, bug, () -> apply(220));
+    assertThrown("closed session=" + session, bug, () -> apply(220));
   }
 
   @Test

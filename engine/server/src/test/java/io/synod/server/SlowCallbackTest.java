@@ -1,0 +1,151 @@
+package io.synod.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.ReadConsistency;
+import io.synod.client.SynodClient;
+import io.synod.server.internal.node.host.InProcessCluster;
+import io.synod.server.internal.node.host.TestPorts;
+import io.synod.server.internal.observe.metrics.Metric;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests callbacks that outlast the election timeout, with real nodes on their own threads. */
+@Timeout(180)
+@Tag("slow")
+@Tag("essential")
+class SlowCallbackTest {
+  private static final int BASE_PORT = TestPorts.reserve();
+  private static final long ELECTION_TIMEOUT_MS = 1_000;
+  private static final long SLOW_MS = 3 * ELECTION_TIMEOUT_MS;
+
+  @TempDir private Path directory;
+
+  private final UnsafeBuffer request = new UnsafeBuffer(new byte[8]);
+  private final AtomicInteger slowCalls = new AtomicInteger();
+  private int answers;
+
+  @Test
+  void shouldKeepTheLeaderAndTheConnectionDuringSlowCallbacks() {
+    try (TestCluster cluster = cluster(60_000)) {
+      final SynodClient client = connect(cluster);
+      final int leader = cluster.awaitLeader();
+      final List<Long> before = disturbances(cluster, leader);
+
+      cluster.machine(leader).whenAsked(this::beSlow);
+      ask(cluster, () -> client.offerQuery(request, 0, 8, ReadConsistency.LINEARIZABLE));
+      assertEquals(1, slowCalls.get());
+
+      // No node finishes the command before all have begun it, so it delays the client only once.
+      final Phaser together = new Phaser(3);
+      for (int id = 1; id <= 3; id++) {
+        cluster
+            .machine(id)
+            .whenApplying(
+                () -> {
+                  together.arriveAndAwaitAdvance();
+                  beSlow();
+                });
+      }
+      ask(cluster, () -> client.offer(request, 0, 8));
+
+      // The leader needs the vote of a follower, and both are busy.
+      cluster.awaitHashes(1, 2, 3);
+      for (int id = 1; id <= 3; id++) {
+        cluster.machine(id).whenApplying(id == leader ? () -> {} : this::beSlow);
+      }
+      ask(cluster, () -> client.offer(request, 0, 8));
+
+      assertEquals(before, disturbances(cluster, leader));
+      assertEquals(6, slowCalls.get());
+    }
+  }
+
+  @Test
+  void shouldElectAnotherLeaderIfACallbackHangs() {
+    try (TestCluster cluster = cluster(ELECTION_TIMEOUT_MS)) {
+      final SynodClient client = connect(cluster);
+      final int leader = cluster.awaitLeader();
+      final CompletableFuture<Void> release = new CompletableFuture<>();
+      cluster.machine(leader).whenApplying(release::join);
+      try {
+        ask(cluster, () -> client.offer(request, 0, 8));
+      } finally {
+        release.complete(null);
+      }
+
+      final String log = cluster.runner(leader).events(0).toString();
+      assertTrue(log.contains("counts as hung"), log);
+      assertEquals(1, Set.copyOf(cluster.awaitHashes(1, 2, 3)).size());
+    }
+  }
+
+  private TestCluster cluster(final long callbackTimeoutMs) {
+    final TestCluster cluster =
+        new TestCluster(
+            InProcessCluster.Mode.OWN_THREADS,
+            directory,
+            BASE_PORT,
+            context ->
+                context
+                    .set("idle.strategy", "back-off")
+                    .set("election.timeout.ms", ELECTION_TIMEOUT_MS)
+                    .set("session.timeout.ms", 2 * ELECTION_TIMEOUT_MS)
+                    .set("callback.timeout.ms", callbackTimeoutMs),
+            "server",
+            "server",
+            "server");
+    cluster.startAll(3);
+    return cluster;
+  }
+
+  private SynodClient connect(final TestCluster cluster) {
+    final SynodClient client =
+        cluster.connect(
+            cluster
+                .clientContext(1, 2, 3)
+                .replyListener((sequence, instance, buffer, offset, length) -> answers++)
+                .queryListener((number, instance, buffer, offset, length) -> answers++));
+    ask(cluster, () -> client.offer(request, 0, 8));
+    cluster.awaitHashes(1, 2, 3);
+    return client;
+  }
+
+  private void ask(final TestCluster cluster, final LongSupplier offer) {
+    final int expected = answers + 1;
+    cluster.await("an accepted offer", () -> offer.getAsLong() > 0);
+    cluster.await("the answer", () -> answers == expected);
+  }
+
+  private static List<Long> disturbances(final TestCluster cluster, final int leader) {
+    cluster.awaitHashes(1, 2, 3);
+    return Stream.of(
+            Metric.BALLOT,
+            Metric.IS_LEADER,
+            Metric.CLIENT_CONNECT_REQUESTS,
+            Metric.SESSIONS_EXPIRED)
+        .map(metric -> cluster.metric(leader, metric))
+        .toList();
+  }
+
+  private void beSlow() {
+    slowCalls.incrementAndGet();
+    try {
+      Thread.sleep(SLOW_MS);
+    } catch (final InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}
