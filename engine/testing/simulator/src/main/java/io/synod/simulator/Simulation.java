@@ -36,7 +36,8 @@ import java.util.stream.Collectors;
  * and some of those start at {@link StateMachine#minVersion()} and activate the later versions.
  *
  * <p>A run fails if the state machine is not deterministic, if a snapshot does not restore the
- * state that was saved, or if an {@linkplain #invariant invariant} is violated.
+ * state that was saved, if a callback throws an exception that is not {@linkplain #allowException
+ * allowed}, or if an {@linkplain #invariant invariant} is violated.
  *
  * <p>A run uses only the calling thread. The setters return this simulation and are not
  * thread-safe.
@@ -62,6 +63,7 @@ public final class Simulation<M extends StateMachine> {
   private final List<Invariant<M>> invariants = new ArrayList<>();
   private final Map<String, Supplier<? extends OutputInvariant>> outputInvariants =
       new LinkedHashMap<>();
+  private final List<Class<? extends Exception>> allowed = new ArrayList<>();
   private Supplier<? extends CommandSource> commands;
   private CommandSource queries;
   private Function<byte[], String> formatter = Operation::show;
@@ -168,6 +170,19 @@ public final class Simulation<M extends StateMachine> {
   }
 
   /**
+   * Allows callbacks to throw exceptions of a class or its subclasses. The nodes then continue as
+   * in production, and must all reach the same outcome. A failed command has no reply, so neither
+   * its source nor an output invariant sees one.
+   *
+   * <p>By default an exception fails the run, because it is usually a bug. One at which the state
+   * machine {@linkplain StateMachine#stopsOn stops} always does.
+   */
+  public Simulation<M> allowException(final Class<? extends Exception> exception) {
+    allowed.add(Objects.requireNonNull(exception, "exception"));
+    return this;
+  }
+
+  /**
    * Simulates one cluster.
    *
    * @param seed determines the cluster's configuration, its clients and its faults.
@@ -255,6 +270,7 @@ public final class Simulation<M extends StateMachine> {
             queries,
             this::violatedInvariant);
     outputInvariants.forEach((name, invariant) -> run.check(name, invariant.get()));
+    allowed.forEach(run::allow);
     return run;
   }
 

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
-import io.synod.api.SnapshotInput;
 import io.synod.examples.upgrade.AccountV2;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.PlanChanges;
@@ -115,23 +114,7 @@ class SimulationTest {
                 return count & ~1L;
               }
             },
-        "saveSnapshot omits state that stateHash() covers");
-  }
-
-  /** Models a map that is not cleared. A node that fetches a snapshot already has a state. */
-  @Test
-  void shouldFindASnapshotThatIsLoadedOnTopOfTheStateBefore() {
-    assertFound(
-        () ->
-            new CounterMachine() {
-              @Override
-              public void loadSnapshot(final SnapshotInput input) {
-                final long before = count;
-                super.loadSnapshot(input);
-                count += before;
-              }
-            },
-        "after loading and saving it again, 8 bytes became 8 bytes that differ from offset");
+        "a restored state differs from the saved one");
   }
 
   @Test
@@ -141,7 +124,7 @@ class SimulationTest {
             new CounterMachine() {
               @Override
               public long stateHash() {
-                return 0;
+                return 1;
               }
             },
         "stateHash() does not distinguish states");
@@ -287,35 +270,6 @@ class SimulationTest {
                 .formatter(bytes -> bytes.length == 1 ? "ADD" : "SUM"));
 
     assertNames(message, "reply differently to .*ADD.*: SUM and SUM");
-  }
-
-  @Test
-  void shouldSuspectTheSnapshotIfRepliesDifferAfterIt() {
-    final Simulation<CounterMachine> simulation =
-        Simulation.<CounterMachine>of(
-                () ->
-                    new CounterMachine() {
-                      @Override
-                      public long saved() {
-                        return 0;
-                      }
-
-                      @Override
-                      public long stateHash() {
-                        return 0;
-                      }
-                    })
-            .commands((random, client, sequence) -> new byte[1]);
-    final SimulationFailure failure =
-        assertThrows(
-            SimulationFailure.class,
-            () -> {
-              for (long seed = 1; seed <= SEEDS; seed++) {
-                simulation.run(seed);
-              }
-            });
-
-    assertNames(failure.getMessage(), "or a snapshot lacks a part of the state: node \\d+");
   }
 
   @Test

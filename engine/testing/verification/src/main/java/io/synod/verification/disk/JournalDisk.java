@@ -462,6 +462,11 @@ final class JournalDisk implements SimulatedDisk {
   }
 
   @Override
+  public boolean isShortOfSpace() {
+    return journal.isShortOfSpace();
+  }
+
+  @Override
   public int advance(final long nowNs, final RandomGenerator unused) {
     final long before = ledger.durableCount();
     guarded(
@@ -519,6 +524,7 @@ final class JournalDisk implements SimulatedDisk {
   public Truncation truncate(final long through) {
     final int required = through <= soleSnapshot ? 1 : keptSnapshots;
     snapshotFiles.truncating(files, directory(), through, required, snapshotObserver);
+    observer.onTruncating(through);
     reachBoundary();
     ledger.truncated(through);
     final Truncation truncation = journal.truncate(through);

@@ -61,6 +61,11 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
               .reach("Leader.", "Follower", "Learner", "CatchUpServer"),
           with(Fault.LEADERSHIP_TRANSFER, Fault.CRASH)
               .reach("LeadershipTransfer", "TransferCoordinator"),
+          with(Fault.SLOW_CALLBACK).reach("CallbackWatchdog"),
+          with(Fault.THROWING_CALLBACK, Fault.CLIENT_CUT)
+              .reach("CallbackFailures", "FAILURE_RESENT"),
+          with(Fault.UNLOADABLE_SNAPSHOT, Fault.FULL_DISK)
+              .reach("SnapshotManager.onLoadedBack", "SnapshotManager.pollRequests"),
           with(Fault.RECONFIGURATION, Fault.SLOW_SNAPSHOT, Fault.SNAPSHOT_ERROR).reach("Snapshot"),
           with(Fault.GREEDY_CLIENT).reach("SessionAdmission", "SessionExpiry", "QueryApplier"),
           with(Fault.SLOW_CLIENT, Fault.CLIENT_CUT)

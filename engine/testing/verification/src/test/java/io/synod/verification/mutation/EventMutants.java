@@ -69,7 +69,7 @@ final class EventMutants {
           mutant("new session counts older pushes", "a session's pushes are numbered from 1")
               .edit("SessionTable", "session.pushOffset(-pushes);", ""),
           mutant("snapshot without the event number", "event numbers are never reused")
-              .edit("SystemState", ".published(published);", ".published(0);"),
+              .edit("SystemState", ".published(published)", ".published(0)"),
           mutant("event number not advanced", "event numbers are never reused")
               .edit("SystemState", "return ++published;", "return published + 1;"));
 

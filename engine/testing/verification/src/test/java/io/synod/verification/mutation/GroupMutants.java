@@ -68,7 +68,7 @@ final class GroupMutants {
           mutant(
                   "state hashed during a snapshot",
                   "only the worker uses the state machine during a snapshot")
-              .edit("ReplicaGroup", "if (!snapshots.isSnapshotInProgress()) {", "if (true) {"),
+              .edit("ReplicaGroup", "else if (!snapshots.isSnapshotInProgress()) {", "else {"),
           mutant("snapshot never offered", "a peer behind the truncated log is offered a snapshot")
               .edit("ReplicaGroup", "snapshots.onNeeded(node);", ""),
           mutant("frontend not told of a lost leadership", "a follower redirects its clients")
@@ -78,10 +78,8 @@ final class GroupMutants {
           mutant(
                   "state left out of the compared hash",
                   "the compared hash covers the state machine")
-              .edit(
-                  "ReplicaGroup",
-                  "divergence.record(instance, applier.stateHash(),",
-                  "divergence.record(instance, applier.systemState().hash(),"),
+              .edit("ReplicaGroup", "applier.machineHash(),", "0,")
+              .needs(Fault.DIVERGED_NODE),
           mutant("diverged node keeps running", "a node with a wrong state stops")
               .edit(
                   "ReplicaGroup",
@@ -106,7 +104,7 @@ final class GroupMutants {
           mutant(
                   "snapshot request answered with an old one",
                   "a requested snapshot covers the applied log")
-              .edit("SnapshotManager", "replica.status().appliedThrough() <= newest", "newest > 0"),
+              .edit("SnapshotManager", "replica.status().appliedThrough() < newest", "newest > 0"),
           mutant(
                   "fetched snapshot installed without loading",
                   "an installed snapshot replaces the state")

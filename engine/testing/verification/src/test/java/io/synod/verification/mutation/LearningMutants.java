@@ -41,8 +41,8 @@ final class LearningMutants {
               .without("APPLIED_CHOSEN")
               .edit(
                   "Learner",
-                  "applied < log.chosenThrough() && count",
-                  "applied < log.lastInstance() && count"),
+                  "applied < log.chosenThrough() && mayApplyAfter",
+                  "applied < log.lastInstance() && mayApplyAfter"),
           mutant("corrupt record skipped when applying", "applied in order, without gaps")
               .edit(
                   "Learner",
@@ -87,8 +87,8 @@ final class LearningMutants {
           mutant("heartbeat without the watermark", "an idle follower learns the chosen prefix")
               .edit(
                   "Leader",
-                  "peers.heartbeat(ballot, firstInstanceOfBallot, chosenThrough,",
-                  "peers.heartbeat(ballot, firstInstanceOfBallot, firstInstanceOfBallot - 1,"));
+                  "!peers.heartbeat(ballot, firstInstanceOfBallot, chosenThrough,",
+                  "!peers.heartbeat(ballot, firstInstanceOfBallot, firstInstanceOfBallot - 1,"));
 
   private LearningMutants() {}
 }

@@ -31,6 +31,8 @@ final class MutantCatalogue {
             ClientCoreMutants.ALL,
             PrincipalMutants.ALL,
             ScriptedMutants.ALL,
+            needing(Fault.SLOW_CALLBACK, CallbackMutants.SLOW),
+            needing(Fault.THROWING_CALLBACK, CallbackMutants.THROWING),
             needing(Fault.UNREACHABLE_LEADER, RelayMutants.ALL),
             needing(Fault.CRASH_HINTS, CrashHintMutants.ALL),
             needing(Fault.RECONFIGURATION, ReconfigurationMutants.IN_MEMORY),

@@ -44,10 +44,13 @@ final class PrincipalMutants {
           mutant("rejected command applied", "a rejected command is not applied")
               .edit(
                   "CommandApplier",
-                  "session.replies().add(instance, true, buffer, offset, length);",
+                  "session.replies().add(instance, Outcome.REJECTED, buffer, offset, length);",
                   "invoker.onCommand(session, sequence, buffer, offset, length);"),
           mutant("rejection forgotten in a snapshot", "a rejected command stays rejected")
-              .edit("SessionTable", "decoder.rejected() == 1", "false"));
+              .edit(
+                  "SessionTable",
+                  "decoder.outcome()",
+                  "decoder.outcome() == Outcome.FAILED ? Outcome.FAILED : Outcome.APPLIED"));
 
   private PrincipalMutants() {}
 }

@@ -81,7 +81,12 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               Map.ofEntries()),
           new ProtocolArea(
               "snapshot installation",
-              List.of("SnapshotManager", "SnapshotFetcher", "SnapshotServer", "LogCompactor"),
+              List.of(
+                  "SnapshotManager",
+                  "SnapshotFetcher",
+                  "SnapshotServer",
+                  "LogCompactor",
+                  "LoadCheck"),
               Map.of(
                   "SnapshotManager.newest:",
                   "only the export service calls it",
@@ -89,8 +94,6 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "only the host calls it, after a divergence",
                   "SnapshotManager.onLoaded: LangUtil.rethrowUnchecked",
                   "JaCoCo does not count a call that throws",
-                  "SnapshotManager.load: } catch (final IllegalArgumentException",
-                  "needs a defective state machine",
                   "SnapshotFetcher.isIdle:",
                   "needs a hole below a fetched snapshot, as in SnapshotManagerTest",
                   "SnapshotFetcher.execute: } catch (final ClosedChannelException",
@@ -123,6 +126,10 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "JaCoCo does not count a call that throws",
                   "CommandApplier.firstCached: return 0",
                   "a slow client is evicted long before its session can expire")),
+          new ProtocolArea(
+              "slow and throwing callbacks",
+              List.of("CallbackWatchdog", "CallbackFailures"),
+              Map.of()),
           new ProtocolArea(
               "reads",
               List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),

@@ -109,7 +109,13 @@ final class ReadMutants {
                   "server.internal.replica.rsm.QueryApplierTest",
                   "shouldKeepEachPrincipalWhenQueriesWaitAndOvertakeEachOther"),
           mutant("lease grant shorter than the lease", "a lease grant lasts as long as the lease")
-              .edit("LeaseGrant", ">= settings.durationNs()", ">= settings.durationNs() / 4"));
+              .edit("LeaseGrant", ">= settings.durationNs()", ">= settings.durationNs() / 4"),
+          mutant("lease checked at a stale time", "a lease is checked just before the query")
+              .edit(
+                  "QueryApplier", "isReadByLease(clock.nanoTime())", "isReadByLease(sliceStartNs)")
+              .failsTest(
+                  "server.internal.replica.rsm.QueryApplierTest",
+                  "shouldConfirmTheReadIfTheLeaseHasExpiredSinceTheDutyCycleBegan"));
 
   private ReadMutants() {}
 }

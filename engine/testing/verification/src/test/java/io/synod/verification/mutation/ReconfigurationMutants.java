@@ -258,7 +258,7 @@ final class ReconfigurationMutants {
                   "applier.restore(head.configuration(settings.configuration()));",
                   ""),
           mutant("hashes of two releases compared", "hashes are compared only within one version")
-              .edit("DivergenceDetector", "reports & round.ofVersion(hashVersion)", "reports"));
+              .edit("DivergenceDetector", "reports & ofOwnVersion()", "reports"));
 
   /** The mutants that runs with disks in memory catch. */
   static final List<Mutant> IN_MEMORY =

@@ -36,7 +36,7 @@ final class SnapshotFileMutants {
               .failsTest(
                   "server.internal.storage.snapshot.CompactionTest",
                   "shouldNotFreeSpaceOnASnapshotRequestIfASegmentIsOnlyLate")
-              .edit("LogCompactor", "&& !outOfSpaceReason.get().isEmpty()", ""),
+              .edit("LogCompactor", "&& !store.outOfSpaceReason().isEmpty()", ""),
           mutant("corrupt part of a snapshot trusted", "each chunk must match its checksum")
               .failsTest(
                   "server.internal.storage.snapshot.SnapshotDirectoryTest",

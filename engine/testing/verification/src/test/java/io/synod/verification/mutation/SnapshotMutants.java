@@ -7,6 +7,8 @@ import java.util.List;
 
 /** Breaks the rules of snapshots and log compaction. */
 final class SnapshotMutants {
+  private static final String COMPACTION_TEST = "server.internal.storage.snapshot.CompactionTest";
+
   static final List<Mutant> ALL =
       List.of(
           mutant("reader gets accepted values", "a reader of the log gets only applied values")
@@ -125,7 +127,45 @@ final class SnapshotMutants {
                   "if (false) {")
               .needs(Fault.SNAPSHOT_ERROR),
           mutant("snapshot without the sessions' times", "a session ends only by its silence")
-              .edit("SessionTable", ".lastActiveNs(session.lastActiveNs())", ".lastActiveNs(0)"));
+              .edit("SessionTable", ".lastActiveNs(session.lastActiveNs())", ".lastActiveNs(0)"),
+          mutant("log deleted without a load", "only a loaded snapshot replaces the log")
+              .edit(
+                  "LogCompactor",
+                  "Math.min(limit(neededAfter), loadedThrough)",
+                  "limit(neededAfter)")
+              .caughtBy("that was loaded"),
+          mutant("failed load-back counts as a load", "only a loaded snapshot replaces the log")
+              .needs(Fault.UNLOADABLE_SNAPSHOT)
+              .edit(
+                  "SnapshotManager",
+                  "isUnloadable = true;",
+                  "isUnloadable = true; loadCheck.onLoaded(instance, nowNs);")
+              .caughtBy("that was loaded"),
+          mutant("failed load-back stops a follower", "a follower without a state still votes")
+              .needs(Fault.UNLOADABLE_SNAPSHOT)
+              .edit("SnapshotManager", "task.quarantine();", "LangUtil.rethrowUnchecked(reason);"),
+          mutant("lost state used again", "a follower without a state only votes")
+              .needs(Fault.UNLOADABLE_SNAPSHOT)
+              .edit("SnapshotManager", "task.quarantine();", "")
+              .caughtBy("lost its state"),
+          mutant("no follower loads back", "one follower tests its snapshots")
+              .edit("SnapshotManager", "|| loadCheck.isOwnDuty()", "")
+              .failsTest(COMPACTION_TEST, "shouldLoadItsSnapshotBackAndReportThatIfItHasTheDuty"),
+          mutant("load reported once", "a peer that restarts hears of the load again")
+              .edit(
+                  "LoadCheck", "nowNs + RETRIES_PER_REPORT * settings.retryNs()", "Long.MAX_VALUE")
+              .failsTest(COMPACTION_TEST, "shouldLoadItsSnapshotBackAndReportThatIfItHasTheDuty"),
+          mutant("every follower loads back", "a faulty load costs only one state")
+              .edit("SnapshotManager", "|| loadCheck.isOwnDuty()", "|| true")
+              .failsTest(COMPACTION_TEST, "shouldKeepTheLogUntilAPeerHasLoadedASnapshot"),
+          mutant("leader saves if no copy arrives", "a leader with space lets its log grow")
+              .needs(Fault.SLOW_SNAPSHOT)
+              .edit("SnapshotManager", "wantsCopy && store.isShortOfSpace()", "wantsCopy")
+              .caughtBy("a leader saved"),
+          mutant("abandoned save forgotten", "an abandoned save is retried")
+              .needs(Fault.SLOW_SNAPSHOT, Fault.CRASH)
+              .edit("SnapshotManager", "isDue = true;", "")
+              .caughtBy("not retried"));
 
   private SnapshotMutants() {}
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -72,6 +73,7 @@ public final class ExecutionCheck {
 
   private final Set<Long> stateHashes = new HashSet<>();
   private final Set<Long> snapshots = new HashSet<>();
+  private Predicate<Exception> isExpected = InjectedException.class::isInstance;
   private long appliedThrough;
   private long clusterTimeNs;
   private List<byte[]> diverged = List.of();
@@ -80,6 +82,15 @@ public final class ExecutionCheck {
   /** Adds an observer that sees each command and its reply when the first node executes it. */
   public void observe(final BiConsumer<AppliedCommand, byte[]> next) {
     observer = observer.andThen(next);
+  }
+
+  /** Lets the state machines throw further exceptions without failing the run. */
+  public void expect(final Predicate<Exception> exceptions) {
+    isExpected = isExpected.or(exceptions);
+  }
+
+  boolean isExpected(final Exception exception) {
+    return isExpected.test(exception);
   }
 
   /** Returns every command that any node has executed, in log order. */
@@ -121,7 +132,10 @@ public final class ExecutionCheck {
   /** Returns the length of the reply to a command that was executed or rejected. */
   int replyLength(final long session, final long sequence) {
     final Answer answer = answers.get(new Name(session, sequence));
-    return answer == null ? model.refusalLength(session, sequence) : answer.reply.length;
+    if (answer == null) {
+      return model.refusalLength(session, sequence);
+    }
+    return Operation.isFailure(answer.reply) ? 0 : answer.reply.length;
   }
 
   boolean isRefused(final long session, final long sequence) {
@@ -295,7 +309,9 @@ public final class ExecutionCheck {
       log.add(command);
       answers.put(
           new Name(command.session(), command.sequence()), new Answer(command.instance(), reply));
-      observer.accept(command, reply);
+      if (!Operation.isFailure(reply)) {
+        observer.accept(command, reply);
+      }
     } else {
       checkAgain(node, command, batch.get(command.position()), reply);
     }

@@ -172,6 +172,10 @@ public final class LeaderCheck implements PeerEndpoint.Observer {
   }
 
   private void onHeartbeat(final int to, final Message.Heartbeat heartbeat, final boolean isSent) {
+    if (to == PeerOutput.ALL && heartbeat.sequence() == 0) {
+      // The heartbeat of a watchdog earns no lease.
+      return;
+    }
     enterBallot();
     if (!isSent) {
       wasHeartbeatRefused = true;

@@ -38,7 +38,7 @@ final class LeaseGrantCheck {
             && to.ballot == ballot
             && to.sequence >= sequence;
     if (durationNs(ballot) > 0 && sequence > 0 && !isKnown) {
-      owed.put(node.id(), new Grant(node.incarnation(), ballot, sequence, clockNs(node)));
+      owed.put(node.id(), new Grant(node.incarnation(), ballot, sequence, node.cycleStartNs()));
     }
   }
 

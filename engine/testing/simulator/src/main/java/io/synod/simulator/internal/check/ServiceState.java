@@ -38,27 +38,6 @@ public final class ServiceState {
         .array();
   }
 
-  /** Describes how a snapshot differs from the one that is saved after loading it. */
-  static String difference(final byte[] saved, final byte[] savedAgain) {
-    final int length = ByteBuffer.wrap(saved).getInt();
-    final int again = ByteBuffer.wrap(savedAgain).getInt();
-    final byte[] state = Arrays.copyOfRange(saved, Integer.BYTES, Integer.BYTES + length);
-    final int at =
-        Arrays.mismatch(
-            state, Arrays.copyOfRange(savedAgain, Integer.BYTES, Integer.BYTES + again));
-    return at < 0
-        ? "after loading and saving it again, its "
-            + length
-            + " bytes are the same, so saveSnapshot omits state that stateHash() covers"
-        : "after loading and saving it again, "
-            + length
-            + " bytes became "
-            + again
-            + " bytes that differ from offset "
-            + at
-            + " on";
-  }
-
   /** Replaces the state machine with another instance, and loads the snapshot into it. */
   public void reload(final byte[] snapshot) {
     final int tablesAt = Integer.BYTES + ByteBuffer.wrap(snapshot).getInt();

@@ -17,6 +17,7 @@ import io.synod.simulator.internal.history.AppliedEvent;
 import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -38,7 +39,15 @@ public final class SimulatedMachine implements StateMachine {
   private final Function<StateMachine, String> invariant;
   private final ExecutionCheck check;
   private final Watched watched = new Watched();
+  private Runnable duringCallback = () -> {};
+  private Consumer<SnapshotInput> afterLoad = input -> {};
   private StateMachine current;
+
+  /** The exception of the last callback, or null. */
+  private Exception thrown;
+
+  /** The report of an unexpected exception, which waits until its command has been recorded. */
+  private SimulationFailure unexpected;
 
   /** The instance that was replaced by the last reload, which still has its old state. */
   private StateMachine former;
@@ -91,6 +100,24 @@ public final class SimulatedMachine implements StateMachine {
     final boolean was = isLoaded;
     isLoaded = false;
     return was;
+  }
+
+  /** Sets the hooks that run at the start of each callback and after each load by the node. */
+  public void hooks(final Runnable duringCallback, final Consumer<SnapshotInput> afterLoad) {
+    this.duringCallback = duringCallback;
+    this.afterLoad = afterLoad;
+  }
+
+  /** Returns the exception of the last callback, or null if it has returned. */
+  public Exception thrown() {
+    return thrown;
+  }
+
+  /** Fails the run if a callback has thrown an unexpected exception. */
+  public void checkException() {
+    if (unexpected != null) {
+      throw unexpected;
+    }
   }
 
   /** Sets whether {@link #stateHash} returns a wrong value. */
@@ -169,20 +196,17 @@ public final class SimulatedMachine implements StateMachine {
     if (isOutputWrong) {
       context.push(NO_SESSION, buffer, offset, length);
     }
-    try {
-      current.onCommand(watched.of(context), buffer, offset, length);
-    } catch (final RuntimeException ex) {
-      throw threw(
-          ex,
-          context,
-          "session="
-              + context.sessionId()
-              + " sequence="
-              + context.sequence()
-              + " ["
-              + Operation.show(lastCommand)
-              + "]");
-    }
+    call(
+        () -> current.onCommand(watched.of(context), buffer, offset, length),
+        context.instance(),
+        () ->
+            "session="
+                + context.sessionId()
+                + " sequence="
+                + context.sequence()
+                + " ["
+                + Operation.show(lastCommand)
+                + "]");
   }
 
   @Override
@@ -220,11 +244,10 @@ public final class SimulatedMachine implements StateMachine {
   @Override
   public void onVersionActivated(final EventContext context, final int version) {
     check.onActivated(context.instance(), context.clusterTimeNs(), version);
-    try {
-      current.onVersionActivated(watched.of(context), version);
-    } catch (final RuntimeException ex) {
-      throw threw(ex, context, "activation of version=" + version);
-    }
+    callAndCheck(
+        () -> current.onVersionActivated(watched.of(context), version),
+        context.instance(),
+        () -> "activation of version=" + version);
   }
 
   @Override
@@ -237,8 +260,20 @@ public final class SimulatedMachine implements StateMachine {
     queriedInstance = context.instance();
     lastQuery = query;
     final long before = isChecked ? wholeHash(context.applicationVersion()) : 0;
-    current.onQuery(context, buffer, offset, length);
-    if (isChecked && wholeHash(context.applicationVersion()) != before) {
+    try {
+      callAndCheck(
+          () -> current.onQuery(context, buffer, offset, length),
+          context.instance(),
+          () -> "query [" + Operation.show(query) + "]");
+    } finally {
+      if (isChecked) {
+        requireUnchanged(before, context, query);
+      }
+    }
+  }
+
+  private void requireUnchanged(final long before, final QueryContext context, final byte[] query) {
+    if (wholeHash(context.applicationVersion()) != before) {
       throw new SimulationFailure(
           "a query changed the state: node="
               + node
@@ -266,6 +301,7 @@ public final class SimulatedMachine implements StateMachine {
   @Override
   public void loadSnapshot(final SnapshotInput input) {
     current.loadSnapshot(input);
+    afterLoad.accept(input);
     isLoaded = true;
   }
 
@@ -292,7 +328,11 @@ public final class SimulatedMachine implements StateMachine {
 
   @Override
   public boolean stopsOn(final Exception exception) {
-    return current.stopsOn(exception);
+    if (current.stopsOn(exception)) {
+      checkException();
+      return true;
+    }
+    return false;
   }
 
   private void deliver(
@@ -302,25 +342,43 @@ public final class SimulatedMachine implements StateMachine {
       final String principal,
       final Runnable call) {
     check.onEvent(node, context.instance(), context.clusterTimeNs(), kind, id, principal);
+    callAndCheck(call, context.instance(), () -> kind + " id=" + id);
+  }
+
+  private void callAndCheck(
+      final Runnable callback, final long instance, final Supplier<String> occasion) {
     try {
-      call.run();
-    } catch (final RuntimeException ex) {
-      throw threw(ex, context, kind + " id=" + id);
+      call(callback, instance, occasion);
+    } finally {
+      checkException();
     }
   }
 
-  private SimulationFailure threw(
-      final RuntimeException ex, final EventContext context, final String occasion) {
-    return new SimulationFailure(
-        "the state machine threw "
-            + ex
-            + ": node="
-            + node
-            + " instance="
-            + context.instance()
-            + " "
-            + occasion,
-        ex);
+  /** Passes every exception on to the engine, as production does. */
+  private void call(final Runnable callback, final long instance, final Supplier<String> occasion) {
+    duringCallback.run();
+    thrown = null;
+    try {
+      callback.run();
+    } catch (final Exception ex) {
+      thrown = ex;
+      if (!check.isExpected(ex)) {
+        unexpected =
+            new SimulationFailure(
+                "the state machine threw "
+                    + ex
+                    + ": node="
+                    + node
+                    + " instance="
+                    + instance
+                    + " "
+                    + occasion.get()
+                    + "\n  A real node continues, unless stopsOn returns true."
+                    + " If the exception is intended, pass its class to Simulation.allowException.",
+                ex);
+      }
+      throw ex;
+    }
   }
 
   /** Forwards the state machine's actions to the real context, and reports them to the check. */

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Checks that the snapshots of one instance have the same bytes and the same state hash on every
- * node, and that loading one restores that state.
+ * node, that loading one restores that state, and that only a loaded one replaces the log.
  */
 public final class SnapshotCheck {
   private final Map<Long, Saved> saved = new HashMap<>();
@@ -18,10 +18,26 @@ public final class SnapshotCheck {
   private boolean hasMixedReleases;
 
   private int divergedNode;
+  private long loadedThrough;
 
   /** Exempts a node from the checks, because it is about to diverge on purpose. */
   public void exempt(final int node) {
     divergedNode = node;
+  }
+
+  /** Called after some node's state machine has loaded a snapshot file. */
+  public void onLoaded(final long instance) {
+    loadedThrough = Math.max(loadedThrough, instance);
+  }
+
+  /** Called before a node deletes its log through an instance. */
+  void onTruncating(final int node, final long through) {
+    require(
+        through <= loadedThrough,
+        "the log is deleted beyond every snapshot that was loaded: node="
+            + node
+            + " instance="
+            + through);
   }
 
   /** Called after a node has saved its state. */
@@ -77,16 +93,10 @@ public final class SnapshotCheck {
     if (node == divergedNode) {
       return;
     }
-    final Saved taken = saved.get(instance);
     final Long hash = hashes.putIfAbsent(new Hashed(instance, state.hashVersion()), state.hash());
     if (hash != null && hash != state.hash()) {
       throw new SimulationFailure(
-          "loading a snapshot gives a different state: node="
-              + node
-              + " instance="
-              + instance
-              + "; "
-              + ServiceState.difference(taken.snapshot, state.save()));
+          "loading a snapshot gives a different state: node=" + node + " instance=" + instance);
     }
   }
 

@@ -10,6 +10,7 @@ import io.synod.client.SessionEndedException;
 import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
+import io.synod.codec.client.RejectCode;
 import io.synod.codec.frame.Bytes;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.ClientFeature;
@@ -175,12 +176,13 @@ class ClientProcess implements ConnectionListener {
     return new SimulationFailure(violation + " client=" + client);
   }
 
-  private int completeQuery(final long number, final boolean isAnswered) {
+  private int completeQuery(
+      final long number, final boolean isAnswered, final boolean isAuthorised) {
     final Query query = queries.remove(number);
     if (query == null) {
       throw failure("a query that is not in flight has a result:");
     }
-    if (isAnswered != environment.principals().may(client, Operation.QUERY, query.bytes)) {
+    if (isAuthorised != environment.principals().may(client, Operation.QUERY, query.bytes)) {
       throw failure("a query's outcome contradicts the authoriser: answered=" + isAnswered);
     }
     final ClientFeature feature =
@@ -202,13 +204,13 @@ class ClientProcess implements ConnectionListener {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      final int operation = completeQuery(number, true);
+      final int operation = completeQuery(number, true, true);
       environment.recorder().onAnswer(operation, instance, Bytes.copy(buffer, offset, length));
     }
 
     @Override
     public void onRejected(final long number, final String reason) {
-      completeQuery(number, false);
+      completeQuery(number, false, !reason.startsWith(RejectCode.NOT_AUTHORISED.name()));
     }
 
     @Override

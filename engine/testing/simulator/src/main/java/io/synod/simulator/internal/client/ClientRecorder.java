@@ -6,6 +6,9 @@ public interface ClientRecorder {
 
   void onReply(int client, int node, long session, long sequence, long instance, byte[] reply);
 
+  /** A client has been told that the state machine threw at its command. */
+  void onFailed(int client, int node, long session, long sequence, long instance);
+
   void onPush(int client, long session, long number, byte[] message);
 
   /** A client has been promised that a command is never applied. Its sequence may be reused. */

@@ -91,6 +91,8 @@ public final class NodeContexts {
         .set(
             "preferred.leaders",
             plan.preferredLeader() == 0 ? "" : Integer.toString(plan.preferredLeader()))
+        .set(
+            NodeSettings.CALLBACK_TIMEOUT_MS, plan.callbackTimeoutNs() / SimulationPlan.MILLISECOND)
         .set(NodeSettings.APPLICATION_NAME, "simulated")
         .set(NodeSettings.DATA_DIR, "simulated")
         .set(NodeSettings.MAX_COMMAND_LENGTH, SimulationPlan.MAX_COMMAND_LENGTH)

@@ -58,6 +58,7 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
   private int node;
   private List<Member> learnedServers = List.of();
   private boolean hasSuccessor;
+  private boolean hasLostSession;
 
   /** The last command that had been applied when a successor was admitted. */
   private long fencedAfter = Long.MAX_VALUE;
@@ -77,6 +78,11 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
   /** Returns the id of the session, or 0 if it has not been opened. */
   public long sessionId() {
     return session.tokens.isEmpty() ? 0 : session.id();
+  }
+
+  /** Returns true if the cluster has told this process that its session has ended. */
+  public boolean hasLostSession() {
+    return hasLostSession;
   }
 
   /** Returns the node that admitted this process last, or 0. */
@@ -187,6 +193,7 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
       }
     } else {
       environment.recorder().onEnded(sessionId());
+      hasLostSession = true;
     }
     if (session.owner == this && !hasSuccessor) {
       if (end.firstUnknown() != session.firstUnanswered()) {
@@ -224,6 +231,15 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
         throw failure("an authorised command was rejected: " + reason + ": " + name(sequence));
       }
       environment.recorder().onForgotten(session.id(), sequence);
+    }
+  }
+
+  @Override
+  public void onFailed(final long sequence, final long instance, final String exception) {
+    if (complete(sequence) != null) {
+      environment.note(ClientFeature.COMMAND_FAILED, true);
+      environment.note(ClientFeature.FAILURE_RESENT, exception.isEmpty());
+      environment.recorder().onFailed(client, node, session.id(), sequence, instance);
     }
   }
 

@@ -47,6 +47,9 @@ public final class SimulatedNode {
   private long appliedThrough;
   private boolean up;
   private boolean paused;
+  private boolean isInCycle;
+  private long cycleStartNs;
+  private boolean failsToLoad;
   private boolean isInService = true;
   private String address;
   private long diskId;
@@ -301,8 +304,32 @@ public final class SimulatedNode {
     disk.crashHost(random, outOfOrder);
   }
 
+  /** Runs a duty cycle, unless a slow callback holds up the previous one. */
   int doWork() {
-    return process.doWork(monotonicNs());
+    if (isInCycle) {
+      return 0;
+    }
+    isInCycle = true;
+    cycleStartNs = monotonicNs();
+    try {
+      return process.doWork(cycleStartNs);
+    } finally {
+      isInCycle = false;
+    }
+  }
+
+  /** Returns the monotonic time at which the last duty cycle began. */
+  public long cycleStartNs() {
+    return cycleStartNs;
+  }
+
+  /** Returns true while the node's state machine throws at every snapshot that it loads. */
+  public boolean failsToLoad() {
+    return failsToLoad;
+  }
+
+  public void failsToLoad(final boolean value) {
+    failsToLoad = value;
   }
 
   /** Lets the disk and the background workers catch up with the simulated time. */

@@ -53,6 +53,9 @@ public final class AdminRequests {
     if (node.isUp()) {
       requestStateHash(node);
     }
+    if (node.isUp() && plan.has(Fault.SLOW_SNAPSHOT) && random.nextInt(ATTEMPTS_PER_REQUEST) == 0) {
+      requestFullHash(node);
+    }
     if (plan.has(Fault.SHUTDOWN) && random.nextInt(ATTEMPTS_PER_REQUEST) == 0) {
       shutDownDuringRequests(cluster.leader() == null ? node : cluster.leader());
     }
@@ -159,6 +162,15 @@ public final class AdminRequests {
                         node.appliedThrough(),
                         group.applier().stateHash(),
                         group.applier().supportedVersions().max())));
+  }
+
+  private void requestFullHash(final SimulatedNode node) {
+    final ReplicaGroup group = group(node);
+    watch(
+        node,
+        "the hash of the whole state",
+        group.fullStateHash(),
+        hash -> hash.hash() == group.applier().fullStateHash(() -> {}));
   }
 
   /** The check runs inside the node's duty cycle, where a future would swallow an exception. */

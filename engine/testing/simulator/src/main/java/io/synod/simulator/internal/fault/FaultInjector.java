@@ -93,6 +93,10 @@ public final class FaultInjector {
     if (plan.has(Fault.SLOW_SNAPSHOT)) {
       stallTransfers(random.nextBoolean() ? random.nextLong() : 0);
     }
+    if (plan.has(Fault.UNLOADABLE_SNAPSHOT) && random.nextInt(3) == 0) {
+      final boolean fails = random.nextBoolean();
+      cluster.nodes().forEach(node -> failLoads(node, fails));
+    }
     for (final SimulatedNode node : cluster.nodes()) {
       changeDisk(node);
       clocks.change(node);
@@ -198,9 +202,7 @@ public final class FaultInjector {
       node.disk().stallsState(false);
       node.clock().rate(cluster.nowNs(), 1);
       cluster.pause(node.id(), false);
-      if (node.isUp() && GroupProcess.of(node).hasLostState()) {
-        cluster.crash(node.id());
-      }
+      failLoads(node, false);
       if (dead.contains(node.id())) {
         if (node.isUp() && (kills || lost.contains(node.id()))) {
           crash(node);
@@ -393,6 +395,14 @@ public final class FaultInjector {
     }
     if (random.nextInt(8) == 0) {
       cluster.act(node, () -> node.replica().campaign());
+    }
+  }
+
+  /** After the bug is corrected, a node that has lost its state needs a restart. */
+  private void failLoads(final SimulatedNode node, final boolean fails) {
+    node.failsToLoad(fails);
+    if (!fails && node.isUp() && GroupProcess.of(node).hasLostState()) {
+      cluster.crash(node.id());
     }
   }
 

@@ -85,9 +85,23 @@ public final class StableLeaderCheck {
         && cluster.nowNs() - sinceNs >= STABLE_TIMEOUTS * plan.electionNs();
   }
 
-  private long leadingBallot() {
+  long leadingBallot() {
     final SimulatedNode leader = cluster.leader();
     return leader == null ? Ballot.NONE : leader.replica().status().ballot();
+  }
+
+  /** Returns true if the other nodes can elect a leader without this one. */
+  boolean isReplaceable(final SimulatedNode leader) {
+    return hasQuorumWithout(leader)
+        && live().stream()
+            .anyMatch(node -> node != leader && configuration.member(node.id()).isProposer());
+  }
+
+  /** Returns the members for which the faults have stopped. */
+  List<SimulatedNode> live() {
+    return cluster.members().stream()
+        .filter(node -> node.isUp() && !dead.contains(node.id()))
+        .toList();
   }
 
   /**
@@ -95,15 +109,19 @@ public final class StableLeaderCheck {
    * quorums.
    */
   private boolean isDispensable(final SimulatedNode node) {
+    return !dead.contains(node.id())
+        && node != cluster.leader()
+        && configuration.member(node.id()).isProposer()
+        && hasQuorumWithout(node);
+  }
+
+  private boolean hasQuorumWithout(final SimulatedNode node) {
     final Quorums quorums = configuration.quorums();
     final long others =
         configuration.members().stream()
             .filter(member -> member.isAcceptor() && member.id() != node.id())
             .filter(member -> !dead.contains(member.id()) && member.id() != plan.fragile())
             .count();
-    return !dead.contains(node.id())
-        && node != cluster.leader()
-        && configuration.member(node.id()).isProposer()
-        && others >= Math.max(quorums.phase1(), quorums.phase2());
+    return others >= Math.max(quorums.phase1(), quorums.phase2());
   }
 }

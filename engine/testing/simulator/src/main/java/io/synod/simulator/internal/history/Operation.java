@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.history;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
@@ -32,6 +33,8 @@ public record Operation(
   /** The time and event number of a reply that never arrived. It is later than every other. */
   public static final long UNKNOWN = Long.MAX_VALUE;
 
+  private static final byte[] FAILED = Text.encode("(the state machine threw)");
+
   /** The pseudo-session of a linearizable query, which is not in the log. */
   static final long QUERY = -1;
 
@@ -47,6 +50,16 @@ public record Operation(
    */
   public boolean isCompleted() {
     return reply != null;
+  }
+
+  /** Returns the bytes that stand for the reply of a call at which the state machine threw. */
+  public static byte[] failure() {
+    return FAILED.clone();
+  }
+
+  /** Returns true if a reply equals {@link #failure}. */
+  public static boolean isFailure(final byte[] reply) {
+    return Arrays.equals(reply, FAILED);
   }
 
   /** Returns true for a query, which is not in the log, and false for a command. */

@@ -4,12 +4,17 @@ import io.synod.api.CommandContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
+import io.synod.codec.frame.Bytes;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Calls a state machine as a node would, and captures its replies. */
+/**
+ * Calls a state machine as a node would, and captures its replies. A call that throws has the reply
+ * {@link Operation#failure}.
+ */
 final class Replay implements CommandContext, QueryContext {
   private static final byte[] EMPTY = new byte[0];
 
@@ -19,6 +24,7 @@ final class Replay implements CommandContext, QueryContext {
   private String principal = "";
   private byte[] reply;
   private int version;
+  private long outputHash;
 
   /** Creates a replay of a cluster that starts at an application version. */
   Replay(final int version) {
@@ -29,16 +35,38 @@ final class Replay implements CommandContext, QueryContext {
   byte[] apply(final StateMachine machine, final AppliedCommand command) {
     applied = command;
     principal = principals.getOrDefault(command.session(), "");
-    reply = null;
     view.wrap(command.command());
-    machine.onCommand(this, view, 0, command.command().length);
-    return reply == null ? EMPTY : reply;
+    return call(() -> machine.onCommand(this, view, 0, command.command().length));
   }
 
   /** Delivers a timer expiry, a session event or an activation. */
   void hear(final StateMachine machine, final AppliedEvent event) {
     applied =
         new AppliedCommand(event.instance(), event.position(), event.clusterTimeNs(), 0, 0, EMPTY);
+    call(() -> deliver(machine, event));
+  }
+
+  /** Returns a hash of all outcomes, messages and requests so far. */
+  long outputHash() {
+    return outputHash;
+  }
+
+  private byte[] call(final Runnable callback) {
+    reply = null;
+    try {
+      callback.run();
+    } catch (final Exception ex) {
+      reply = Operation.failure();
+    }
+    onOutput("reply", Arrays.hashCode(reply));
+    return reply == null ? EMPTY : reply;
+  }
+
+  private void onOutput(final Object... parts) {
+    outputHash = outputHash * 31 + Arrays.deepHashCode(parts);
+  }
+
+  private void deliver(final StateMachine machine, final AppliedEvent event) {
     switch (event.kind()) {
       case TIMER -> machine.onTimer(this, event.id());
       case OPENED -> {
@@ -60,10 +88,8 @@ final class Replay implements CommandContext, QueryContext {
       final StateMachine machine, final String sender, final long instance, final byte[] query) {
     principal = sender;
     applied = new AppliedCommand(instance, 0, clusterTimeNs(), 0, 0, query);
-    reply = null;
     view.wrap(query);
-    machine.onQuery(this, view, 0, query.length);
-    return reply == null ? EMPTY : reply;
+    return call(() -> machine.onQuery(this, view, 0, query.length));
   }
 
   @Override
@@ -107,21 +133,29 @@ final class Replay implements CommandContext, QueryContext {
 
   @Override
   public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {
+    onOutput("schedule", timerId, deadlineNs, intervalNs);
     return true;
   }
 
   @Override
-  public void cancel(final long timerId) {}
+  public void cancel(final long timerId) {
+    onOutput("cancel", timerId);
+  }
 
   @Override
-  public void closeSession(final long sessionId) {}
+  public void closeSession(final long sessionId) {
+    onOutput("close", sessionId);
+  }
 
   @Override
   public void push(
-      final long sessionId, final DirectBuffer buffer, final int offset, final int length) {}
+      final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
+    onOutput("push", sessionId, Bytes.copy(buffer, offset, length));
+  }
 
   @Override
   public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
+    onOutput("event", Bytes.copy(buffer, offset, length));
     return length <= MAX_EVENT_LENGTH;
   }
 }

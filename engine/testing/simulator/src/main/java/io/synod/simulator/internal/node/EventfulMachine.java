@@ -7,6 +7,8 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.simulator.internal.check.InjectedException;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import org.agrona.DirectBuffer;
@@ -16,21 +18,27 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Wraps a workload's state machine so that it also schedules and cancels timers, pushes messages
  * and publishes events, and in some runs closes sessions. These actions derive from a hash of all
  * calls so far. The hash is part of the state, so a missing or reordered call shows as divergence.
+ *
+ * <p>With {@link Fault#THROWING_CALLBACK}, some calls throw after these actions, so they are
+ * applied in part. The workload does not see such a command.
  */
 public final class EventfulMachine implements StateMachine {
   private static final int IDS = 6;
   private static final long GRID_NS = 10 * SimulationPlan.MILLISECOND;
   private static final int MAX_STEPS = 32;
   private static final int MAX_MESSAGE_LENGTH = 32;
+  private static final int CALLS_PER_EXCEPTION = 8;
 
   private final StateMachine machine;
   private final UnsafeBuffer block = new UnsafeBuffer(new byte[MAX_MESSAGE_LENGTH]);
   private final boolean closesSessions;
+  private final boolean isFaulty;
   private long callHash;
   private long lastSender;
 
-  public EventfulMachine(final StateMachine machine, final boolean closesSessions) {
-    this.closesSessions = closesSessions;
+  public EventfulMachine(final StateMachine machine, final SimulationPlan plan) {
+    closesSessions = plan.closesSessions();
+    isFaulty = plan.has(Fault.THROWING_CALLBACK);
     this.machine = machine;
   }
 
@@ -39,24 +47,32 @@ public final class EventfulMachine implements StateMachine {
       final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
     onCall(context, 0, context.sessionId(), context.principal());
     lastSender = closesSessions ? context.sessionId() : 0;
+    if (throwsAt(0) && callHash < 0) {
+      // The failure must replace this reply.
+      context.reply(block, 0, Long.BYTES);
+    }
+    maybeThrow(0);
     machine.onCommand(context, buffer, offset, length);
   }
 
   @Override
   public void onTimer(final EventContext context, final long timerId) {
     onCall(context, 1, timerId, "");
+    maybeThrow(0);
   }
 
   @Override
   public void onSessionOpened(
       final EventContext context, final long sessionId, final String principal) {
     onCall(context, 2, sessionId, principal);
+    maybeThrow(0);
   }
 
   @Override
   public void onSessionClosed(
       final EventContext context, final long sessionId, final SessionCloseReason reason) {
     onCall(context, 3 + reason.ordinal(), sessionId, "");
+    maybeThrow(0);
   }
 
   @Override
@@ -68,6 +84,7 @@ public final class EventfulMachine implements StateMachine {
   public void onQuery(
       final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
     machine.onQuery(context, buffer, offset, length);
+    maybeThrow(length);
   }
 
   @Override
@@ -104,6 +121,16 @@ public final class EventfulMachine implements StateMachine {
   @Override
   public long stateHash() {
     return machine.stateHash() * 31 + callHash + lastSender;
+  }
+
+  private boolean throwsAt(final int salt) {
+    return isFaulty && SeededRandom.mix(callHash + salt) % CALLS_PER_EXCEPTION == 0;
+  }
+
+  private void maybeThrow(final int salt) {
+    if (throwsAt(salt)) {
+      throw new InjectedException();
+    }
   }
 
   private void onCall(

@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.node;
 
+import io.synod.api.SnapshotInput;
 import io.synod.codec.client.RejectCode;
 import io.synod.codec.frame.Bytes;
 import io.synod.paxos.Replica;
@@ -12,9 +13,11 @@ import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.ReplySink;
+import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.ClusterTimeCheck;
 import io.synod.simulator.internal.check.CounterCheck;
+import io.synod.simulator.internal.check.InjectedException;
 import io.synod.simulator.internal.check.LeaderCheck;
 import io.synod.simulator.internal.check.ReactionCheck;
 import io.synod.simulator.internal.check.ReplyCacheCheck;
@@ -24,6 +27,7 @@ import io.synod.simulator.internal.check.SimulatedMachine;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.cluster.Subject;
 import io.synod.simulator.internal.history.AppliedCommand;
+import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
@@ -51,6 +55,8 @@ final class GroupObserver implements Interceptor {
   private CounterCheck counters;
   private final ClusterTimeCheck.Incarnation clusterTime;
   private int position;
+  private int slowInstances;
+  private boolean hasLostState;
   private long chosenAtStart;
   private boolean isHashWrong;
 
@@ -68,7 +74,8 @@ final class GroupObserver implements Interceptor {
     clusterTime = checker.clusterTime().of(node);
   }
 
-  void attach(final ReplicaGroup group) {
+  void attach(final ReplicaGroup group, final SimulatedWatchdog watchdog) {
+    machine.hooks(watchdog::onCallback, this::onLoaded);
     this.group = group;
     state = new ServiceState(machine, group.applier());
     replyCache = new ReplyCacheCheck(node.id(), group.applier().sessions(), checker.executions());
@@ -76,7 +83,7 @@ final class GroupObserver implements Interceptor {
     leadership = new LeaderCheck(node, group.replica(), plan, checker.cluster());
     counters =
         new CounterCheck(node.id(), group.replica().status().counts(), checker.cluster().history());
-    node.peers().observers(reactions, leadership, counters, clusterTime);
+    node.peers().observers(reactions, leadership, counters, clusterTime, watchdog);
   }
 
   void onStarted(final long nowNs) {
@@ -86,6 +93,7 @@ final class GroupObserver implements Interceptor {
 
   void onCycleStart(final long nowNs) {
     leadership.onCycleStart(nowNs);
+    slowInstances = 0;
   }
 
   void onCycleEnd(final long nowNs) {
@@ -131,6 +139,14 @@ final class GroupObserver implements Interceptor {
     checker.snapshots().onSaved(node.id(), node.appliedThrough(), state, state.save());
   }
 
+  private void onLoaded(final SnapshotInput input) {
+    if (node.failsToLoad()) {
+      hasLostState = true;
+      throw new InjectedException();
+    }
+    checker.snapshots().onLoaded(((SnapshotReader) input).head().instance());
+  }
+
   /** Checks the state if the group has finished loading a snapshot. */
   private void checkRestored() {
     if (!group.isSnapshotInProgress() && machine.takeLoaded()) {
@@ -168,9 +184,14 @@ final class GroupObserver implements Interceptor {
           throw new SimulationFailure(
               "applied during a snapshot: node=" + node.id() + " instance=" + instance);
         }
+        if (hasLostState) {
+          throw new SimulationFailure("applied after it had lost its state: node=" + node.id());
+        }
         node.onChosen(instance, ballot, value);
         position = 0;
+        final long startNs = checker.cluster().nowNs();
         runDetector(() -> target.onChosen(instance, ballot, value));
+        checkTimeSlice(startNs);
         onApplied(instance);
       }
 
@@ -258,6 +279,14 @@ final class GroupObserver implements Interceptor {
     };
   }
 
+  /** Only a slow callback takes simulated time. The slice starts after a cycle's first instance. */
+  private void checkTimeSlice(final long startNs) {
+    if (checker.cluster().nowNs() - startNs > 2 * SimulationPlan.MILLISECOND
+        && ++slowInstances > 2) {
+      throw new SimulationFailure("a duty cycle applied beyond its time slice: node=" + node.id());
+    }
+  }
+
   private void onApplied(final long instance) {
     checker.executions().onBatchApplied(node.id());
     checker.changes().onApplied(node, instance, group.applier().configuration());
@@ -289,7 +318,11 @@ final class GroupObserver implements Interceptor {
     if (isAnswered && group.isSnapshotInProgress()) {
       throw new SimulationFailure("a query was answered during a snapshot: node=" + node.id());
     }
+    if (isAnswered && machine.thrown() != null) {
+      throw new SimulationFailure("a query was answered although it threw: node=" + node.id());
+    }
     if (!isAnswered
+        && machine.thrown() == null
         && !REJECTION.matcher(answer.getStringWithoutLengthAscii(0, length)).lookingAt()) {
       throw new SimulationFailure(
           "a query was rejected: "
@@ -318,8 +351,20 @@ final class GroupObserver implements Interceptor {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      final byte[] reply = Bytes.copy(buffer, offset, length);
+      onOutcome(sessionId, sequence, instance, Bytes.copy(buffer, offset, length));
+      target.onReply(sessionId, sequence, instance, buffer, offset, length);
+    }
+
+    private void onOutcome(
+        final long sessionId, final long sequence, final long instance, final byte[] reply) {
       if (machine.isExecuting()) {
+        if (Operation.isFailure(reply) != (machine.thrown() != null)) {
+          throw new SimulationFailure(
+              "a command's outcome does not tell whether it threw: node="
+                  + node.id()
+                  + " instance="
+                  + instance);
+        }
         checker
             .executions()
             .onExecuted(
@@ -335,7 +380,6 @@ final class GroupObserver implements Interceptor {
       } else {
         checker.executions().onRepeated(node.id(), sessionId, sequence, instance, reply);
       }
-      target.onReply(sessionId, sequence, instance, buffer, offset, length);
     }
 
     @Override
@@ -358,6 +402,11 @@ final class GroupObserver implements Interceptor {
     @Override
     public void onCommandFailed(
         final long sessionId, final long sequence, final long instance, final String exception) {
+      try {
+        onOutcome(sessionId, sequence, instance, Operation.failure());
+      } finally {
+        machine.checkException();
+      }
       target.onCommandFailed(sessionId, sequence, instance, exception);
     }
 

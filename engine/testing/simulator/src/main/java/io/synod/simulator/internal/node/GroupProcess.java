@@ -13,8 +13,11 @@ import io.synod.server.internal.replica.group.Environment;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.rsm.UnsupportedVersionException;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.check.InjectedException;
 import io.synod.simulator.internal.check.SafetyChecker;
+import io.synod.simulator.internal.check.SaveCheck;
 import io.synod.simulator.internal.check.SimulatedMachine;
 import io.synod.simulator.internal.client.ClientNetwork;
 import io.synod.simulator.internal.cluster.CrashSignal;
@@ -40,6 +43,9 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
   private final Map<String, Long> totals;
   private final GroupObserver observer;
   private final ReplicaGroup group;
+  private final SimulatedMachine machine;
+  private final SimulatedWatchdog watchdog;
+  private final SaveCheck saves;
 
   /** Null in most runs, because a reader delays compaction. */
   private final SimulatedArchiver archiver;
@@ -68,6 +74,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     this.checker = checker;
     this.clients = clients;
     this.totals = totals;
+    this.machine = machine;
     final int id = node.id();
     final SimulatedDisk disk = node.disk();
 
@@ -101,7 +108,9 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
                 observer));
     disk.closeWithProcess(group);
     node.peers().registerMetrics(metrics);
-    observer.attach(group);
+    watchdog = new SimulatedWatchdog(node, plan, group.watchdog());
+    saves = new SaveCheck(node, group);
+    observer.attach(group, watchdog);
     archiver =
         plan.oneIn(4, "archiver")
             ? new SimulatedArchiver(node, group, checker, plan.random("archiver " + id))
@@ -115,6 +124,10 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
 
   public ReplicaGroup group() {
     return group;
+  }
+
+  public SimulatedWatchdog watchdog() {
+    return watchdog;
   }
 
   /** Shuts the process down from within an action of its node. This method always throws. */
@@ -192,6 +205,8 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
       }
       hasStoppedForDivergence = true;
       throw new CrashSignal();
+    } catch (final SimulatedWatchdog.Escape e) {
+      throw e.unwrap();
     } catch (final RuntimeException e) {
       throw translate(e);
     }
@@ -236,10 +251,16 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
       final String format,
       final Object... arguments) {
     final String unused = Arrays.toString(arguments);
+    if (format.startsWith("is taking a snapshot")) {
+      saves.onSaving();
+    }
   }
 
   @Override
   public void onWarning(final String message) {
+    if (message.startsWith("a snapshot was abandoned")) {
+      saves.onAbandoned();
+    }
     if (message.startsWith("the state differs") && !mayPeerDiverge) {
       throw new SimulationFailure(
           "node " + node.id() + " reports a divergence that was not injected: " + message);
@@ -255,6 +276,9 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
 
   @Override
   public void onError(final String message, final Throwable cause) {
+    if (cause.equals(machine.thrown()) || watchdog.explains(message)) {
+      return;
+    }
     Throwable root = cause;
     while (root.getCause() != null && !(root instanceof SimulationFailure)) {
       root = root.getCause();
@@ -262,7 +286,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     if (root instanceof SimulationFailure failure) {
       throw failure;
     }
-    if (!node.disk().explains(root)) {
+    if (!(root instanceof InjectedException) && !node.disk().explains(root)) {
       throw new SimulationFailure(
           "an error that no injected fault explains: node="
               + node.id()
@@ -274,8 +298,20 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     }
   }
 
-  /** A node must stop if its code is too old for the log. The operator then upgrades it. */
+  /** Returns a {@link CrashSignal} if the node has a reason to stop, or else the failure. */
   private RuntimeException translate(final RuntimeException failure) {
+    if (failure.getCause() instanceof SimulatedWatchdog.Escape escape) {
+      return escape.unwrap();
+    }
+    // After a failed load-back, which wraps the exception, only a leader may stop.
+    if (failure instanceof InjectedException
+        || (failure instanceof SnapshotException
+            && failure.getCause() instanceof InjectedException
+            && replica().status().isLeader())) {
+      return new CrashSignal();
+    }
+    // A node must stop if its code is too old for the log. The operator then upgrades it.
+
     final int active = checker.cluster().configuration().agreed().applicationVersion();
     if (failure instanceof UnsupportedVersionException
         && group.applier().supportedVersions().max() < active) {
@@ -302,6 +338,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     if (!wasInProgress && group.isSnapshotInProgress()) {
       observer.onSaving();
     }
+    saves.afterSlowWork();
   }
 
   private SnapshotDirectory openSnapshots(final SimulationPlan plan) {

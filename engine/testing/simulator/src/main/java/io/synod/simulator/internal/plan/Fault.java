@@ -111,6 +111,12 @@ public enum Fault {
   SNAPSHOT_ERROR(0.25),
   /** Saving, loading and sending a snapshot stall for a while, sometimes across changes. */
   SLOW_SNAPSHOT(0.25),
+  /** For a while, the state machines throw if they are to load a snapshot. */
+  UNLOADABLE_SNAPSHOT(0.15),
+  /** Some commands, timers, session events and queries of the built-in workload throw. */
+  THROWING_CALLBACK(0.25),
+  /** The watchdog runs during callbacks. After the other faults, callbacks are slow or hang. */
+  SLOW_CALLBACK(0.25),
   /** Clients often stop reading while many long replies are due. */
   SLOW_CLIENT(0.1),
   /** A client opens too many sessions, floods the nodes with queries, and repeats old requests. */

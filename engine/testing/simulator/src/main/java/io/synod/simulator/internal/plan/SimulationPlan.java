@@ -357,6 +357,11 @@ public record SimulationPlan(
     return SESSION_RETRIES * clientRetryNs;
   }
 
+  /** Returns the time after which a callback counts as hung. It exceeds all other timeouts. */
+  public long callbackTimeoutNs() {
+    return sessionTimeoutNs() + 4 * electionNs;
+  }
+
   /**
    * Returns the session limit. It allows a spare session, because that of a crashed client lingers
    * until it expires, and another for a greedy client.
@@ -506,9 +511,9 @@ public record SimulationPlan(
     return VALUE_PADDINGS[random("padding").nextInt(VALUE_PADDINGS.length)];
   }
 
-  /** In a third of the runs, the state machine also uses timers, pushes and events. */
+  /** In about half of the runs, the state machine also uses timers, pushes and events. */
   public boolean isEventful() {
-    return oneIn(3, "events");
+    return oneIn(3, "events") || has(Fault.THROWING_CALLBACK);
   }
 
   /** Whether an eventful state machine also closes sessions. */
@@ -523,10 +528,11 @@ public record SimulationPlan(
 
   /**
    * Returns true if the leader is to propose the expiry of every session after this instance,
-   * whether or not it is active.
+   * whether or not it is active. That would end sessions after a slow callback.
    */
   public boolean expiresEarly(final long instance) {
-    return SeededRandom.mix(seed * 47 + instance) % (EARLY_EXPIRY_INTERVAL * rarity()) == 0;
+    return !has(Fault.SLOW_CALLBACK)
+        && SeededRandom.mix(seed * 47 + instance) % (EARLY_EXPIRY_INTERVAL * rarity()) == 0;
   }
 
   @Override

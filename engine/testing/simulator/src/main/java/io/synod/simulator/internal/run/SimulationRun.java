@@ -25,6 +25,7 @@ import io.synod.simulator.internal.fault.ElectionFaults;
 import io.synod.simulator.internal.fault.FaultInjector;
 import io.synod.simulator.internal.fault.Operator;
 import io.synod.simulator.internal.fault.PartialPartition;
+import io.synod.simulator.internal.fault.SlowCallbacks;
 import io.synod.simulator.internal.fault.StableLeaderCheck;
 import io.synod.simulator.internal.fault.UnreachableLeader;
 import io.synod.simulator.internal.fault.WrongClock;
@@ -34,6 +35,7 @@ import io.synod.simulator.internal.history.LinearizabilitySearch;
 import io.synod.simulator.internal.history.LogOrderCheck;
 import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.history.SearchResult;
+import io.synod.simulator.internal.history.SnapshotDiagnosis;
 import io.synod.simulator.internal.history.Violation;
 import io.synod.simulator.internal.node.EventfulMachine;
 import io.synod.simulator.internal.node.GroupProcess;
@@ -85,6 +87,7 @@ public final class SimulationRun {
   private final UnreachableLeader unreachableLeader;
   private final CrashHints crashHints;
   private final LogOrderCheck logOrder;
+  private final SnapshotDiagnosis diagnosis;
   private final Principals principals;
   private final LinearizabilitySearch<?> search;
   private final History history = new History();
@@ -198,6 +201,9 @@ public final class SimulationRun {
     crashHints = new CrashHints(plan, cluster, faults);
     logOrder =
         new LogOrderCheck(machines, principals::name, plan.origin().agreed().applicationVersion());
+    diagnosis =
+        new SnapshotDiagnosis(
+            machines, invariant, principals::name, plan.origin().agreed().applicationVersion());
   }
 
   /** Adds a user's invariant. Call this method before {@link #run}. */
@@ -214,6 +220,11 @@ public final class SimulationRun {
                         command.command().clone(),
                         reply.clone())));
     checker.feed().observe(event -> require(name, event, () -> invariant.onEvent(event.clone())));
+  }
+
+  /** Lets the state machine throw these exceptions. Call this method before {@link #run}. */
+  public void allow(final Class<? extends Exception> type) {
+    checker.executions().expect(type::isInstance);
   }
 
   private void require(final String name, final byte[] output, final BooleanSupplier holds) {
@@ -323,16 +334,7 @@ public final class SimulationRun {
           .filter(SimulatedNode::isUp)
           .forEach(node -> GroupProcess.of(node).addMetricsTo(endedMetrics));
     } catch (final RuntimeException | AssertionError thrown) {
-      final Throwable ex = thrown instanceof StateMachineException ? thrown.getCause() : thrown;
-      final String parted = checker.states().parted();
-      throw new SimulationFailure(
-          (ex instanceof SimulationFailure ? ex.getMessage() : ex.toString())
-              + (parted.isEmpty() ? "" : "\n  " + parted)
-              + "\n  at "
-              + cluster.nowNs() / SimulationPlan.MILLISECOND
-              + " ms of the run "
-              + plan,
-          ex);
+      throw report(thrown instanceof StateMachineException ? thrown.getCause() : thrown);
     } finally {
       cluster.nodes().forEach(node -> node.disk().close());
     }
@@ -351,6 +353,26 @@ public final class SimulationRun {
     cluster.stop();
   }
 
+  /** A faulty snapshot replaces the symptom in the report, because that would mislead. */
+  private SimulationFailure report(final Throwable symptom) {
+    final String when =
+        "\n  at " + cluster.nowNs() / SimulationPlan.MILLISECOND + " ms of the run " + plan;
+    final ExecutionCheck executions = checker.executions();
+    final SimulationFailure cause =
+        plan.hasCustomWorkload()
+            ? diagnosis.find(history, executions.log(), executions.events())
+            : null;
+    if (cause != null) {
+      return new SimulationFailure(cause.getMessage() + when, cause);
+    }
+    final String parted = checker.states().parted();
+    return new SimulationFailure(
+        (symptom instanceof SimulationFailure ? symptom.getMessage() : symptom.toString())
+            + (parted.isEmpty() ? "" : "\n  " + parted)
+            + when,
+        symptom);
+  }
+
   private Supplier<? extends StateMachine> machinesOf(
       final int release, final Supplier<? extends StateMachine> machines) {
     return plan.has(Fault.UPGRADE) && !plan.hasCustomWorkload()
@@ -362,8 +384,7 @@ public final class SimulationRun {
       final SimulationPlan plan, final UnaryOperator<StateMachine> versions) {
     final StateMachine workload = plan.workload().machine();
     final StateMachine machine =
-        versions.apply(
-            plan.isEventful() ? new EventfulMachine(workload, plan.closesSessions()) : workload);
+        versions.apply(plan.isEventful() ? new EventfulMachine(workload, plan) : workload);
     return plan.checksDeterminism()
         ? new DeterminismChecker(machine, DETERMINISM_CHECK_INTERVAL)
         : machine;
@@ -428,6 +449,8 @@ public final class SimulationRun {
     stableLeader.isolate(random);
     awaitTimers();
     crashHints.check(dead, this::commit);
+    new SlowCallbacks(plan, cluster, clients, stableLeader, this::commit)
+        .attempt(checker.executions()::isTerminated);
     new PartialPartition(plan, cluster, faults, dead, this::commit).attempt();
     await(this::isCaughtUp, "the partial partition ended");
     new WrongClock(plan, cluster, checker, dead, this::commit).attempt();
@@ -554,8 +577,13 @@ public final class SimulationRun {
               + violation);
     }
     if (search != null) {
+      // A command that threw has not reached the workload.
       final SearchResult result =
-          search.search(history.operations().stream().filter(Operation::isOrdered).toList());
+          search.search(
+              history.operations().stream()
+                  .filter(Operation::isOrdered)
+                  .filter(each -> !Operation.isFailure(each.reply()))
+                  .toList());
       if (result.verdict() == SearchResult.Verdict.VIOLATION) {
         throw new SimulationFailure("no order explains the history: " + result.violation());
       }
@@ -645,6 +673,16 @@ public final class SimulationRun {
     public void onPush(
         final int client, final long session, final long number, final byte[] message) {
       checker.pushes().onReceived(client, session, number, message);
+    }
+
+    @Override
+    public void onFailed(
+        final int client,
+        final int node,
+        final long session,
+        final long sequence,
+        final long instance) {
+      onReply(client, node, session, sequence, instance, Operation.failure());
     }
 
     @Override

@@ -67,19 +67,19 @@ class QueryApplierTest {
   }
 
   @Test
-  void shouldAnswerAtOnceWhenTheLeaseStillHoldsAfterTheRead() {
+  void shouldAnswerAtOnceAlthoughTheLeaseExpiresDuringTheQuery() {
+    pausePerQueryNs = LEASE_NS;
     assertTrue(tryOffer(1, QueryConsistency.LEASE));
     assertEquals(List.of(1L), answers);
     assertEquals(1, queries.answeredByLease());
   }
 
   @Test
-  void shouldConfirmTheReadWhenTheLeaseExpiresDuringTheQuery() {
-    pausePerQueryNs = LEASE_NS;
+  void shouldConfirmTheReadIfTheLeaseHasExpiredSinceTheDutyCycleBegan() {
+    pausedNs = LEASE_NS;
     assertTrue(tryOffer(1, QueryConsistency.LEASE));
     assertEquals(List.of(), answers);
 
-    pausePerQueryNs = 0;
     awaitAnswers(1);
     assertEquals(0, queries.answeredByLease());
   }

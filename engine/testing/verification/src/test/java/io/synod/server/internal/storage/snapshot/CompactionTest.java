@@ -65,6 +65,7 @@ class CompactionTest {
   private final SnapshotManagerTest.Tasks ofFiles = new SnapshotManagerTest.Tasks();
   private final List<String> errors = new ArrayList<>();
   private final Map<Integer, Long> retained = new HashMap<>();
+  private final Map<Integer, Long> reportedLoads = new HashMap<>();
   private Journal journal;
   private LongFunction<Truncation> truncations;
   private Replica replica;
@@ -92,6 +93,7 @@ class CompactionTest {
       pass(RETRY_NS);
       if (isAsked) {
         give(replica.status().chosenThrough());
+        snapshots.onSnapshotLoaded(3, replica.status().chosenThrough());
       }
       most = Math.max(most, journal.maxBytes());
     }
@@ -272,6 +274,43 @@ class CompactionTest {
     assertEquals(Map.of(), retained);
   }
 
+  @Test
+  void shouldKeepTheLogUntilAPeerHasLoadedASnapshot() {
+    start(SERVERS, INTERVAL, 1, 0);
+    final long saved = takeInTurn();
+    pass(LONG_NS);
+    assertEquals(0, replica.prefix().compactedThrough());
+
+    snapshots.onSnapshotLoaded(3, saved - 1);
+    pass(RETRY_NS);
+    assertEquals(saved - 1, replica.prefix().compactedThrough());
+    assertEquals(Map.of(), reportedLoads);
+  }
+
+  @Test
+  void shouldLoadItsSnapshotBackAndReportThatIfItHasTheDuty() {
+    start(Configuration.servers(1, 2), INTERVAL, 1, 0);
+    final long saved = takeInTurn();
+    pass(RETRY_NS);
+    assertEquals(saved, replica.prefix().compactedThrough());
+    assertEquals(Map.of(2, saved), reportedLoads);
+
+    reportedLoads.clear();
+    pass(LONG_NS);
+    assertEquals(Map.of(2, saved), reportedLoads);
+  }
+
+  /** Follows the leader until a scheduled snapshot is taken, and returns its instance. */
+  private long takeInTurn() {
+    for (long instance = 1; !snapshots.isSnapshotInProgress(); instance++) {
+      follow(instance);
+      snapshots.onApplied(instance, VALUE_LENGTH);
+    }
+    work(ofState);
+    work(ofFiles);
+    return snapshots.newest();
+  }
+
   private void start(
       final Configuration configuration,
       final long intervalBytes,
@@ -408,6 +447,12 @@ class CompactionTest {
     @Override
     public boolean fetchSnapshot(final int to, final long instance, final long position) {
       isAsked = true;
+      return true;
+    }
+
+    @Override
+    public boolean snapshotLoaded(final int to, final long instance) {
+      reportedLoads.put(to, instance);
       return true;
     }
 

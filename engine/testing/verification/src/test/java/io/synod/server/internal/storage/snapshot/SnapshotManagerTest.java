@@ -219,9 +219,12 @@ class SnapshotManagerTest {
     final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
     final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
     final List<Long> taken = new ArrayList<>();
-    try (SnapshotManager snapshots = started(origin, 6 * 128, applier, replica())) {
+    final Replica replica = replica();
+    try (SnapshotManager snapshots = started(origin, 6 * 128, applier, replica)) {
       for (long instance = 1; instance <= 20; instance++) {
         final int length = instance == 7 ? change.capacity() : 0;
+        replica.inbox().onAccept(2, Ballot.of(1, 2), 1, instance, instance, change, 0, 0);
+        replica.doWork(nowNs);
         applier.apply(instance, change, 0, length);
         snapshots.onApplied(instance, 0);
         if (snapshots.isSnapshotInProgress()) {

@@ -1,0 +1,175 @@
+package io.synod.simulator.internal.history;
+
+import io.synod.api.StateMachine;
+import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.simulator.SimulationFailure;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/**
+ * Tells a faulty snapshot from nondeterminism after a run has failed. Both make replicas differ.
+ * The snapshot is the cause if replays of the log agree with each other as long as they load no
+ * snapshot, but not with a replay that restores its state after every instance.
+ */
+public final class SnapshotDiagnosis {
+  /** Every replay is repeated, so that chance is not mistaken for the effect of a snapshot. */
+  private static final int REPEATS = 3;
+
+  /** The state machine that loads each snapshot. */
+  private enum Target {
+    NONE,
+    NEW,
+    USED
+  }
+
+  /** What can be seen of a state machine after an instance. */
+  private record Observation(long instance, long outputHash, long stateHash, String violation) {}
+
+  private final Supplier<? extends StateMachine> machines;
+  private final Function<StateMachine, String> invariant;
+  private final IntFunction<String> principals;
+  private final int firstVersion;
+  private final NavigableMap<Long, List<BiConsumer<Replay, StateMachine>>> calls = new TreeMap<>();
+
+  /** The exception of the load that has last ended a replay. */
+  private RuntimeException loadFailure;
+
+  /**
+   * Takes the arguments of a {@link LogOrderCheck}, and an invariant that returns its violation.
+   */
+  public SnapshotDiagnosis(
+      final Supplier<? extends StateMachine> machines,
+      final Function<StateMachine, String> invariant,
+      final IntFunction<String> principals,
+      final int firstVersion) {
+    this.machines = machines;
+    this.invariant = invariant;
+    this.principals = principals;
+    this.firstVersion = firstVersion;
+  }
+
+  /** Returns the fault of the snapshots, or null if the log shows none. Call it only once. */
+  public SimulationFailure find(
+      final History history, final List<AppliedCommand> log, final List<AppliedEvent> events) {
+    addCalls(log, events);
+    history.operations().stream().filter(Operation::isQuery).forEach(this::addQuery);
+    try {
+      final SimulationFailure failure = compare(Target.NEW);
+      return failure == null ? compare(Target.USED) : failure;
+    } catch (final RuntimeException | AssertionError ex) {
+      // The state machine fails in another way, which the run has reported.
+      return null;
+    }
+  }
+
+  private void addCalls(final List<AppliedCommand> log, final List<AppliedEvent> events) {
+    final Queue<AppliedEvent> waiting = new ArrayDeque<>(events);
+    for (final AppliedCommand command : log) {
+      while (!waiting.isEmpty() && waiting.peek().isBefore(command)) {
+        addEvent(waiting.remove());
+      }
+      callsOf(command.instance()).add((replay, machine) -> replay.apply(machine, command));
+    }
+    waiting.forEach(this::addEvent);
+  }
+
+  private void addEvent(final AppliedEvent event) {
+    callsOf(event.instance()).add((replay, machine) -> replay.hear(machine, event));
+  }
+
+  /** A query without an answer may have ended the run, so it is asked of the last state. */
+  private void addQuery(final Operation query) {
+    final long instance =
+        query.isCompleted() || calls.isEmpty() ? query.instance() : calls.lastKey();
+    final String principal = principals.apply(query.client());
+    callsOf(instance)
+        .add((replay, machine) -> replay.ask(machine, principal, instance, query.command()));
+  }
+
+  private List<BiConsumer<Replay, StateMachine>> callsOf(final long instance) {
+    return calls.computeIfAbsent(instance, each -> new ArrayList<>());
+  }
+
+  private SimulationFailure compare(final Target target) {
+    final List<Observation> plain = replay(Target.NONE);
+    final List<Observation> restored = replay(target);
+    final int at = Arrays.mismatch(plain.toArray(), restored.toArray());
+    for (int i = 0; i < REPEATS; i++) {
+      if (at < 0 || !plain.equals(replay(Target.NONE)) || !restored.equals(replay(target))) {
+        return null;
+      }
+    }
+    final RuntimeException thrown = at == restored.size() ? loadFailure : null;
+    return new SimulationFailure(
+        "the state machine's snapshot is faulty: "
+            + describe(target, thrown)
+            + ": instance="
+            + plain.get(at).instance
+            + "\n  Replays of the log agree with each other unless they load snapshots.",
+        thrown);
+  }
+
+  private static String describe(final Target target, final RuntimeException thrown) {
+    if (target == Target.USED) {
+      return "loadSnapshot does not replace the state that it finds; reset every field first";
+    }
+    return thrown != null
+        ? "loadSnapshot cannot load what saveSnapshot wrote: " + thrown
+        : "a restored state differs from the saved one; saveSnapshot and loadSnapshot must cover"
+            + " every field, in a fixed order";
+  }
+
+  /** Returns the observations before and after each load, up to the first load that throws. */
+  private List<Observation> replay(final Target target) {
+    final List<Observation> seen = new ArrayList<>();
+    final Replay replay = new Replay(firstVersion);
+    StateMachine machine = machines.get();
+    StateMachine used = machines.get();
+    for (final long instance : calls.keySet()) {
+      for (final BiConsumer<Replay, StateMachine> call : calls.get(instance)) {
+        call.accept(replay, machine);
+      }
+      seen.add(observe(instance, replay, machine));
+      if (target != Target.NONE) {
+        final StateMachine next = target == Target.NEW ? machines.get() : used;
+        if (!restore(machine, next, replay.applicationVersion())) {
+          break;
+        }
+        used = machine;
+        machine = next;
+      }
+      seen.add(observe(instance, replay, machine));
+    }
+    return seen;
+  }
+
+  private boolean restore(final StateMachine from, final StateMachine to, final int version) {
+    final byte[] snapshot = SnapshotBytes.save(from, version);
+    try {
+      SnapshotBytes.load(to, version, snapshot);
+      return true;
+    } catch (final RuntimeException ex) {
+      loadFailure = ex;
+      return false;
+    }
+  }
+
+  private Observation observe(
+      final long instance, final Replay replay, final StateMachine machine) {
+    return new Observation(
+        instance,
+        replay.outputHash(),
+        SnapshotHash.of(machine, replay.applicationVersion()),
+        invariant.apply(machine));
+  }
+}
