@@ -19,11 +19,13 @@ import io.synod.server.internal.storage.journal.LogSpace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
@@ -72,6 +74,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private boolean isAlone;
 
   private CompletableFuture<Long> waiting;
+
+  /** The last request for a hash of the whole state, or null. */
+  private CompletableFuture<StateHash> fullHash;
 
   /** Whether this node's turn has come, and it has not saved a snapshot since. */
   private boolean isDue;
@@ -210,6 +215,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     final long instance = replica.status().appliedThrough();
     final int version = applier.supportedVersions().max();
     final long[] hash = new long[1];
+    fullHash = result;
     task.submit(
         machine -> hash[0] = applier.fullStateHash(task::onProgress),
         thrown -> {
@@ -361,13 +367,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   public void close() {
     CloseHelper.closeAll(task, worker, fetcher, server);
     final IllegalStateException closed = new IllegalStateException("the node is closed");
-    final CompletableFuture<Long> request = requests.get();
-    if (request != null) {
-      request.completeExceptionally(closed);
-    }
-    if (waiting != null) {
-      waiting.completeExceptionally(closed);
-    }
+    Stream.of(requests.get(), waiting, fullHash)
+        .filter(Objects::nonNull)
+        .forEach(request -> request.completeExceptionally(closed));
   }
 
   /**

@@ -22,6 +22,7 @@ import io.synod.paxos.ReplicaTracer;
 import io.synod.paxos.Role;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
+import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.peers.wire.PeerEncoder;
@@ -236,6 +237,17 @@ class SnapshotManagerTest {
     }
     assertEquals(List.of(12L, 18L), taken);
     assertEquals(joined, SnapshotReader.head(directory("own").file(18)).change());
+  }
+
+  @Test
+  void shouldAnswerARequestForAFullHashIfItIsClosedMeanwhile() {
+    final CompletableFuture<StateHash> request = new CompletableFuture<>();
+    try (SnapshotManager snapshots =
+        started(CONFIGURATION, 0, new CommandApplier(machine, new NoReplies(), 1), replica())) {
+      snapshots.hashFully(request);
+    }
+
+    assertTrue(request.isCompletedExceptionally());
   }
 
   private static Configuration with(
