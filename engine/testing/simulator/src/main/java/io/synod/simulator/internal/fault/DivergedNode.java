@@ -26,8 +26,11 @@ public final class DivergedNode {
 
   private DivergedNode() {}
 
-  /** Must be the last phase of a run, because the cluster may have no quorum afterwards. */
-  public static void attempt(
+  /**
+   * Returns true if a node has diverged. The run must then end, because that node must not start
+   * again, and the cluster may have no quorum.
+   */
+  public static boolean attempt(
       final SimulationPlan plan,
       final SimulatedCluster cluster,
       final SimulatedClients clients,
@@ -37,7 +40,7 @@ public final class DivergedNode {
     if (plan.stateHashIntervalMs() == 0
         || plan.has(Fault.UPGRADE)
         || !plan.has(Fault.DIVERGED_NODE)) {
-      return;
+      return false;
     }
     final Configuration configuration = cluster.configuration();
     final int id =
@@ -48,7 +51,7 @@ public final class DivergedNode {
     final long correct =
         servers.stream().filter(member -> member.id() != id && !dead.contains(member.id())).count();
     if (correct <= servers.size() / 2 || !cluster.node(id).isUp()) {
-      return;
+      return false;
     }
     for (final SimulatedNode node : cluster.members()) {
       if (node.isUp() && node.id() != id) {
@@ -76,5 +79,6 @@ public final class DivergedNode {
     if (!cluster.runUntil(hasStopped, TIMEOUT_NS)) {
       throw new SimulationFailure("a diverged node did not stop: node=" + id);
     }
+    return true;
   }
 }

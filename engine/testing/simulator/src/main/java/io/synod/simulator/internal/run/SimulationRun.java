@@ -457,8 +457,8 @@ public final class SimulationRun {
     await(this::isCaughtUp, "a clock went wrong");
     new ElectionFaults(plan, cluster, faults, dead, this::commit).attempt();
     await(this::isCaughtUp, "an election was disturbed");
-    DivergedNode.attempt(plan, cluster, clients, faults, dead);
-    if (plan.has(Fault.RECONFIGURATION)) {
+    if (!DivergedNode.attempt(plan, cluster, clients, faults, dead)
+        && plan.has(Fault.RECONFIGURATION)) {
       faults.operator().makeMistake();
     }
   }
