@@ -315,3 +315,75 @@ tests:
         exp_samples:
           - {labels: '{alertname="SynodCertificateExpiring",cluster="a",instance="1"}', value: 1}
           - {labels: '{alertname="SynodAuthorityExpiring",cluster="a",instance="2"}', value: 1}
+
+  - name: A snapshot cannot be loaded, and one log is held back for long
+    interval: 1m
+    input_series:
+      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_snapshot_unloadable{job="synod",cluster="a",instance="1"}', values: 0x90}
+      - {series: 'synod_snapshot_unloadable{job="synod",cluster="a",instance="3"}', values: 1x90}
+      - {series: 'synod_journal_is_held_back{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_journal_is_held_back{job="synod",cluster="a",instance="2"}', values: 1x30 0 1x58}
+    promql_expr_test:
+      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="SynodSnapshotUnloadable",cluster="a",instance="3"}', value: 1}
+          - {labels: '{alertname="SynodLogHeldBack",cluster="a",instance="1"}', value: 1}
+
+  - name: One heap is nearly full, and collectors pause two nodes
+    interval: 1m
+    input_series:
+      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_heap_retained_bytes{job="synod",cluster="a",instance="1"}', values: 90x30}
+      - {series: 'synod_heap_max_bytes{job="synod",cluster="a",instance="1"}', values: 100x30}
+      - {series: 'synod_heap_retained_bytes{job="synod",cluster="a",instance="2"}', values: 80x17 95x12}
+      - {series: 'synod_heap_max_bytes{job="synod",cluster="a",instance="2"}', values: 100x30}
+      - {series: 'synod_long_pauses_total{job="synod",cluster="a",instance="1",cause="allocation"}', values: 0x15 1x14}
+      - {series: 'synod_long_pauses_total{job="synod",cluster="a",instance="2",cause="gc"}', values: 0x15 1x14}
+      - {series: 'synod_long_pauses_total{job="synod",cluster="a",instance="3",cause="gc"}', values: 0 1x29}
+      - {series: 'synod_long_pauses_total{job="synod",cluster="a",instance="3",cause="snapshot"}', values: 0+1x30}
+    promql_expr_test:
+      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SynodHeapNearlyFull",cluster="a",instance="1"}', value: 1}
+          - {labels: '{alertname="SynodCollectorPauses",cluster="a",instance="1"}', value: 1}
+          - {labels: '{alertname="SynodCollectorPauses",cluster="a",instance="2"}', value: 1}
+
+  - name: Callbacks are slow often, once for long, and once briefly
+    interval: 1m
+    input_series:
+      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_long_pauses_total{job="synod",cluster="a",instance="1",cause="callback"}', values: 0+1x30}
+      - {series: 'synod_long_pauses_total{job="synod",cluster="a",instance="2",cause="callback"}', values: 0x15 1x14}
+      - {series: 'synod_pause_seconds_total{job="synod",cluster="a",instance="2",cause="callback"}', values: 0x15 3x14}
+      - {series: 'synod_long_pauses_total{job="synod",cluster="a",instance="3",cause="callback"}', values: 0x15 1x14}
+      - {series: 'synod_pause_seconds_total{job="synod",cluster="a",instance="3",cause="callback"}', values: 0x15 0.1x14}
+    promql_expr_test:
+      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SynodSlowCallbacks",cluster="a",instance="1"}', value: 1}
+          - {labels: '{alertname="SynodSlowCallbacks",cluster="a",instance="2"}', value: 1}
+
+  - name: A command throws, while other clusters reject queries, catch up and restart
+    interval: 1m
+    input_series:
+      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_callback_failures_total{job="synod",cluster="a",instance="1",callback="command"}', values: 0x15 1x14}
+      - {series: 'synod_is_ready{job="synod",cluster="a",instance="1"}', values: 1x30}
+      - {series: 'synod_callback_failures_total{job="synod",cluster="b",instance="2",callback="query"}', values: 0+9x30}
+      - {series: 'synod_callback_failures_total{job="synod",cluster="c",instance="3",callback="command"}', values: 0x15 7x14}
+      - {series: 'synod_is_ready{job="synod",cluster="c",instance="3"}', values: 1x14 0 1x14}
+      - {series: 'synod_callback_failures_total{job="synod",cluster="d",instance="4",callback="command"}', values: 9x15 7x14}
+      - {series: 'synod_duty_cycle_busy_seconds_total{job="synod",cluster="d",instance="4"}', values: 50+1x15 1+1x14}
+    promql_expr_test:
+      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SynodCallbackFailures",cluster="a"}', value: 1}

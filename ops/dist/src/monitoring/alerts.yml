@@ -189,6 +189,27 @@ groups:
           description: "{{ $labels.instance }} cannot write or fetch a snapshot, so it cannot compact its journal."
           runbook_url: file:///opt/synod/doc/operations/alerts.md#synodsnapshotsfailing
 
+      - alert: SynodSnapshotUnloadable
+        expr: |
+          synod_snapshot_unloadable == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: The service cannot load its own snapshot.
+          description: "{{ $labels.instance }} only votes, and the log is not compacted. Do not restart the other nodes."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodsnapshotunloadable
+
+      - alert: SynodLogHeldBack
+        expr: |
+          synod_journal_is_held_back == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: A journal is not compacted.
+          description: "{{ $labels.instance }} keeps its log, because no node has loaded a recent snapshot."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodlogheldback
+
       - alert: SynodArchiveLagging
         expr: |
           max by (job, cluster) (synod_archive_lag_seconds) > 60
@@ -259,6 +280,58 @@ groups:
           summary: A node pauses.
           description: "{{ $labels.instance }} has paused repeatedly for over a quarter of the election timeout."
           runbook_url: file:///opt/synod/doc/operations/alerts.md#synoddutycyclestalls
+
+      - alert: SynodHeapNearlyFull
+        expr: |
+          synod_heap_retained_bytes / synod_heap_max_bytes >= 0.85
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: A heap is nearly full.
+          description: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap even after a collection."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodheapnearlyfull
+
+      - alert: SynodCollectorPauses
+        expr: |
+          increase(synod_long_pauses_total{cause=~"gc|allocation"}[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The garbage collector pauses a node.
+          description: "{{ $labels.instance }} was paused for 50 ms or more (cause: {{ $labels.cause }})."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodcollectorpauses
+
+      - alert: SynodSlowCallbacks
+        expr: |
+          increase(synod_long_pauses_total{cause="callback"}[10m]) > 3.5
+          or (
+            increase(synod_long_pauses_total{cause="callback"}[10m]) > 0
+            and increase(synod_pause_seconds_total{cause="callback"}[10m]) > 1
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: The state machine keeps clients waiting.
+          description: "{{ $labels.instance }} has run slow callbacks. Its log names them and their principals."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodslowcallbacks
+
+      # A query may throw to reject its input. A node that restarts or catches up repeats old failures.
+      - alert: SynodCallbackFailures
+        expr: |
+          max by (job, cluster, callback) (
+            increase(synod_callback_failures_total{callback!="query"}[10m]) > 0
+            unless on (job, instance) (
+              min_over_time(synod_is_ready[10m]) == 0
+              or resets(synod_duty_cycle_busy_seconds_total[10m]) > 0
+            )
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: The state machine throws exceptions.
+          description: "A callback of the kind {{ $labels.callback }} has thrown, and may have been applied in part."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodcallbackfailures
 
       - alert: SynodBackPressure
         expr: |

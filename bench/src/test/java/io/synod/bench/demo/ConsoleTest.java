@@ -106,7 +106,8 @@ class ConsoleTest {
       browser.await("#verdict", "Token required");
       browser.submit("#read-token", token);
       for (final int id : LoopbackCluster.IDS) {
-        browser.await("#member-" + id + ":not(.stale)", "Ready[^$]*iB");
+        browser.await(
+            "#member-" + id + ":not(.stale)", "Ready[^$]*iB\\s+\\d+%\\s+(none|[\\d.]+ .?s)");
         browser.await("#events", "Node " + id + "\\s+became ready");
       }
       browser.await("#metrics", "exchange_commands_total outcome=accepted\\s+0 0/s");

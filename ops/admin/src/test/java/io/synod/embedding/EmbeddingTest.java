@@ -246,6 +246,8 @@ class EmbeddingTest {
 
   private String run(final List<String> arguments) throws Exception {
     final List<String> command = ChildJvm.java();
+    // A node warns of a large heap with a stop-the-world collector.
+    command.add("-Xmx1g");
     command.addAll(arguments);
     command.add(directory.toString());
     return ChildJvm.run(command, directory);

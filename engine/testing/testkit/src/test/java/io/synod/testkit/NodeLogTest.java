@@ -5,12 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
+import io.synod.client.SynodClient;
 import io.synod.server.SynodNode;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,10 +23,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the health of embedded nodes, and what they log to standard error with slf4j-simple. */
 class NodeLogTest {
@@ -155,6 +163,7 @@ class NodeLogTest {
         hashed.set(new CompletableFuture<>());
         final CompletableFuture<?> hash = node.stateHash();
         await("a stall", () -> node.notReadyReason().startsWith("has not run its duty cycle"));
+        assertTrue(node.notReadyReason().contains("because of stateHash()"), node::notReadyReason);
         assertEquals("", node.notLiveReason());
         hashed.get().complete(null);
         hash.join();
@@ -164,8 +173,49 @@ class NodeLogTest {
         hashed.get().complete(null);
       }
     }
-    assertTrue(log().contains("did not run its duty cycle for"), this::log);
+    assertTrue(log().contains(" ms by stateHash()"), this::log);
     assertTrue(log().contains("is not ready: it was out of contact"), this::log);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"leader", "followers", "all"})
+  @Tag("slow")
+  void shouldBlameASlowCommandAndNeitherTheNetworkNorTheClocks(final String slow) {
+    final Set<String> slowThreads = ConcurrentHashMap.newKeySet();
+    try (LocalCluster cluster =
+            LocalCluster.startWithTls(3, () -> slowOn(slowThreads), node -> {});
+        SynodClient client = SynodClient.connect(cluster.clientContext("alice"))) {
+      cluster.nodeIds().forEach(id -> awaitReady(cluster, id));
+      final int leader = cluster.awaitLeader();
+      cluster.nodeIds().stream()
+          .filter(id -> slow.equals("all") || slow.equals("leader") == (id == leader))
+          .forEach(id -> slowThreads.add("synod-" + id));
+      err.reset();
+      client.call(ScriptedMachine.buffer("add"), 0, 3, Duration.ofMinutes(1));
+      final Pattern pause =
+          Pattern.compile("paused for \\d+ ms by a command \\(principal=alice\\)");
+      await("the pauses", () -> pause.matcher(log()).results().count() >= slowThreads.size());
+      cluster.awaitSameState();
+      cluster.nodeIds().forEach(id -> awaitReady(cluster, id));
+      assertFalse(Pattern.compile("firewall|clock|NTP").matcher(log()).find(), this::log);
+    }
+  }
+
+  /** Returns a state machine whose commands take three seconds on the named threads. */
+  private static ScriptedMachine slowOn(final Set<String> threads) {
+    return new ScriptedMachine() {
+      @Override
+      public void onCommand(
+          final CommandContext context,
+          final DirectBuffer buffer,
+          final int offset,
+          final int length) {
+        if (threads.contains(Thread.currentThread().getName())) {
+          new CompletableFuture<>().completeOnTimeout(null, 3, TimeUnit.SECONDS).join();
+        }
+        super.onCommand(context, buffer, offset, length);
+      }
+    };
   }
 
   private static boolean transfers(final LocalCluster cluster) {

@@ -66,6 +66,7 @@ final class StatusJson {
       json.name("startUs").value(event.startUs());
       json.name("durationUs").value(event.durationUs());
       json.name("detail").value(event.detail());
+      json.name("description").value(event.description());
       json.endObject();
     }
     json.endArray();

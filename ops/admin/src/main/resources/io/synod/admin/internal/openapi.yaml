@@ -425,13 +425,14 @@ components:
           type: array
           items:
             type: object
-            required: [number, kind, startUs, durationUs, detail]
+            required: [number, kind, startUs, durationUs, detail, description]
             properties:
               number: {type: integer, format: int64}
               kind: {type: string}
               startUs: {type: integer, format: int64, description: Since the Unix epoch.}
               durationUs: {type: integer, format: int64}
               detail: {type: integer, format: int64}
+              description: {type: string, description: "The detail as text, such as a callback and its principal."}
     LatencyInterval:
       type: object
       required: [timeMs, stages]

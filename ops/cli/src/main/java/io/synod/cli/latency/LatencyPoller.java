@@ -124,7 +124,8 @@ final class LatencyPoller {
               LatencyEvent.Kind.of(each.get("kind").getAsString()),
               each.get("startUs").getAsLong(),
               each.get("durationUs").getAsLong(),
-              each.get("detail").getAsLong()));
+              each.get("detail").getAsLong(),
+              each.get("description").getAsString()));
     }
     return latencyEvents;
   }

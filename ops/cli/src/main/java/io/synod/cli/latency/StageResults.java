@@ -65,7 +65,7 @@ final class StageResults {
     fields.put("second", run.secondOf(event));
     fields.put("startUs", event.startUs());
     fields.put("durationUs", event.durationUs());
-    fields.put("detail", event.describe());
+    fields.put("detail", event.description());
     return fields;
   }
 }

@@ -70,11 +70,13 @@ final class StageTable {
   }
 
   private static String nameOf(final LatencyRun.NodeEvent nodeEvent) {
+    final String description = nodeEvent.event().description();
     return String.format(
-        "%s of node %d, %s",
+        "%s of node %d, %s%s",
         nodeEvent.event().kind().label(),
         nodeEvent.node(),
-        Durations.format((double) nodeEvent.event().durationUs()));
+        Durations.format((double) nodeEvent.event().durationUs()),
+        description.isEmpty() ? "" : ": " + description);
   }
 
   private static String head(
@@ -175,7 +177,7 @@ final class StageTable {
             nodeEvent.node(),
             event.kind().label(),
             event.durationUs() == 0 ? "" : Durations.format((double) event.durationUs()),
-            event.describe())
+            event.description())
         .stripTrailing();
   }
 }

@@ -151,7 +151,7 @@ public class NodeCommand implements Callable<Integer> {
 
   private static NodeRunner launch(final NodeConfig config, final Application application) {
     try {
-      return NodeRunner.launch(config, application.createStateMachine());
+      return NodeRunner.launch(config, application.createStateMachine()).checkJvm();
     } catch (final NodeRemovedException e) {
       throw e;
     } catch (final RuntimeException e) {

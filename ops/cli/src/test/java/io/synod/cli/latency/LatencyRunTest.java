@@ -17,9 +17,9 @@ class LatencyRunTest {
   void shouldKeepAnElectionWhenThousandsOfShortGapsFollow() {
     final LatencyRun run = new LatencyRun(0);
     final List<LatencyEvent> latencyEvents = new ArrayList<>();
-    latencyEvents.add(new LatencyEvent(1, LatencyEvent.Kind.ELECTION, 0, 300_000, 2));
+    latencyEvents.add(new LatencyEvent(1, LatencyEvent.Kind.ELECTION, 0, 300_000, 2, ""));
     for (int i = 0; i < 30_000; i++) {
-      latencyEvents.add(new LatencyEvent(2 + i, LatencyEvent.Kind.GAP, i, 500 + i, 0));
+      latencyEvents.add(new LatencyEvent(2 + i, LatencyEvent.Kind.UNSAMPLED, i, 500 + i, 0, ""));
     }
     for (int i = 0; i < latencyEvents.size(); i += 1000) {
       final List<LatencyEvent> some =
@@ -38,7 +38,9 @@ class LatencyRunTest {
     final Histogram commits = new Histogram(3);
     commits.recordValue(180_000_000);
     final List<LatencyEvent> collection =
-        List.of(new LatencyEvent(1, LatencyEvent.Kind.GC, 1_020_000, 170_000, 0));
+        List.of(
+            new LatencyEvent(
+                1, LatencyEvent.Kind.CALLBACK, 1_020_000, 170_000, 0, "a query (principal=bob)"));
     final LatencyRun run = new LatencyRun(0);
     run.add(List.of(), 1500);
     run.add(
@@ -48,7 +50,8 @@ class LatencyRunTest {
 
     final String text = StageTable.of(run);
 
-    assertTrue(text.contains("garbage collection of node 1"), text);
+    assertTrue(text.contains("slow callback of node 1"), text);
+    assertTrue(text.contains("ms: a query (principal=bob)"), text);
     assertTrue(text.contains("node 1 leads: 1 instances in 1.0 s"), text);
   }
 
@@ -58,10 +61,10 @@ class LatencyRunTest {
     commits.recordValue(30_000_000);
     final List<LatencyEvent> latencyEvents =
         List.of(
-            new LatencyEvent(1, LatencyEvent.Kind.SNAPSHOT, 100_000, 1_800_000, 0),
-            new LatencyEvent(2, LatencyEvent.Kind.GC, 1_500_000, 29_000, 0),
-            new LatencyEvent(3, LatencyEvent.Kind.PAUSE, 1_550_000, 16_000, 0),
-            new LatencyEvent(4, LatencyEvent.Kind.GAP, 1_600_000, 900, 0));
+            new LatencyEvent(1, LatencyEvent.Kind.SNAPSHOT, 100_000, 1_800_000, 0, ""),
+            new LatencyEvent(2, LatencyEvent.Kind.GC, 1_500_000, 29_000, 0, ""),
+            new LatencyEvent(3, LatencyEvent.Kind.HOST, 1_550_000, 16_000, 0, ""),
+            new LatencyEvent(4, LatencyEvent.Kind.UNSAMPLED, 1_600_000, 900, 0, ""));
     final LatencyRun run = new LatencyRun(0);
     run.add(List.of(), 1000);
     run.add(

@@ -1,7 +1,7 @@
 // The table of members. Rows are updated in place, so that a button keeps the focus.
 import {takeSnapshot, transferLeadership} from './actions.js';
 import {byId, element, setText} from './dom.js';
-import {bytes, capital, integer, plural} from './format.js';
+import {bytes, capital, integer, nanos, plural} from './format.js';
 import {healthOf} from './health.js';
 
 const rows = new Map();
@@ -28,6 +28,8 @@ function createRow(cluster, member) {
     lag: number('Lag'),
     snapshot: number('Snapshot'),
     disk: number('Disk free'),
+    heap: number('Heap'),
+    collector: number('GC pause'),
     transfer: button('Make leader', 'transfer', transferLeadership),
     save: button('Snapshot', 'snapshot', takeSnapshot),
   };
@@ -35,7 +37,7 @@ function createRow(cluster, member) {
   name.scope = 'row';
   row.root = element('tr', '', name, element('td', 'role', row.role),
       element('td', 'health', row.health, ' ', row.reasons), row.applied, row.lag, row.snapshot, row.disk,
-      element('td', 'actions', row.transfer, row.save));
+      row.heap, row.collector, element('td', 'actions', row.transfer, row.save));
   row.root.id = `member-${member.id}`;
   return row;
 }
@@ -57,6 +59,14 @@ function lagOf(cluster, member) {
   return Math.max(...lags.filter(Number.isFinite));
 }
 
+function updateHeap({member, heap, collector}) {
+  const [used, retained, max] = ['used', 'retained', 'max'].map((name) => member.metric(`heap_${name}_bytes`));
+  setText(heap, integer(100 * used / max) + (max ? '%' : ''));
+  heap.title = `${bytes(used)} of ${bytes(max)}, and ${bytes(retained)} after the last collection`;
+  const longest = Math.max(...['gc', 'allocation'].map((cause) => member.metric(`pause_max_nanoseconds{cause="${cause}"}`)));
+  setText(collector, longest === 0 ? 'none' : nanos(longest));
+}
+
 function updateRow(cluster, row) {
   const {member} = row;
   const health = healthOf(member);
@@ -72,6 +82,7 @@ function updateRow(cluster, row) {
   setText(row.lag, integer(lagOf(cluster, member)));
   setText(row.snapshot, member.metric('snapshot_instance') === 0 ? 'none' : integer(member.metric('snapshot_instance')));
   setText(row.disk, bytes(member.metric('disk_free_bytes')));
+  updateHeap(row);
   row.transfer.hidden = role === 'leader' || !['server', 'proposer'].includes(member.role);
   row.transfer.disabled = !cluster.leader || !(cluster.health?.canTakeOver.includes(member.id) ?? health.isWorking);
   // A witness has no state, and a leader with peers refuses because it would pause its clients.

@@ -195,7 +195,7 @@ public final class NodeAgent implements Agent {
       nowNs = System.nanoTime();
       slowWorkNs = nowNs;
       progressNs = nowNs;
-      latency.start(group.replica().status(), journal, group::isSnapshotInProgress, new Watch());
+      latency.start(group, journal, new Watch());
       logRecovery(startNs);
       metrics.publish();
       listener.serve(Service.SESSION, tcpClients::add);
@@ -339,7 +339,7 @@ public final class NodeAgent implements Agent {
     final long startNs = System.nanoTime();
     longestCycleNs = Math.max(longestCycleNs, startNs - nowNs);
     busyNs += hasWorked ? startNs - nowNs : 0;
-    latency.onCycle(nowNs, startNs);
+    latency.onCycle(startNs);
     nowNs = startNs;
     int work = runtime.doWork(startNs, peers.takeUnflushed());
     if (isIdle()) {
@@ -371,7 +371,7 @@ public final class NodeAgent implements Agent {
       LangUtil.rethrowUnchecked(watchFailure);
     }
     thread = Thread.currentThread();
-    checkStall();
+    progressNs = nowNs;
     group.doSlowWork(nowNs);
     group.health().onStorageFault(storage.fault());
     // A removal that only a peer has reported may be false, so the next start asks again.
@@ -396,18 +396,6 @@ public final class NodeAgent implements Agent {
       latest = group.membership().view().latest();
       listener.forwardTo(NodeListener.members(config, effective));
       tcpClients.checkCertificates();
-    }
-  }
-
-  /** A stall as long as the election timeout is the usual cause of an unexpected election. */
-  private void checkStall() {
-    final long stallMs = TimeUnit.NANOSECONDS.toMillis(nowNs - progressNs);
-    progressNs = nowNs;
-    if (stallMs >= config.electionTimeoutMs()) {
-      logger.onInfo(
-          Kind.PAUSE,
-          "did not run its duty cycle for {} ms, which exceeds election.timeout.ms",
-          stallMs);
     }
   }
 
@@ -563,6 +551,7 @@ public final class NodeAgent implements Agent {
     runtime.registerMetrics(metrics);
     listener.registerMetrics(metrics);
     feed.registerMetrics(metrics);
+    latency.registerMetrics(metrics);
     metrics.register(Metric.IS_SPINNING, () -> isSpinning() ? 1 : 0);
     metrics.register(Metric.DUTY_CYCLE_MAX_NANOSECONDS, () -> longestCycleNs);
     metrics.register(Metric.DUTY_CYCLE_BUSY_NANOSECONDS, () -> busyNs);

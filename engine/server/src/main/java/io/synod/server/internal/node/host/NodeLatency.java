@@ -8,11 +8,16 @@ import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.observe.latency.CommitTimes;
 import io.synod.server.internal.observe.latency.CommitTracer;
+import io.synod.server.internal.observe.latency.HeapMeter;
 import io.synod.server.internal.observe.latency.HiccupMeter;
 import io.synod.server.internal.observe.latency.LatencyEvent;
 import io.synod.server.internal.observe.latency.LatencyEventRing;
 import io.synod.server.internal.observe.latency.LatencyStats;
+import io.synod.server.internal.observe.latency.PauseSampler;
 import io.synod.server.internal.observe.latency.StageHistograms;
+import io.synod.server.internal.observe.latency.ThreadProbe;
+import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.storage.journal.Journal;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -38,9 +43,13 @@ final class NodeLatency implements AutoCloseable {
   private final long hiccupSleepNs;
   private final LatencyEventRing latencyEvents;
   private final CommitTimes times;
+  private final HeapMeter heap = new HeapMeter();
+  private final boolean isDurable;
   private ReplicaStatus replica;
   private Journal journal;
   private BooleanSupplier isSnapshotInProgress;
+  private ThreadProbe probe;
+  private PauseSampler pauses;
   private HiccupMeter hiccups;
   private int leader = Replica.NO_LEADER;
   private long leaderlessNs;
@@ -51,6 +60,7 @@ final class NodeLatency implements AutoCloseable {
   /** Creates the tracer. No thread runs before {@link #start}. */
   NodeLatency(final NodeConfig config, final ErrorLogger logger) {
     nodeId = config.nodeId();
+    isDurable = config.durability() == Durability.DURABLE;
     gapNs =
         switch (config.idleStrategy()) {
           case AUTO, BUSY_SPIN, YIELD -> GAP_NS;
@@ -66,12 +76,7 @@ final class NodeLatency implements AutoCloseable {
     hiccupSleepNs =
         Math.min(usualSleepNs, TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()) / 4);
     latencyEvents = new LatencyEventRing(nodeId, logger);
-    times =
-        new CommitTimes(
-            nodeId,
-            config.windowInstances(),
-            config.durability() == Durability.DURABLE,
-            SystemNanoClock.INSTANCE);
+    times = new CommitTimes(nodeId, config.windowInstances(), isDurable, SystemNanoClock.INSTANCE);
   }
 
   /** Returns the tracer that the replica group calls at each stage of a commit. */
@@ -79,24 +84,43 @@ final class NodeLatency implements AutoCloseable {
     return times;
   }
 
-  void start(
-      final ReplicaStatus replica,
-      final Journal journal,
-      final BooleanSupplier isSnapshotInProgress,
-      final Runnable watch) {
-    this.replica = replica;
-    this.journal = journal;
-    this.isSnapshotInProgress = isSnapshotInProgress;
-    segments = journal.begunSegments();
-    leaderlessNs = System.nanoTime();
-    hiccups = new HiccupMeter(nodeId, hiccupSleepNs, times.histograms(), latencyEvents, watch);
+  void registerMetrics(final Metrics metrics) {
+    heap.registerMetrics(metrics);
+    latencyEvents.registerMetrics(metrics);
   }
 
-  /** Records a gap if the previous duty cycle started too long before this one. */
-  void onCycle(final long beforeNs, final long nowNs) {
-    if (nowNs - beforeNs >= gapNs) {
-      latencyEvents.add(LatencyEvent.Kind.GAP, beforeNs, nowNs - beforeNs, 0);
-    }
+  /** Starts the thread that watches the calling one, and that also runs {@code watch}. */
+  void start(final ReplicaGroup group, final Journal journal, final Runnable watch) {
+    this.journal = journal;
+    replica = group.replica().status();
+    isSnapshotInProgress = group::isSnapshotInProgress;
+    segments = journal.begunSegments();
+    leaderlessNs = System.nanoTime();
+    probe = new ThreadProbe(heap);
+    pauses =
+        new PauseSampler(
+            gapNs,
+            hiccupSleepNs,
+            SystemNanoClock.INSTANCE,
+            probe,
+            group.applier().gate(),
+            isDurable ? journal::pendingSyncNs : () -> 0,
+            latencyEvents);
+    final Runnable visit =
+        () -> {
+          pauses.sample();
+          watch.run();
+        };
+    hiccups = new HiccupMeter(nodeId, hiccupSleepNs, times.histograms(), heap, visit);
+  }
+
+  void onCycle(final long nowNs) {
+    pauses.onCycle(nowNs);
+  }
+
+  /** Names what holds up the node's thread at present. Any thread may call this. */
+  String stallCause() {
+    return pauses.currentCause();
   }
 
   void doSlowWork(final long nowNs) {
@@ -124,7 +148,7 @@ final class NodeLatency implements AutoCloseable {
 
   @Override
   public void close() {
-    CloseHelper.close(hiccups);
+    CloseHelper.closeAll(hiccups, probe);
   }
 
   private void checkLeader(final long nowNs) {

@@ -432,7 +432,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private HostState hostState() {
-    return new HostState(phase(), failure, agent.stalledNs());
+    return new HostState(phase(), failure, agent.stalledNs(), agent.latency().stallCause());
   }
 
   private HostState.Phase phase() {

@@ -5,11 +5,11 @@ import java.io.RandomAccessFile;
 import org.agrona.CloseHelper;
 
 /**
- * Reads the calling thread's scheduler statistics without allocating. Linux reports the time on a
- * core, the time in the run queue and the number of time slices (see {@code
+ * Reads a thread's scheduler statistics without allocating. Linux reports the time on a core, the
+ * time in the run queue and the number of time slices (see {@code
  * Documentation/scheduler/sched-stats.rst}). One thread uses an instance.
  */
-class SchedulerStats implements AutoCloseable {
+public class SchedulerStats implements AutoCloseable {
   private final String path;
   private final byte[] text = new byte[128];
   private RandomAccessFile file;
@@ -22,12 +22,12 @@ class SchedulerStats implements AutoCloseable {
     this("/proc/thread-self/schedstat");
   }
 
-  SchedulerStats(final String path) {
+  public SchedulerStats(final String path) {
     this.path = path;
   }
 
   /** Updates the values. Returns false if the system does not report them. */
-  boolean read() {
+  public boolean read() {
     if (isUnavailable) {
       return false;
     }
@@ -52,7 +52,7 @@ class SchedulerStats implements AutoCloseable {
   }
 
   /** Returns the total time for which the thread was runnable while another had its core. */
-  long waitedNs() {
+  public long waitedNs() {
     return waitedNs;
   }
 

@@ -5,8 +5,9 @@ package io.synod.server.internal.observe.health;
  *
  * @param failure the failure that has stopped the node, or null.
  * @param stalledNs for how long the thread has not run its duty cycle.
+ * @param stallCause what holds the thread up, if it has stalled.
  */
-public record HostState(Phase phase, Throwable failure, long stalledNs) {
+public record HostState(Phase phase, Throwable failure, long stalledNs, String stallCause) {
   /** Returns true if a thread has stalled for so long that what it has published is out of date. */
   public static boolean isStale(final long stalledNs) {
     return stalledNs >= Readiness.MAX_STALL_NS;

@@ -43,7 +43,7 @@ public final class Liveness {
           : describeFailure(failure);
     }
     return host.phase() == HostState.Phase.RUNNING && host.stalledNs() >= STUCK_NS
-        ? describeStall(host.stalledNs())
+        ? describeStall(host)
         : "";
   }
 
@@ -52,9 +52,11 @@ public final class Liveness {
     return "has failed and no longer votes (" + failure.getClass().getSimpleName() + ")";
   }
 
-  static String describeStall(final long stalledNs) {
+  static String describeStall(final HostState host) {
     return STALL
-        + TimeUnit.NANOSECONDS.toSeconds(stalledNs)
-        + " s: take a thread dump to see where it is blocked";
+        + TimeUnit.NANOSECONDS.toSeconds(host.stalledNs())
+        + " s because of "
+        + host.stallCause()
+        + ": take a thread dump to see where it is blocked";
   }
 }

@@ -16,6 +16,9 @@ import java.util.function.ToLongFunction;
  * name. Any thread may call this class.
  */
 public final class NodeWarnings {
+  /** The memory budget allows 80%. */
+  private static final int FULL_HEAP_PERCENT = 85;
+
   private final HealthSettings settings;
   private final NodeHealth health;
   private final MembershipWatch membership;
@@ -102,6 +105,10 @@ public final class NodeWarnings {
     if (sessions > settings.sessionLimit()) {
       warnings.add(exceedsSetting("session.limit", sessions));
     }
+    warnings.add(
+        describeHeap(
+            metrics.applyAsLong(Metric.HEAP_RETAINED_BYTES),
+            metrics.applyAsLong(Metric.HEAP_MAX_BYTES)));
     warnings.add(health.readiness().storageFault());
     final String outOfSpaceReason = health.outOfSpaceReason();
     if (!outOfSpaceReason.isEmpty()) {
@@ -135,6 +142,13 @@ public final class NodeWarnings {
               latest.member(id).address(),
               id));
     }
+  }
+
+  static String describeHeap(final long retainedBytes, final long maxBytes) {
+    final long percent = 100 * retainedBytes / Math.max(1, maxBytes);
+    return percent < FULL_HEAP_PERCENT
+        ? ""
+        : "uses " + percent + "% of its heap even after a collection: raise -Xmx on every node";
   }
 
   private static String exceedsSetting(final String name, final long value) {

@@ -148,7 +148,7 @@ public final class Readiness {
       return host.phase().text;
     }
     if (HostState.isStale(host.stalledNs())) {
-      return Liveness.describeStall(host.stalledNs());
+      return Liveness.describeStall(host);
     }
     final State now = state;
     final String fault = storageFault;

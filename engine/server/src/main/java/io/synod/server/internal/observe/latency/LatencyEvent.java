@@ -1,6 +1,8 @@
 package io.synod.server.internal.observe.latency;
 
+import io.synod.server.internal.replica.rsm.Callback;
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * An event that may have delayed commits, such as a garbage collection or an election.
@@ -10,34 +12,50 @@ import java.util.Arrays;
  * @param durationUs the duration in microseconds, or 0 if it is instantaneous or below the clock's
  *     resolution.
  * @param detail a number whose meaning depends on the kind.
+ * @param description the detail as text, or an empty string if this kind has none.
  */
-public record LatencyEvent(long number, Kind kind, long startUs, long durationUs, long detail) {
+public record LatencyEvent(
+    long number, Kind kind, long startUs, long durationUs, long detail, String description) {
   /** The type of an event. */
   public enum Kind {
-    /** A sleeping thread woke late, because the host was busy or paused. */
-    PAUSE("machine pause", ""),
+    /** The node's thread had no core, or the whole process was stopped. */
+    HOST("machine pause", "", "its host"),
     /** A stop-the-world pause of the garbage collector. */
-    GC("garbage collection", ""),
-    /** An unusually long time between the starts of two duty cycles, for any reason. */
-    GAP("duty cycle gap", ""),
+    GC("garbage collection", "", "a garbage collection"),
+    /** The node's thread waited for a concurrent collector to free memory. */
+    ALLOCATION("allocation stall", "", "an allocation stall (the heap is full)"),
+    /**
+     * The node's thread ran application code. The detail is the ordinal of the {@link Callback}.
+     */
+    CALLBACK("slow callback", "", "a callback"),
+    /** The node's thread was blocked in the kernel, as in a page fault or a write. */
+    DISK("disk wait", "", "a wait for the disk"),
+    /** An fsync of the journal was slow at {@code durability=durable}. */
+    FSYNC("slow fsync", "", "an fsync of its journal"),
+    /** The node's thread ran the engine, or the code of an application that lends it the thread. */
+    ENGINE("engine work", "", "work outside the callbacks"),
+    /** A pause of the node's thread that began and ended between two samples. */
+    UNSAMPLED("brief pause", "", "work that no sample has seen"),
     /** The time without a leader. The detail is the new leader's id. */
-    ELECTION("election", "node %d leads"),
+    ELECTION("election", "node %d leads", ""),
     /**
      * The journal started a new segment. The detail is the number of segments that it has started.
      */
-    ROLL("segment roll", "journal segment %d"),
+    ROLL("segment roll", "journal segment %d", ""),
     /**
      * The state machine was saving or loading a snapshot, so nothing was applied. The detail is the
      * last applied instance.
      */
-    SNAPSHOT("snapshot", "at instance %d");
+    SNAPSHOT("snapshot", "at instance %d", "a snapshot");
 
     private final String label;
     private final String detail;
+    private final String cause;
 
-    Kind(final String label, final String detail) {
+    Kind(final String label, final String detail, final String cause) {
       this.label = label;
       this.detail = detail;
+      this.cause = cause;
     }
 
     /**
@@ -56,10 +74,20 @@ public record LatencyEvent(long number, Kind kind, long startUs, long durationUs
     public String label() {
       return label;
     }
-  }
 
-  /** Returns the detail as text, or an empty string if this kind has none. */
-  public String describe() {
-    return String.format(java.util.Locale.ROOT, kind.detail, detail);
+    boolean isPause() {
+      return !cause.isEmpty();
+    }
+
+    /** Names the cause of a pause, in words that follow "paused by". */
+    String cause(final long value, final String principal) {
+      return this == CALLBACK ? describe(value, principal) : cause;
+    }
+
+    String describe(final long value, final String principal) {
+      return this == CALLBACK
+          ? Callback.values()[(int) value].describe(principal)
+          : String.format(Locale.ROOT, detail, value);
+    }
   }
 }

@@ -1,23 +1,23 @@
 package io.synod.server.internal.observe.latency;
 
 import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.NodeEvent;
+import io.synod.server.internal.observe.metrics.Metrics;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * A ring of a node's most recent latency events. Any thread may read it, or record an event without
- * blocking or allocating.
+ * blocking or allocating. All events of one kind must come from one thread.
  */
 public final class LatencyEventRing {
   /** The number of events that are retained. */
   public static final int CAPACITY = 1 << 12;
-
-  /** Pauses of the host or the JVM from this length on also appear in the node's log. */
-  private static final long LOGGED_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final int SLOT = 5;
   private static final int KIND = 1;
@@ -28,14 +28,23 @@ public final class LatencyEventRing {
   private static final LatencyJfrEvent PROBE = new LatencyJfrEvent();
 
   private final int nodeId;
-  private final ErrorLogger logger;
+  private final Map<LatencyEvent.Kind, PauseLog> pauses = new EnumMap<>(LatencyEvent.Kind.class);
+  private final AtomicReferenceArray<String> principals = new AtomicReferenceArray<>(CAPACITY);
   private final AtomicLongArray slots = new AtomicLongArray(CAPACITY * SLOT);
   private final AtomicLong last = new AtomicLong();
 
   /** Creates an empty log that also reports long pauses to the node's log. */
   public LatencyEventRing(final int nodeId, final ErrorLogger logger) {
     this.nodeId = nodeId;
-    this.logger = logger;
+    for (final LatencyEvent.Kind kind : KINDS) {
+      if (kind.isPause()) {
+        pauses.put(kind, new PauseLog(kind, logger));
+      }
+    }
+  }
+
+  public void registerMetrics(final Metrics metrics) {
+    pauses.values().forEach(log -> log.registerMetrics(metrics));
   }
 
   /**
@@ -46,6 +55,15 @@ public final class LatencyEventRing {
    */
   public void add(
       final LatencyEvent.Kind kind, final long startNs, final long durationNs, final long detail) {
+    add(kind, startNs, durationNs, detail, "");
+  }
+
+  void add(
+      final LatencyEvent.Kind kind,
+      final long startNs,
+      final long durationNs,
+      final long detail,
+      final String principal) {
     final long number = last.incrementAndGet();
     final int at = at(number);
     slots.set(at, 0);
@@ -53,14 +71,10 @@ public final class LatencyEventRing {
     slots.set(at + START, startNs);
     slots.set(at + DURATION, durationNs);
     slots.set(at + DETAIL, detail);
+    principals.set(at / SLOT, principal);
     slots.set(at, number);
-    final boolean isGc = kind == LatencyEvent.Kind.GC;
-    if (durationNs >= LOGGED_PAUSE_NS && (isGc || kind == LatencyEvent.Kind.PAUSE)) {
-      logger.onInfo(
-          NodeEvent.Kind.PAUSE,
-          "was paused for {} ms by {}",
-          TimeUnit.NANOSECONDS.toMillis(durationNs),
-          isGc ? "a garbage collection" : "its host or JVM");
+    if (kind.isPause()) {
+      pauses.get(kind).onPause(startNs, durationNs, detail, principal);
     }
     if (PROBE.isEnabled()) {
       final LatencyJfrEvent event = new LatencyJfrEvent();
@@ -68,6 +82,7 @@ public final class LatencyEventRing {
       event.kind = kind.label();
       event.length = durationNs;
       event.detail = detail;
+      event.description = kind.describe(detail, principal);
       event.commit();
     }
   }
@@ -87,15 +102,15 @@ public final class LatencyEventRing {
     for (long i = Math.max(number, end - CAPACITY) + 1; i <= end; i++) {
       final int at = at(i);
       final long before = slots.get(at);
-      final LatencyEvent event =
-          new LatencyEvent(
-              i,
-              KINDS[(int) slots.get(at + KIND)],
-              TimeUnit.NANOSECONDS.toMicros(epochNs + slots.get(at + START)),
-              TimeUnit.NANOSECONDS.toMicros(slots.get(at + DURATION)),
-              slots.get(at + DETAIL));
+      final LatencyEvent.Kind kind = KINDS[(int) slots.get(at + KIND)];
+      final long startUs = TimeUnit.NANOSECONDS.toMicros(epochNs + slots.get(at + START));
+      final long durationUs = TimeUnit.NANOSECONDS.toMicros(slots.get(at + DURATION));
+      final long detail = slots.get(at + DETAIL);
+      final String principal = principals.get(at / SLOT);
       if (before == i && slots.get(at) == i) {
-        latencyEvents.add(event);
+        latencyEvents.add(
+            new LatencyEvent(
+                i, kind, startUs, durationUs, detail, kind.describe(detail, principal)));
       } else if (before < i) {
         // This event is still being written. A later call returns it and its successors.
         break;

@@ -12,7 +12,7 @@ import jdk.jfr.Timespan;
 @Name("io.synod.LatencyEvent")
 @Label("Latency event")
 @Description(
-    "An event that may have delayed commits, such as a duty cycle gap, an election or a segment"
+    "An event that may have delayed commits, such as a slow callback, an election or a segment"
         + " roll")
 @Category("Synod")
 @StackTrace(false)
@@ -29,4 +29,7 @@ final class LatencyJfrEvent extends Event {
 
   @Label("Detail")
   long detail;
+
+  @Label("Description")
+  String description;
 }

@@ -109,6 +109,15 @@ public enum Metric {
   DUTY_CYCLE_ALLOCATED_BYTES(
       COUNTER, "Heap allocated by the node's thread, which includes the state machine."),
 
+  // Pauses and heap
+  PAUSE_NANOSECONDS(COUNTER, "Total length of the node's pauses.", "cause", Metric.PAUSE_CAUSES),
+  PAUSE_MAX_NANOSECONDS(
+      GAUGE, "Longest pause since the node started.", "cause", Metric.PAUSE_CAUSES),
+  LONG_PAUSES(COUNTER, "Pauses of 50 ms or more.", "cause", Metric.PAUSE_CAUSES),
+  HEAP_USED_BYTES(GAUGE, "Used heap of the JVM, including garbage."),
+  HEAP_RETAINED_BYTES(GAUGE, "Heap that was still in use after the last collection, or 0."),
+  HEAP_MAX_BYTES(GAUGE, "Limit of the JVM's heap."),
+
   // Network
   PEER_SENT_BYTES(
       COUNTER, "Size of the messages sent to other nodes, without Aeron and UDP headers."),
@@ -216,6 +225,7 @@ public enum Metric {
   JOURNAL_HAS_CAPACITY(
       GAUGE, "1 if the journal has room for more votes. If 0, the log gives the cause."),
   JOURNAL_COMPACTED_INSTANCE(GAUGE, "All instances up to this one were removed from the journal."),
+  JOURNAL_IS_HELD_BACK(GAUGE, "1 if compaction waits until some node has loaded a newer snapshot."),
   JOURNAL_WRITTEN_BYTES(COUNTER, "Size of the records appended to the journal."),
   JOURNAL_SIZE_BYTES(GAUGE, "Upper bound of the disk space that the journal's segments occupy."),
   JOURNAL_SEGMENTS(GAUGE, "Segments of the journal."),
@@ -262,6 +272,9 @@ public enum Metric {
     /** The value can increase and decrease. */
     GAUGE
   }
+
+  private static final String PAUSE_CAUSES =
+      "host gc allocation callback disk fsync engine unsampled snapshot";
 
   private final Kind kind;
   private final String help;

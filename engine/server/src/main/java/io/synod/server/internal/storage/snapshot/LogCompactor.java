@@ -93,6 +93,11 @@ final class LogCompactor {
     return isOutOfSpace && snapshotsWhileOutOfSpace < kept;
   }
 
+  /** Returns true if more could be deleted, had a node loaded a newer snapshot. */
+  boolean isHeldBack(final long loadedThrough) {
+    return loadedThrough < coveredThrough;
+  }
+
   /** Returns the growth of the journal since the newest snapshot, in bytes. */
   long bytesSinceNewest() {
     return store.maxBytes() - bytesAtNewest;

@@ -313,6 +313,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** Registers the metrics of this component. */
   public void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.JOURNAL_SIZE_BYTES, store::maxBytes);
+    metrics.register(
+        Metric.JOURNAL_IS_HELD_BACK, () -> compactor.isHeldBack(loadCheck.loadedThrough()) ? 1 : 0);
     metrics.register(Metric.SNAPSHOT_LOADED_INSTANCE, loadCheck::loadedThrough);
     metrics.register(Metric.SNAPSHOT_UNLOADABLE, () -> isUnloadable ? 1 : 0);
     metrics.register(Metric.SNAPSHOT_INSTANCE, () -> newest);

@@ -102,7 +102,7 @@ class AutoIdleStrategyTest {
     final SchedulerStats stats =
         new SchedulerStats(file.toString()) {
           @Override
-          boolean read() {
+          public boolean read() {
             try {
               Files.writeString(
                   file, hasStatistics ? nowNs + " " + waitedNs + " " + switches + "\n" : "0 0 0\n");

@@ -19,7 +19,9 @@ class LivenessTest {
         "has failed and no longer votes (OutOfMemoryError)",
         reason(new OutOfMemoryError("application data"), 0));
 
-    assertEquals("", Liveness.notLiveReason(new HostState(HostState.Phase.STOPPING, null, STUCK)));
+    assertEquals(
+        "",
+        Liveness.notLiveReason(new HostState(HostState.Phase.STOPPING, null, STUCK, "a query")));
 
     // The thread of a failed node has ended, so it also looks stuck.
     assertEquals("", reason(new JournalException("I/O error"), STUCK));
@@ -28,6 +30,7 @@ class LivenessTest {
   }
 
   private static String reason(final Throwable failure, final long stalledNs) {
-    return Liveness.notLiveReason(new HostState(HostState.Phase.RUNNING, failure, stalledNs));
+    return Liveness.notLiveReason(
+        new HostState(HostState.Phase.RUNNING, failure, stalledNs, "a query"));
   }
 }

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the readiness of node 1 of three servers on a simulated clock. */
 class ReadinessTest implements Readiness.Probe {
-  private static final HostState RUNNING = new HostState(HostState.Phase.RUNNING, null, 0);
+  private static final HostState RUNNING =
+      new HostState(HostState.Phase.RUNNING, null, 0, "a query");
   private static final int STEP_MS = 10;
 
   private final NodeLogger logger = new NodeLogger();
@@ -66,14 +67,17 @@ class ReadinessTest implements Readiness.Probe {
     assertEquals("", run(100, 0, 0));
 
     assertEquals(
-        "is stopping", readiness.notReadyReason(new HostState(HostState.Phase.STOPPING, null, 0)));
+        "is stopping",
+        readiness.notReadyReason(new HostState(HostState.Phase.STOPPING, null, 0, "a query")));
     assertEquals(
-        Liveness.describeStall(Readiness.MAX_STALL_NS),
+        Liveness.describeStall(
+            new HostState(HostState.Phase.RUNNING, null, Readiness.MAX_STALL_NS, "a query")),
         readiness.notReadyReason(
-            new HostState(HostState.Phase.RUNNING, null, Readiness.MAX_STALL_NS)));
+            new HostState(HostState.Phase.RUNNING, null, Readiness.MAX_STALL_NS, "a query")));
     assertEquals(
         "has failed and no longer votes (Error)",
-        readiness.notReadyReason(new HostState(HostState.Phase.STOPPING, new Error(), 0)));
+        readiness.notReadyReason(
+            new HostState(HostState.Phase.STOPPING, new Error(), 0, "a query")));
   }
 
   @Test

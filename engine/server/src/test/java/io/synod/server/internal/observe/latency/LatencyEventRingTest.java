@@ -7,7 +7,6 @@ import io.synod.server.internal.node.runtime.NodeLogger;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 class LatencyEventRingTest {
   private final LatencyEventRing log = new LatencyEventRing(1, NodeLogger.silent());
@@ -20,7 +19,7 @@ class LatencyEventRingTest {
     final LatencyEvent first = log.after(0).get(0);
     assertEquals(LatencyEvent.Kind.ELECTION, first.kind());
     assertEquals(7, first.durationUs());
-    assertEquals("node 3 leads", first.describe());
+    assertEquals("node 3 leads", first.description());
     assertTrue(Math.abs(first.startUs() - aboutUs) < 2_000_000, first::toString);
     assertEquals(List.of(), log.after(first.number()));
     log.add(LatencyEvent.Kind.ROLL, startNs, 0, 2);
@@ -30,25 +29,10 @@ class LatencyEventRingTest {
   @Test
   void shouldKeepTheLastWhenThereAreTooMany() {
     for (int i = 1; i <= LatencyEventRing.CAPACITY + 10; i++) {
-      log.add(LatencyEvent.Kind.GAP, 0, 0, i);
+      log.add(LatencyEvent.Kind.ENGINE, 0, 0, i);
     }
     final List<LatencyEvent> kept = log.after(3);
     assertEquals(LatencyEventRing.CAPACITY, kept.size());
     assertEquals(11, kept.get(0).detail());
-  }
-
-  @Test
-  @Timeout(60)
-  void shouldSeeThePauseWhenTheJvmCollects() throws InterruptedException {
-    final StageHistograms histograms = new StageHistograms();
-    final HiccupMeter meter = new HiccupMeter(1, HiccupMeter.SLEEP_NS, histograms, log, () -> {});
-    try (meter) {
-      // Repeat until the meter has started and the JVM has reported a collection.
-      while (histograms.encode().isEmpty()
-          || log.after(0).stream().noneMatch(i -> i.kind() == LatencyEvent.Kind.GC)) {
-        System.gc();
-        TimeUnit.MILLISECONDS.sleep(10);
-      }
-    }
   }
 }

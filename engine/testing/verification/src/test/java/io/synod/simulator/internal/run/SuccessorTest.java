@@ -183,7 +183,7 @@ class SuccessorTest {
     return group(victim)
         .health()
         .readiness()
-        .notReadyReason(new HostState(HostState.Phase.RUNNING, null, 0));
+        .notReadyReason(new HostState(HostState.Phase.RUNNING, null, 0, "a query"));
   }
 
   private ReplicaGroup group(final int id) {
