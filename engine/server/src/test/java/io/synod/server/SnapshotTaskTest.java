@@ -3,6 +3,7 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.ReadConsistency;
 import io.synod.api.SnapshotOutput;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
@@ -65,6 +66,33 @@ class SnapshotTaskTest {
       assertSameState(cluster, 6 - other - saving, saving);
       assertEquals(
           1, SnapshotDirectory.list(directory.resolve("node-" + saving + "/snapshots")).size());
+    }
+  }
+
+  @Test
+  void shouldAnswerAReaderOnAnotherNodeWhileItsNodeSaves() {
+    try (TestCluster cluster = cluster("server", "server", "server")) {
+      run(cluster, connect(cluster), 10);
+      final int saving = cluster.leader() % 3 + 1;
+      final SynodClient reader =
+          cluster.connect(
+              cluster
+                  .clientContext(saving)
+                  .readOnly(true)
+                  .queryTimeoutMs(60_000)
+                  .queryListener((number, instance, buffer, offset, length) -> replies++));
+      cluster.await("the reader", reader::isConnected);
+      cluster.machine(saving).whenSaving(output -> block());
+      final CompletableFuture<Long> taken = cluster.node(saving).takeSnapshot();
+      cluster.await("the save to begin", () -> entered.getCount() == 0);
+
+      cluster.await(
+          "an accepted query",
+          () -> reader.offerQuery(command, 0, 0, ReadConsistency.LINEARIZABLE) > 0);
+      cluster.await("its result", () -> replies == 11);
+
+      released.countDown();
+      cluster.await("the snapshot", taken::isDone);
     }
   }
 

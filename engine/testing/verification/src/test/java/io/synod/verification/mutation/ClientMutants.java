@@ -10,6 +10,8 @@ import java.util.List;
 final class ClientMutants {
   private static final String ADMISSION = "server.internal.clients.frontend.SessionAdmissionTest";
   private static final String HOSTILE = "server.internal.clients.frontend.HostileConnectionTest";
+  private static final String FAILING = "server.internal.clients.frontend.FailingCommandsTest";
+  private static final String READERS = "server.internal.clients.frontend.ReaderDiversionTest";
 
   static final List<Mutant> ALL =
       List.of(
@@ -31,6 +33,15 @@ final class ClientMutants {
                   "if (connection.request.epoch() < session.epoch()) {",
                   "if (false) {")
               .failsTest(ADMISSION, "shouldFenceEveryConnectionWithALowerEpoch"),
+          mutant("failures cost nothing", "a client waits after a failed command")
+              .edit("ReplyBatcher", "connection.onCommandFailed(clock.nanoTime());", "")
+              .failsTest(FAILING, "shouldServeAnotherClientAtFullSpeedDuringAFlood"),
+          mutant("reader admitted during a snapshot", "a busy node sends readers away")
+              .edit("SessionAdmission", "diversion.mustDivert(connection)", "false")
+              .failsTest(READERS, "shouldSendOnlyReadersAwayAndOnlyDuringALongSnapshot"),
+          mutant("returning reader sent away", "a reader without another node may wait")
+              .edit("ReaderDiversion", "clock.nanoTime() - sinceNs < SEARCH_NS", "true")
+              .failsTest(READERS, "shouldLetAReaderWaitThatFindsNoOtherNode"),
           mutant("unread replies ignored", "a client with a backlog is not read")
               .edit(
                   "IngressAdapter",

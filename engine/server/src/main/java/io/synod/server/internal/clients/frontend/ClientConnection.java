@@ -20,12 +20,9 @@ import java.util.concurrent.TimeUnit;
 public final class ClientConnection {
   /**
    * An exception costs every node many times the work of a command. A connection is not read for
-   * this long after each one, so that it cannot starve the others.
+   * this long after each one, so that it cannot starve the others. It gets keep-alives meanwhile.
    */
   private static final long FAILURE_PENALTY_NS = TimeUnit.MICROSECONDS.toNanos(100);
-
-  /** A longer silence would make the client give up the connection. */
-  private static final long MAX_PENALTY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   enum State {
     UNAUTHENTICATED,
@@ -126,8 +123,7 @@ public final class ClientConnection {
   }
 
   void onCommandFailed(final long nowNs) {
-    penaltyEndNs =
-        nowNs + Math.min(MAX_PENALTY_NS, Math.max(0, penaltyEndNs - nowNs) + FAILURE_PENALTY_NS);
+    penaltyEndNs = nowNs + Math.max(0, penaltyEndNs - nowNs) + FAILURE_PENALTY_NS;
   }
 
   boolean isPenalised(final long nowNs) {

@@ -5,6 +5,7 @@ import io.synod.codec.client.RejectCode;
 import io.synod.net.protocol.ByteStream;
 import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
 import io.synod.server.internal.observe.latency.CommitTracer;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.CommandProposer;
@@ -12,6 +13,7 @@ import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.replica.rsm.SessionExpiry;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.concurrent.CachedNanoClock;
@@ -39,6 +41,7 @@ public final class ClientFrontend implements AutoCloseable {
   private final ConnectionLimiter limiter;
   private final ReplyBatcher batcher;
   private final PushPublisher pushes;
+  private final ReaderDiversion diversion;
   private CommandApplier applier;
   private SessionAdmission admission;
   private SessionExpiry expiry;
@@ -46,6 +49,7 @@ public final class ClientFrontend implements AutoCloseable {
   private long ballot;
   private boolean hasLeader;
   private boolean isRemoved;
+  private boolean hasOtherLearner;
   private long lastSweepNs;
 
   /** Creates a frontend without clients. {@link #start} must be called before it is used. */
@@ -61,6 +65,8 @@ public final class ClientFrontend implements AutoCloseable {
     limiter = new ConnectionLimiter(settings, connections, control, counts, warnings);
     batcher = new ReplyBatcher(settings, connections, limiter, clock, tracer, counts);
     pushes = new PushPublisher(settings, connections, batcher, clock, counts);
+    diversion = new ReaderDiversion(settings, connections, control, clock);
+    hasOtherLearner = hasOtherLearner(settings.members());
   }
 
   /**
@@ -76,7 +82,8 @@ public final class ClientFrontend implements AutoCloseable {
       final QueryApplier queries,
       final EpochNanoClock clusterClock) {
     this.applier = applier;
-    admission = new SessionAdmission(settings, connections, control, batcher, applier, proposer);
+    admission =
+        new SessionAdmission(settings, connections, control, batcher, diversion, applier, proposer);
     applier.sessionListener(admission);
     pushes.start(applier.sessions());
     final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
@@ -184,12 +191,22 @@ public final class ClientFrontend implements AutoCloseable {
   public void reconfigure(final Configuration latest) {
     if (control.onConfiguration(latest)) {
       isRemoved = latest.hasRemoved(settings.nodeId());
+      hasOtherLearner = hasOtherLearner(latest.members());
     }
   }
 
   /** Sets whether this node has joined and is still catching up. It then admits no reader. */
   public void isCatchingUp(final boolean value) {
     admission.isCatchingUp(value);
+  }
+
+  /**
+   * Reports whether queries must wait for a snapshot. Call this regularly.
+   *
+   * @param isUnloadable true if they would wait until the node is restarted.
+   */
+  public void onSnapshotStatus(final boolean isInProgress, final boolean isUnloadable) {
+    diversion.update(isInProgress && hasOtherLearner, isUnloadable);
   }
 
   /** Writes pending messages and checks timeouts. Returns the work count. */
@@ -266,6 +283,10 @@ public final class ClientFrontend implements AutoCloseable {
     while (!connections.all().isEmpty()) {
       connections.close(connections.all().get(0));
     }
+  }
+
+  private boolean hasOtherLearner(final List<Member> members) {
+    return members.stream().anyMatch(each -> each.isLearner() && each.id() != settings.nodeId());
   }
 
   /** This node names itself only while it admits clients. */

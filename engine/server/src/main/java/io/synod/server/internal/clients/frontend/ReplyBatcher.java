@@ -87,7 +87,10 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
       final long sessionId, final long sequence, final long instance, final String exception) {
     final ClientConnection connection = connections.findAdmitted(sessionId);
     if (connection != null) {
-      connection.onCommandFailed(clock.nanoTime());
+      // A resent outcome has cost no exception.
+      if (!exception.isEmpty()) {
+        connection.onCommandFailed(clock.nanoTime());
+      }
       final DirectBuffer name =
           new UnsafeBuffer(
               ControlPublisher.sanitise(exception).getBytes(StandardCharsets.US_ASCII));

@@ -29,6 +29,7 @@ final class SessionAdmission implements SessionListener {
   private final ConnectionTable connections;
   private final ControlPublisher control;
   private final ReplyBatcher batcher;
+  private final ReaderDiversion diversion;
   private final CommandApplier applier;
   private final SessionTable sessions;
   private final CommandProposer proposer;
@@ -47,12 +48,14 @@ final class SessionAdmission implements SessionListener {
       final ConnectionTable connections,
       final ControlPublisher control,
       final ReplyBatcher batcher,
+      final ReaderDiversion diversion,
       final CommandApplier applier,
       final CommandProposer proposer) {
     this.settings = settings;
     this.connections = connections;
     this.control = control;
     this.batcher = batcher;
+    this.diversion = diversion;
     this.applier = applier;
     sessions = applier.sessions();
     this.proposer = proposer;
@@ -190,6 +193,8 @@ final class SessionAdmission implements SessionListener {
           "the node is a witness and has no state to read; connect to a server or an observer");
     } else if (isCatchingUp) {
       control.reject(connection, RejectCode.UNAVAILABLE, "the node has joined and is catching up");
+    } else if (diversion.mustDivert(connection)) {
+      diversion.divert(connection);
     } else if (readers >= settings.maxConnections() / 2) {
       control.reject(
           connection,

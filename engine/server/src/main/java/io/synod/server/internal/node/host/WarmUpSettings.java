@@ -69,7 +69,9 @@ final class WarmUpSettings {
     return context
         .maxCommandLength(model.maxCommandLength())
         .keepAliveIntervalMs(ELECTION_TIMEOUT_MS / 2)
-        .leaderTimeoutMs(2 * ELECTION_TIMEOUT_MS);
+        .leaderTimeoutMs(2 * ELECTION_TIMEOUT_MS)
+        // The warm-up has its own time limit.
+        .queryTimeoutMs(Long.MAX_VALUE);
   }
 
   /**

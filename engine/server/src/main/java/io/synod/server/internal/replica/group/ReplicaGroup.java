@@ -260,6 +260,7 @@ public final class ReplicaGroup implements AutoCloseable {
     peerSelection.doSlowWork(nowNs);
     membership.doSlowWork(nowNs);
     frontend.isCatchingUp(membership.isCatchingUp());
+    frontend.onSnapshotStatus(snapshots.isSnapshotInProgress(), snapshots.isUnloadable());
     store.doSlowWork(nowNs);
   }
 

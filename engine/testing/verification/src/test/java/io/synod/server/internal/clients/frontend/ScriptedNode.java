@@ -55,6 +55,10 @@ final class ScriptedNode implements ReplicaListener {
 
   /** Starts the node as the leader. */
   ScriptedNode(final UnaryOperator<NodeConfig.Builder> settings) {
+    this(new EchoMachine(), settings);
+  }
+
+  ScriptedNode(final StateMachine machine, final UnaryOperator<NodeConfig.Builder> settings) {
     final NodeConfig config =
         settings
             .apply(
@@ -78,7 +82,7 @@ final class ScriptedNode implements ReplicaListener {
                   }
                   return true;
                 });
-    final StateMachine machine = new EchoMachine();
+
     replica =
         new Replica(
             config.replicaSettings(),
@@ -211,6 +215,8 @@ final class ScriptedNode implements ReplicaListener {
     final ClientConnection connection;
     ConnectResponse admission;
     String rejection;
+    String payload;
+    int keepAlives;
 
     Client(final String certifiedName) {
       connection = frontend.accept(stream.other(), certifiedName, "host");
@@ -291,7 +297,13 @@ final class ScriptedNode implements ReplicaListener {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
+      payload = buffer.getStringWithoutLengthAscii(offset, length);
       responses.add(kind + " " + number);
+    }
+
+    @Override
+    public void onAlive(final long pushedThrough) {
+      keepAlives++;
     }
   }
 }

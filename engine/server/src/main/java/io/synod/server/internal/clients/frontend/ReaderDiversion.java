@@ -1,0 +1,78 @@
+package io.synod.server.internal.clients.frontend;
+
+import io.synod.codec.client.RejectCode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Sends read-only clients to other nodes while a snapshot occupies the state machine, because their
+ * queries would wait for a time that grows with the state. A client that keeps coming back has
+ * found no other node, so it is admitted and waits.
+ */
+final class ReaderDiversion {
+  /** A shorter wait costs less than a new connection. */
+  private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The time in which a client finds another node, if it can reach one. */
+  private static final long SEARCH_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /** When each client was first sent away during the current snapshot. */
+  private final Map<ClientConnection.ClientId, Long> divertedNs = new HashMap<>();
+
+  private final ConnectionTable connections;
+  private final ControlPublisher control;
+  private final NanoClock clock;
+  private final int maxClients;
+  private boolean isBusy;
+  private boolean isDiverting;
+  private boolean isUnloadable;
+  private long busySinceNs;
+
+  ReaderDiversion(
+      final FrontendSettings settings,
+      final ConnectionTable connections,
+      final ControlPublisher control,
+      final NanoClock clock) {
+    this.connections = connections;
+    this.control = control;
+    this.clock = clock;
+    maxClients = settings.maxConnections();
+  }
+
+  void update(final boolean busy, final boolean unloadable) {
+    busySinceNs = isBusy ? busySinceNs : clock.nanoTime();
+    isBusy = busy;
+    final boolean diverting = unloadable || (busy && clock.nanoTime() - busySinceNs >= GRACE_NS);
+    if (diverting == isDiverting && unloadable == isUnloadable) {
+      return;
+    }
+    isDiverting = diverting;
+    isUnloadable = unloadable;
+    divertedNs.clear();
+    for (final ClientConnection connection : connections.all()) {
+      if (connection.state == ClientConnection.State.READ_ONLY && mustDivert(connection)) {
+        divert(connection);
+      }
+    }
+  }
+
+  boolean mustDivert(final ClientConnection connection) {
+    final Long sinceNs = divertedNs.get(connection.request.client());
+    return isDiverting
+        && (isUnloadable || sinceNs == null || clock.nanoTime() - sinceNs < SEARCH_NS);
+  }
+
+  void divert(final ClientConnection connection) {
+    if (divertedNs.size() < maxClients) {
+      divertedNs.putIfAbsent(connection.request.client(), clock.nanoTime());
+    }
+    control.reject(
+        connection,
+        RejectCode.UNAVAILABLE,
+        isUnloadable
+            ? "it has no state, because it could not load its own snapshot; see its log"
+            : "it is saving or loading a snapshot");
+  }
+}
