@@ -50,7 +50,8 @@ enum synod_code {
     SYNOD_E_REJECTED = -10, /**< The request was rejected, and has had no effect. */
     SYNOD_E_EVICTED = -11,  /**< The command was applied, but its reply is no longer cached. */
     SYNOD_E_REPLY_TOO_LONG = -12, /**< The command was applied, but its reply is too long. */
-    SYNOD_E_TIMEOUT = -13         /**< The query has no result. It is safe to send it again. */
+    SYNOD_E_TIMEOUT = -13,        /**< The query has no result, and has had no effect. */
+    SYNOD_E_FAILED = -14 /**< The state machine threw, so the command may be applied in part. */
 };
 
 /** Returns a constant text that describes a code and its remedy. */
@@ -116,6 +117,8 @@ typedef struct synod_options {
     uint32_t buffer_length;
     /** A connection is replaced if its node is silent for this long. The default is 400. */
     uint32_t leader_timeout_ms;
+    /** The timeout of a query that is given none. The default is 10,000. */
+    uint32_t query_timeout_ms;
     /** The handle stops if no node admits it in this time. Default 10,000; negative for never. */
     int32_t connect_timeout_ms;
     /** The client has no session, and sends only queries, to any node. */
@@ -215,7 +218,10 @@ SYNOD_API int synod_client_claim(synod_client_t *client, size_t capacity, void *
 SYNOD_API int synod_client_commit(synod_client_t *client, size_t length, uint64_t tag,
                                   uint32_t timeout_ms);
 
-/** Like synod_client_command, for a query. After the timeout, it fails with SYNOD_E_TIMEOUT. */
+/**
+ * Like synod_client_command, for a query. A timeout of 0 selects query_timeout_ms. The query fails
+ * with SYNOD_E_TIMEOUT after that time, or if it is not resent because it may make nodes hang.
+ */
 SYNOD_API int synod_client_query(synod_client_t *client, synod_consistency_t consistency,
                                  const void *data, size_t length, uint64_t tag,
                                  uint32_t timeout_ms);

@@ -129,7 +129,8 @@ inline uint32_t to_timeout(milliseconds time)
 } // namespace detail
 
 /// A client, whose destructor ends the session. A request returns false if the window is full, and
-/// throws synod::error for any other failure. A timeout of zero means none.
+/// throws synod::error for any other failure. A timeout of zero means none for a command, and
+/// query_timeout_ms for a query.
 class client
 {
 public:

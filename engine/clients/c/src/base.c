@@ -35,6 +35,8 @@ const char *synod_strerror(int code)
         return "the command was applied, but its reply exceeds max.reply.length; query its outcome";
     case SYNOD_E_TIMEOUT:
         return "the query has no result; it is safe to send it again";
+    case SYNOD_E_FAILED:
+        return "the state machine threw, so the command may be applied in part; query its outcome";
     default:
         return "unknown error";
     }

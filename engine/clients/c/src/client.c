@@ -13,6 +13,7 @@ static int complete_options(synod_options_t *options, synod_error_t *error)
         options->max_request_length ? options->max_request_length : 64 << 10;
     options->buffer_length = options->buffer_length ? options->buffer_length : 4 << 20;
     options->leader_timeout_ms = options->leader_timeout_ms ? options->leader_timeout_ms : 400;
+    options->query_timeout_ms = options->query_timeout_ms ? options->query_timeout_ms : 10000;
     const char *fault = NULL;
     if (options->window > MAX_WINDOW || (options->window & (options->window - 1)) != 0)
         fault = "window must be a power of two, and at most 1,048,576";
@@ -155,6 +156,7 @@ int synod_client_query(synod_client_t *client, synod_consistency_t consistency, 
         return result;
     if (length > 0)
         memcpy(buffer, data, length);
+    timeout_ms = timeout_ms ? timeout_ms : client->cluster.options.query_timeout_ms;
     struct request *query = synod_queue_commit(&client->queries, length, tag, timeout_ms);
     query->number = client->queries.end - 1;
     query->consistency = consistency;

@@ -37,6 +37,7 @@ struct synod_client {
     size_t claim_capacity;
     bool has_claim;
     uint64_t pending, probes;
+    int64_t alive_ns; /* When the last keep-alive arrived on an admitted link. */
 
     struct token token;
     int64_t epoch;
@@ -83,6 +84,8 @@ bool synod_session_connect(synod_client_t *client, struct link *link);
 void synod_session_keep_alive(struct link *link);
 void synod_session_disconnect(synod_client_t *client);
 
+/* Starts again with the oldest requests, but gives up the queries that may make nodes hang. */
+void synod_requests_on_admitted(synod_client_t *client);
 int synod_requests_send(synod_client_t *client);
 /* Fails the requests whose deadlines have passed, and sends tail-loss probes. */
 int synod_requests_check(synod_client_t *client);

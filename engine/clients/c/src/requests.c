@@ -14,6 +14,10 @@
 /* Requests leave this much of the output buffer to the other messages. */
 #define RESERVED_ROOM 256
 
+/* A query may be why a node was lost. A node that hangs sends keep-alives for 5 s by default. */
+#define MAX_QUERY_ATTEMPTS 3
+#define MAX_QUERY_HELD_NS (4 * SECOND)
+
 static bool is_query(const struct request *request)
 {
     return request->consistency != 0;
@@ -56,9 +60,12 @@ static void give_up(synod_client_t *client, struct request *request)
     int status = is_query(request)               ? SYNOD_E_TIMEOUT
                  : may_withdraw(client, request) ? SYNOD_E_NOT_SENT
                                                  : SYNOD_E_UNKNOWN;
-    fail(client, request, status,
-         client->leader ? "the deadline has passed; the cluster is slow, or lacks a majority"
-                        : client->problem.message);
+    const char *cause = client->problem.message;
+    if (request->attempts >= MAX_QUERY_ATTEMPTS)
+        cause = "the query is not resent, because it may make nodes hang; see the nodes' logs";
+    else if (client->leader)
+        cause = "the deadline has passed; the cluster is slow, or lacks a majority";
+    fail(client, request, status, cause);
 }
 
 /* Gives up the requests whose deadlines are not after the limit. Callbacks may append requests. */
@@ -153,6 +160,7 @@ static size_t take_batch(synod_client_t *client, struct queue *queue)
             break;
         if (request->number == 0)
             request->number = client->next_sequence++;
+        request->sent_ns = client->now_ns;
         size += request_size(request->length);
     }
     return size;
@@ -187,6 +195,20 @@ static int send_queue(synod_client_t *client, struct queue *queue)
             skip_unfit(client, queue);
     }
     return work;
+}
+
+void synod_requests_on_admitted(synod_client_t *client)
+{
+    struct queue *queries = &client->queries;
+    for (int64_t position = queries->first; position < queries->unsent; position++) {
+        struct request *query = queue_at(queries, position);
+        bool was_held = client->alive_ns - query->sent_ns >= MAX_QUERY_HELD_NS;
+        query->attempts = was_held ? MAX_QUERY_ATTEMPTS : query->attempts + 1;
+        if (query->attempts >= MAX_QUERY_ATTEMPTS)
+            queries->deadline_ns = query->deadline_ns = client->now_ns;
+    }
+    synod_queue_rewind(queries);
+    synod_queue_rewind(&client->commands);
 }
 
 int synod_requests_send(synod_client_t *client)
@@ -246,7 +268,8 @@ static void on_reply(synod_client_t *client, int64_t sequence, synod_reply_t rep
     struct queue *queue = &client->commands;
     if (queue_is_empty(queue) || sequence == 0 || queue_at(queue, queue->first)->number != sequence)
         return;
-    if (reply.status == SYNOD_E_EVICTED || reply.status == SYNOD_E_REPLY_TOO_LONG) {
+    if (reply.status == SYNOD_E_EVICTED || reply.status == SYNOD_E_REPLY_TOO_LONG ||
+        (reply.status == SYNOD_E_FAILED && reply.length == 0)) {
         reply.data = synod_strerror(reply.status);
         reply.length = strlen(reply.data);
     }
@@ -264,6 +287,8 @@ static int status_of(enum session_replyKind kind)
         return SYNOD_E_EVICTED;
     case session_replyKind_TOO_LONG_REPLY:
         return SYNOD_E_REPLY_TOO_LONG;
+    case session_replyKind_FAILED_COMMAND:
+        return SYNOD_E_FAILED;
     default:
         return SYNOD_OK;
     }

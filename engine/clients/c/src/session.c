@@ -186,8 +186,7 @@ static bool on_connected(synod_client_t *client, struct link *link, const struct
     client->granted_window = session_connected_window(&message);
     client->max_length =
         MIN(options->max_request_length, (uint32_t)session_connected_maxCommandLength(&message));
-    synod_queue_rewind(&client->commands);
-    synod_queue_rewind(&client->queries);
+    synod_requests_on_admitted(client);
     skip_pushes(client, session_connected_pushedThrough(&message));
     return true;
 }
@@ -220,6 +219,7 @@ static bool on_keep_alive_ack(synod_client_t *client, const struct frame *frame)
     if (!DECODE(session_keepAliveAck, &message, frame) ||
         !is_count(session_keepAliveAck_pushedThrough(&message)))
         return false;
+    client->alive_ns = client->now_ns;
     skip_pushes(client, session_keepAliveAck_pushedThrough(&message));
     return true;
 }
@@ -257,6 +257,9 @@ static bool on_rejected(synod_client_t *client, struct link *link, const struct 
     bool was_admitting = link->awaits_admission;
     synod_fail(&link->conn.error, is_denied ? SYNOD_E_REFUSED : E_BROKEN,
                "rejected the client: %.*s", SPAN_ARGS(text));
+    /* A node that can send the client away does not hang, so its queries use up no attempt. */
+    if (link == client->leader)
+        synod_queue_rewind(&client->queries);
     synod_link_fail(client, link, true);
     if (reason == session_rejectCode_FENCED) {
         on_fenced(client, session_rejected_latestEpoch(&message));

@@ -105,6 +105,7 @@ static void print_failure(struct request *request, int status, const char *text,
 {
     const char *kind = status == SYNOD_E_UNKNOWN          ? "unknown"
                        : status == SYNOD_E_REJECTED       ? "rejected"
+                       : status == SYNOD_E_FAILED         ? "threw"
                        : status == SYNOD_E_EVICTED        ? "evicted"
                        : status == SYNOD_E_REPLY_TOO_LONG ? "too-long"
                        : !request->consistency            ? "not-sent"

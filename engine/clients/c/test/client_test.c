@@ -101,6 +101,33 @@ static void allocates_nothing_after_opening(void)
     CHECK(allocations > 0 && fake.allocations == allocations && fake.lookups == 0);
 }
 
+static void times_out_a_query_without_a_connection(void)
+{
+    start((synod_options_t){.query_timeout_ms = 50});
+    CHECK(synod_client_query(client, SYNOD_STALE, "q", 1, 1, 0) == 0);
+    CHECK(synod_client_query(client, SYNOD_STALE, "q", 1, 2, 60) == 0);
+    run(49);
+    CHECK(replies == 0);
+    run(1);
+    CHECK(replies == 1 && last.tag == 1 && last.status == SYNOD_E_TIMEOUT);
+}
+
+static void stays_with_a_slow_node_that_reads_nothing(void)
+{
+    start((synod_options_t){.window = 4096, .max_request_length = 32});
+    struct peer *leader = admit(0);
+    leader->write_limit = 0;
+    static const char query[32];
+    for (int i = 0; i < 4096; i++)
+        CHECK(synod_client_query(client, SYNOD_STALE, query, sizeof query, 1, 100000) == 0);
+    /* In this time, the client's own keep-alives fill the rest of its output buffer. */
+    for (int ms = 0; ms < 60000; ms += 50) {
+        fake_frame(leader, 7002, 18, "8", (int64_t)0);
+        run(50);
+    }
+    CHECK(synod_client_status(client).is_connected && fake.sockets_opened == 1);
+}
+
 static void gives_up_only_if_it_was_never_admitted(void)
 {
     start((synod_options_t){0});
@@ -378,6 +405,8 @@ static void names_the_invalid_option(void)
 int main(void)
 {
     allocates_nothing_after_opening();
+    times_out_a_query_without_a_connection();
+    stays_with_a_slow_node_that_reads_nothing();
     gives_up_only_if_it_was_never_admitted();
     writes_once_and_reads_only_the_leader();
     tells_an_event_loop_what_it_waits_for();

@@ -5,6 +5,7 @@ from ._blocking import Client, Subscriber
 from ._config import Config, Tls
 from ._errors import (
     ClosedError,
+    CommandFailedError,
     ConfigError,
     ConnectError,
     EventsLostError,
@@ -24,6 +25,7 @@ __all__ = [
     "AsyncSubscriber",
     "Client",
     "ClosedError",
+    "CommandFailedError",
     "Config",
     "ConfigError",
     "ConnectError",

@@ -19,11 +19,13 @@ class Pending(asyncio.Future[Reply]):
     applied. The outcome of one that is cancelled later is unknown.
     """
 
-    __slots__ = "sequence", "_payload", "_kind", "_deadline"
+    __slots__ = "sequence", "_payload", "_kind", "_deadline", "_sent_at", "_attempts"
     sequence: int
     _payload: bytes
     _kind: int
     _deadline: float
+    _sent_at: float
+    _attempts: int
 
     def _claim(self) -> bool:
         return not self.done()
@@ -67,6 +69,9 @@ class BaseClient:
         """The number of tail-loss probes so far."""
         return self._session.probes
 
+    def _query_timeout(self, timeout: float | None) -> float:
+        return self._session.config.query_timeout if timeout is None else timeout
+
 
 class AsyncClient(BaseClient):
     """A client for asyncio. Create it in a running loop, and use it only there.
@@ -103,7 +108,8 @@ class AsyncClient(BaseClient):
         """Sends a command, in the order of the calls, and returns the future of its reply.
 
         `timeout` is in seconds, and None means no limit. The future can fail with NotSentError,
-        OutcomeUnknownError, RejectedError, ReplyEvictedError or ReplyTooLongError.
+        OutcomeUnknownError, RejectedError, CommandFailedError, ReplyEvictedError or
+        ReplyTooLongError.
         """
         request = Pending(loop=self._session.loop)
         prepare(request, payload, None, timeout)
@@ -115,11 +121,14 @@ class AsyncClient(BaseClient):
         payload: Payload,
         consistency: Consistency = "linearizable",
         *,
-        timeout: float | None = DEFAULT_TIMEOUT,
+        timeout: float | None = None,
     ) -> Pending:
-        """Sends a query. Its future can fail with QueryTimeoutError or RejectedError."""
+        """Sends a query. Its future can fail with QueryTimeoutError or RejectedError.
+
+        `timeout` is in seconds, and None means the `query_timeout` of the Config.
+        """
         request = Pending(loop=self._session.loop)
-        prepare(request, payload, consistency or "linearizable", timeout)
+        prepare(request, payload, consistency or "linearizable", self._query_timeout(timeout))
         self._session.submit(request)
         return request
 

@@ -38,6 +38,8 @@ class _Request(Future[Reply]):
     _payload: bytes
     _kind: int
     _deadline: float
+    _sent_at: float
+    _attempts: int
     _claimed: bool | None = None
 
     def add_done_callback(self, fn: Callable[[Future[Reply]], object]) -> None:
@@ -137,8 +139,8 @@ class Client(BaseClient):
     def command(self, payload: Payload, *, timeout: float | None = DEFAULT_TIMEOUT) -> Reply:
         """Sends a command and waits for its reply, for `timeout` seconds or without a limit.
 
-        Raises NotSentError, OutcomeUnknownError, RejectedError, ReplyEvictedError or
-        ReplyTooLongError.
+        Raises NotSentError, OutcomeUnknownError, RejectedError, CommandFailedError,
+        ReplyEvictedError or ReplyTooLongError.
         """
         return self._call(payload, None, timeout)
 
@@ -147,10 +149,10 @@ class Client(BaseClient):
         payload: Payload,
         consistency: Consistency = "linearizable",
         *,
-        timeout: float | None = DEFAULT_TIMEOUT,
+        timeout: float | None = None,
     ) -> Reply:
         """Sends a query and waits for its result. Raises QueryTimeoutError or RejectedError."""
-        return self._call(payload, consistency or "linearizable", timeout)
+        return self._call(payload, consistency or "linearizable", self._query_timeout(timeout))
 
     def submit(self, payload: Payload, *, timeout: float | None = DEFAULT_TIMEOUT) -> Future[Reply]:
         """Sends a command without waiting. Its future can be cancelled only until it is sent."""
@@ -161,10 +163,10 @@ class Client(BaseClient):
         payload: Payload,
         consistency: Consistency = "linearizable",
         *,
-        timeout: float | None = DEFAULT_TIMEOUT,
+        timeout: float | None = None,
     ) -> Future[Reply]:
         """Sends a query without waiting."""
-        return self._submit(payload, consistency or "linearizable", timeout)
+        return self._submit(payload, consistency or "linearizable", self._query_timeout(timeout))
 
     def pushes(self) -> Iterator[Push | MissedPushes]:
         """Iterates until the client is closed. Pushes beyond 8 MiB of unread ones are missed."""

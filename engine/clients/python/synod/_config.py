@@ -51,6 +51,7 @@ class Config:
         connect_timeout: The seconds to wait for the first admission, or None to wait for ever.
         node_timeout: The seconds that a node may take to answer a keep-alive.
         forwarding: Whether to ask a node to forward to a member that is not reachable.
+        query_timeout: The seconds after which a query fails if it is given no timeout.
     """
 
     endpoints: Sequence[str]
@@ -60,6 +61,7 @@ class Config:
     connect_timeout: float | None = 10.0
     node_timeout: float = 0.3
     forwarding: bool = True
+    query_timeout: float = 10.0
 
     @classmethod
     def load(cls, directory: str | os.PathLike[str]) -> "Config":

@@ -37,6 +37,10 @@ class RejectedError(SynodError):
     """The cluster has rejected a command or a query. Later requests are not affected."""
 
 
+class CommandFailedError(SynodError):
+    """The state machine threw, so the command may be applied in part. The session continues."""
+
+
 class ReplyEvictedError(SynodError):
     """The command was applied, but its reply is no longer cached. Do not resend it."""
 
@@ -46,7 +50,7 @@ class ReplyTooLongError(SynodError):
 
 
 class QueryTimeoutError(SynodError):
-    """The query had no result when its time was up or the client stopped. A retry is safe."""
+    """The query's time is up, it may not be resent again, or the client has stopped."""
 
 
 class EventsLostError(SynodError):

@@ -15,7 +15,6 @@ from ._errors import ConfigError, ConnectError, Failure, Refusal, SessionEndedEr
 
 TICK = 0.025
 _REPLY_SILENCE = 0.1
-_ADMISSION_TIMEOUT = 5.0
 _MAX_RELAYS = 8
 _MIN_PAUSE, _MAX_PAUSE = 0.02, 0.5
 _TOO_LONG, _SESSION_ENDED, _FENCED, _MALFORMED, _NOT_AUTHENTICATED = 2, 3, 5, 6, 7
@@ -90,9 +89,7 @@ class Router(Dialer, ABC):
         for link in self._links:
             idle = link.session_timeout / 5
             owed_since = self.waiting_since if link is self._target else inf
-            if not self.link and now > owed_since + _ADMISSION_TIMEOUT:
-                link.abort(Failure("has not admitted the client; run `synod status`"))
-            elif link.asked_at > link.heard_at:
+            if link.asked_at > link.heard_at:
                 link.unanswered += step
                 if link.unanswered > self.config.node_timeout * self.slowness:
                     if link is self._target:
@@ -157,6 +154,8 @@ class Router(Dialer, ABC):
     def _dispatch(self, link: Link, frame: wire.Frame) -> None:
         message, fields, data = frame
         if message is wire.REJECTED:
+            if link is self.link:
+                self.on_frame(link, frame)
             self._on_rejected(link, fields[0], fields[1], wire.text(data))
         elif message is wire.CLUSTER:
             self._on_cluster(link, fields, data)

@@ -6,14 +6,14 @@ from time import monotonic
 
 from . import _wire as wire
 from ._config import Cluster
-from ._errors import ClosedError, ConfigError, Failure, RejectedError, ReplyEvictedError
-from ._errors import ReplyTooLongError, SessionEndedError, SynodError
+from ._errors import ClosedError, CommandFailedError, ConfigError, Failure, RejectedError
+from ._errors import ReplyEvictedError, ReplyTooLongError, SessionEndedError, SynodError
 from ._inbox import Inbox
 from ._requests import Lane, OutcomeListener, Request, fail
 from ._router import TICK, Link, Router
 from ._values import MissedPushes, Push, Reply
 
-_APPLIED, _ANSWERED, _QUERY_REJECTED, _REJECTED, _EVICTED, _TOO_LONG = range(6)
+_APPLIED, _ANSWERED, _QUERY_REJECTED, _REJECTED, _EVICTED, _TOO_LONG, _FAILED = range(7)
 _CLOSE_TIMEOUT = 2.0
 _TIMER_GRANULARITY = 0.001
 
@@ -55,6 +55,7 @@ class Session(Router):
         self._replay_through = inf if resume_from else 0
         self._max_window = self._window = window
         self._max_length = 0
+        self._alive_at = -inf  # When the last keep-alive arrived on an admitted connection.
         self._pushed = self._pushes_reported = 0
         self._flushing = False
         self._rtt = self._rtt_variation = self._probe_timeout = 0.0
@@ -132,6 +133,7 @@ class Session(Router):
         self._window = min(window, self._max_window) if window > 0 else self._max_window
         self._on_pushed(pushed)
         commands.rewind()
+        self._queries.charge_attempt(self._alive_at)
         self._queries.rewind()
         self.waiting_since = self._probe_at = inf
         self.on_writable()
@@ -144,7 +146,7 @@ class Session(Router):
             instance, count, kind = fields
             if kind in (_ANSWERED, _QUERY_REJECTED):
                 progress = self._on_results(instance, kind, wire.decode_replies(count, data))
-            elif kind <= _TOO_LONG:
+            elif kind <= _FAILED:
                 progress = self._on_replies(instance, kind, wire.decode_replies(count, data))
             else:
                 raise Failure(f"sent replies of the unknown kind {kind}")
@@ -158,7 +160,11 @@ class Session(Router):
                 self.pushes.put(Push(data, fields[1], fields[0]), len(data))
                 self._pushes_reported = fields[0]
         elif message is wire.KEEP_ALIVE_ACK:
+            self._alive_at = link.heard_at
             self._on_pushed(fields[0])
+        elif message is wire.REJECTED:
+            # A node that can send the client away does not hang, so its queries use up no attempt.
+            self._queries.rewind()
 
     def _on_replies(self, instance: int, kind: int, replies: list[tuple[int, bytes]]) -> bool:
         in_flight, before = self._commands.in_flight, self._replied
@@ -284,6 +290,9 @@ class Session(Router):
 
 def _error(kind: int, payload: bytes) -> SynodError:
     remedy = "query the state machine for the outcome"
+    if kind == _FAILED:
+        why = f"the state machine threw {wire.text(payload) or 'an exception'}"
+        return CommandFailedError(f"{why}, so the command may be applied in part; {remedy}")
     if kind == _EVICTED:
         return ReplyEvictedError(f"the command was applied, but its reply was evicted; {remedy}")
     if kind == _TOO_LONG:

@@ -19,6 +19,7 @@ KINDS: dict[type, str] = {
     synod.NotSentError: "not-sent",
     synod.OutcomeUnknownError: "unknown",
     synod.RejectedError: "rejected",
+    synod.CommandFailedError: "threw",
     synod.ReplyEvictedError: "evicted",
     synod.ReplyTooLongError: "too-long",
     synod.QueryTimeoutError: "timeout",

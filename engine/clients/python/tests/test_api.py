@@ -68,6 +68,16 @@ def test_close_tells_unsent_from_unknown_and_ends_the_thread(node):
     assert set(threading.enumerate()) == threads
 
 
+def test_a_query_without_a_timeout_has_that_of_the_config(node):
+    node.config.query_timeout = 0.01
+    with synod.Client(node.config) as client:
+        patient = client.submit_query(b"a", timeout=PATIENCE)
+        with pytest.raises(synod.QueryTimeoutError):
+            client.query(b"b")
+        assert not patient.done()
+        client.detach()
+
+
 def test_on_outcome_gets_the_reply_after_a_timeout(node):
     outcomes = []
     client = synod.Client(node.config, window=1, on_outcome=lambda *args: outcomes.append(args))

@@ -76,6 +76,7 @@ public final class ConformanceCommand implements Callable<Integer> {
     try (RealCases real = new RealCases()) {
       final Map<String, CaseRun.Script> cases = new LinkedHashMap<>();
       if (!isReal) {
+        SlowNodeCases.addTo(cases);
         SessionCases.addTo(cases);
         ConnectionCases.addTo(cases);
         FeedCases.addTo(cases);

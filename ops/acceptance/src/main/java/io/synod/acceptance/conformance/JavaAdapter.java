@@ -301,6 +301,11 @@ public final class JavaAdapter implements Callable<Integer> {
     }
 
     @Override
+    public void onFailed(final long sequence, final long instance, final String exception) {
+      fail(commands.remove(sequence), "threw", exception);
+    }
+
+    @Override
     public void onReplyEvicted(final long sequence) {
       fail(commands.remove(sequence), "evicted", "the reply is no longer cached");
     }
@@ -352,6 +357,11 @@ public final class JavaAdapter implements Callable<Integer> {
     @Override
     public void onRejected(final long number, final String reason) {
       fail(queries.remove(number), "rejected", reason);
+    }
+
+    @Override
+    public void onTimeout(final long number, final String reason) {
+      fail(queries.remove(number), "timeout", reason);
     }
   }
 }

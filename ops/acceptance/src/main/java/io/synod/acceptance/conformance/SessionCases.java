@@ -144,16 +144,21 @@ final class SessionCases {
             Frame.replies(3, 1, "not allowed"),
             Frame.replies(4, 2, ""),
             Frame.replies(5, 3, pack(4096)),
-            Frame.replies(0, 4, ""));
+            Frame.replies(6, 4, "a.Bug"),
+            Frame.replies(6, 5, ""),
+            Frame.replies(0, 6, ""));
     cluster.reply = sequence -> replies.get((int) sequence - 1);
     final TestedClient client = cluster.connect();
-    client.commands(4);
+    client.commands(6);
     trial.require(
         client.expectFailure(1, "rejected").contains("not allowed"),
         "A rejection must have the node's reason.");
     client.expectFailure(2, "evicted");
     client.expectFailure(3, "too-long");
-    trial.require(client.expectReply(4, "") == 104, "A reply must have its instance.");
+    trial.require(
+        client.expectFailure(4, "threw").contains("a.Bug"), "A failure must name the exception.");
+    client.expectFailure(5, "threw");
+    trial.require(client.expectReply(6, "") == 106, "A reply must have its instance.");
   }
 
   private static void notSent(final CaseRun trial) throws IOException {

@@ -23,7 +23,7 @@ final class TestedClient implements AutoCloseable {
   private static final Pattern LINE =
       Pattern.compile(
           "connected (-|synod1-[0-9a-f]{72}) \\d+|detached synod1-[0-9a-f]{72}|probes \\d+|error .+"
-              + "|failed \\d+ (not-sent|unknown|rejected|evicted|too-long|timeout)( .*)?"
+              + "|failed \\d+ (not-sent|unknown|rejected|threw|evicted|too-long|timeout)( .*)?"
               + "|(missed|lost) \\d+ [1-9]\\d*|(push|(reply|event) \\d+) \\d+ "
               + BYTES);
 
