@@ -2,6 +2,7 @@ package io.synod.bench.demo;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
+import io.synod.client.QueryListener;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.DepthDecoder;
@@ -46,8 +47,7 @@ final class BookView implements AutoCloseable {
     client =
         SynodClient.connect(
             context
-                .queryListener(
-                    (number, instance, buffer, offset, length) -> onDepth(buffer, offset))
+                .queryListener(new Depths())
                 .pushListener((instance, buffer, offset, length) -> onReport(buffer, offset)));
   }
 
@@ -114,5 +114,22 @@ final class BookView implements AutoCloseable {
 
   private static Map<String, Long> entry(final long price, final long quantity) {
     return Map.of("price", price, "quantity", quantity);
+  }
+
+  private final class Depths implements QueryListener {
+    @Override
+    public void onResult(
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      onDepth(buffer, offset);
+    }
+
+    @Override
+    public void onTimeout(final long number, final String reason) {
+      // The page keeps the last depth until the cluster is back.
+    }
   }
 }

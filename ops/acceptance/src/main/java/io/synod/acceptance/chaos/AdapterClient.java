@@ -44,7 +44,7 @@ final class AdapterClient {
 
   // These three describe the current adapter.
   private boolean isConnected;
-  private int queriesInFlight;
+  private final Map<Long, String> queries = new HashMap<>();
   private long probes;
 
   private volatile String failure;
@@ -96,7 +96,7 @@ final class AdapterClient {
   private void connect(final Process process) {
     adapter = new Adapter(process);
     isConnected = false;
-    queriesInFlight = 0;
+    queries.clear();
     probes = 0;
     final String session =
         id == Schedule.READER
@@ -130,12 +130,13 @@ final class AdapterClient {
   private void generate() {
     final int key = random.nextInt(KEYS);
     final boolean isQuery = id == Schedule.READER || random.nextInt(4) == 0;
-    if (isConnected && isQuery && queriesInFlight < MAX_IN_FLIGHT) {
+    if (isConnected && isQuery && queries.size() < MAX_IN_FLIGHT) {
       final String text = "get k" + key;
       record(Kind.QUERY, ++lastQuery, 0, text);
-      queriesInFlight++;
       final String bytes = Adapter.hex(text.getBytes(StandardCharsets.ISO_8859_1));
-      adapter.send("query " + (2 * lastQuery + 1) + " 0 linearizable " + bytes);
+      final long requestId = 2 * lastQuery + 1;
+      queries.put(requestId, "query " + requestId + " 0 linearizable " + bytes);
+      adapter.send(queries.get(requestId));
     } else if (isConnected && !isQuery && unanswered.size() < MAX_IN_FLIGHT) {
       final String text = command(key);
       record(Kind.COMMAND, ++lastCommand, 0, text);
@@ -178,15 +179,23 @@ final class AdapterClient {
               Long.parseLong(words[1]),
               Long.parseLong(words[2]),
               new String(Adapter.bytes(words[3]), StandardCharsets.ISO_8859_1));
-      default -> throw new IllegalStateException("its adapter printed: " + line);
+      default -> repeatTimedOutQuery(line, words);
     }
+  }
+
+  /** An outage may outlast a query's deadline. Any other failure fails the round. */
+  private void repeatTimedOutQuery(final String line, final String[] words) {
+    if (!words[0].equals("failed") || !words[2].equals("timeout")) {
+      throw new IllegalStateException("its adapter printed: " + line);
+    }
+    adapter.send(queries.get(Long.parseLong(words[1])));
   }
 
   /** The id of a command is twice its sequence, and that of a query is twice its number plus 1. */
   private void onReply(final long requestId, final long instance, final String text) {
     final long number = requestId / 2;
     if (requestId % 2 == 1) {
-      queriesInFlight--;
+      queries.remove(requestId);
       record(Kind.ANSWER, number, instance, text);
     } else if (!unanswered.isEmpty() && number == unanswered.pollFirstEntry().getKey()) {
       record(Kind.REPLY, number, instance, text);

@@ -114,6 +114,7 @@ final class Venue {
     final Set<Long> pending = new HashSet<>();
     final ClientContext context =
         context(account)
+            .queryTimeoutMs(TIMEOUT.toMillis())
             .queryListener(
                 (number, instance, buffer, offset, length) -> {
                   pending.remove(number);

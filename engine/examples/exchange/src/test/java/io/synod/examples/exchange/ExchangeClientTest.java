@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.Authoriser.Operation;
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
+import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeClient;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -51,6 +53,8 @@ class ExchangeClientTest {
   private final List<Account> polled = new ArrayList<>();
   private final AtomicBoolean refusesCommand = new AtomicBoolean();
   private final AtomicBoolean refusesQuery = new AtomicBoolean();
+
+  private final Semaphore authorising = new Semaphore(1);
 
   private LocalCluster cluster;
   private int sessionsPerPrincipal;
@@ -124,6 +128,30 @@ class ExchangeClientTest {
 
     assertThrows(IllegalArgumentException.class, () -> maker.client.acknowledge(2));
     assertThrows(IllegalArgumentException.class, () -> connect("maker", -1));
+  }
+
+  @Test
+  void shouldRepeatItsOwnQueryAfterATimeoutAndReportOnlyOthers() throws IOException {
+    start(1);
+    try (SynodClient other = SynodClient.connect(context("maker"))) {
+      call(other, c -> c.newOrder(id("m1"), ACME, Side.SELL, 100, 1));
+    }
+    final Account maker = new Account();
+    maker.client = ExchangeClient.connect(context("maker").queryTimeoutMs(200), 1, maker);
+    polled.add(maker);
+
+    authorising.acquireUninterruptibly();
+    try {
+      await(maker.client.synod()::isConnected);
+      commands.accountQuery("");
+      assertEquals(2, maker.client.offerQuery(commands));
+      final String message =
+          assertThrows(QueryTimeoutException.class, () -> await(() -> false)).getMessage();
+      assertTrue(message.contains("number=2 "), message);
+    } finally {
+      authorising.release();
+    }
+    await(() -> maker.reports.size() == 1);
   }
 
   @Test
@@ -239,6 +267,8 @@ class ExchangeClientTest {
   }
 
   private String refusal(final Operation operation) {
+    authorising.acquireUninterruptibly();
+    authorising.release();
     final AtomicBoolean refuses = operation == Operation.COMMAND ? refusesCommand : refusesQuery;
     return refuses.getAndSet(false) ? "not now" : null;
   }

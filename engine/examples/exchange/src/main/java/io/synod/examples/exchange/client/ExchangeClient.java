@@ -249,12 +249,14 @@ public final class ExchangeClient implements AutoCloseable {
 
     @Override
     public void onRejected(final long sequence, final String reason) {
-      if (sequence == ownCommand) {
-        ownCommand = NONE;
-        isSubscribed = false;
-        acknowledgementSent = 0;
-      }
+      repeatIfOwn(sequence);
       ReplyListener.super.onRejected(sequence, reason);
+    }
+
+    @Override
+    public void onFailed(final long sequence, final long instance, final String exception) {
+      repeatIfOwn(sequence);
+      ReplyListener.super.onFailed(sequence, instance, exception);
     }
 
     @Override
@@ -263,6 +265,14 @@ public final class ExchangeClient implements AutoCloseable {
         ownCommand = NONE;
       } else {
         ReplyListener.super.onReplyEvicted(sequence);
+      }
+    }
+
+    private void repeatIfOwn(final long sequence) {
+      if (sequence == ownCommand) {
+        ownCommand = NONE;
+        isSubscribed = false;
+        acknowledgementSent = 0;
       }
     }
   }
@@ -286,6 +296,15 @@ public final class ExchangeClient implements AutoCloseable {
     public void onRejected(final long number, final String reason) {
       ownQuery = number == ownQuery ? NONE : ownQuery;
       QueryListener.super.onRejected(number, reason);
+    }
+
+    @Override
+    public void onTimeout(final long number, final String reason) {
+      if (number == ownQuery) {
+        ownQuery = NONE;
+      } else {
+        QueryListener.super.onTimeout(number, reason);
+      }
     }
   }
 }

@@ -109,8 +109,8 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     this.session = session;
     this.store = store;
     this.timeout = timeout;
-    client =
-        ExchangeClient.connect(context.maxInFlightBytes(256 * 1024), ExchangeClient.OLDEST, this);
+    context.maxInFlightBytes(256 * 1024).queryTimeoutMs(timeout.toMillis());
+    client = ExchangeClient.connect(context, ExchangeClient.OLDEST, this);
     try {
       checkStore(isFirstMessage);
     } catch (final RuntimeException e) {

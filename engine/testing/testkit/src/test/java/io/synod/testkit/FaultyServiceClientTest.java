@@ -1,0 +1,62 @@
+package io.synod.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.synod.api.CommandContext;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
+import io.synod.client.AsyncClient;
+import io.synod.client.CommandFailedException;
+import io.synod.client.SynodClient;
+import java.time.Duration;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests how the blocking and the asynchronous calls report a real node's failed commands. */
+@Timeout(120)
+class FaultyServiceClientTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final UnsafeBuffer command = new UnsafeBuffer(new byte[1]);
+
+  @Test
+  void shouldFailOnlyTheCallWhoseCommandThrew() {
+    try (LocalCluster cluster = LocalCluster.start(1, FirstByteEcho::new);
+        AsyncClient async = AsyncClient.launch(cluster.clientContext());
+        SynodClient polled = SynodClient.connect(cluster.clientContext())) {
+      assertFails(1, () -> async.call(command, 0, 0, TIMEOUT));
+      assertEquals(1, async.call(command, 0, 1, TIMEOUT).capacity());
+
+      assertFails(1, () -> polled.call(command, 0, 0, TIMEOUT));
+      assertEquals(2, polled.offer(command, 0, 0));
+      assertEquals(1, polled.call(command, 0, 1, TIMEOUT).capacity());
+      assertFails(2, polled::poll);
+    }
+  }
+
+  private static void assertFails(final long sequence, final Runnable call) {
+    assertEquals(sequence, assertThrows(CommandFailedException.class, call::run).sequence());
+  }
+
+  private static final class FirstByteEcho implements StateMachine {
+    @Override
+    public void onCommand(
+        final CommandContext context,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      buffer.boundsCheck(offset, 1);
+      context.reply(buffer, offset, 1);
+    }
+
+    @Override
+    public void saveSnapshot(final SnapshotOutput output) {}
+
+    @Override
+    public void loadSnapshot(final SnapshotInput input) {}
+  }
+}
