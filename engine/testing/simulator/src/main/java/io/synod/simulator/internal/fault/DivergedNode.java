@@ -2,6 +2,7 @@ package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
+import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.SimulatedClients;
 import io.synod.simulator.internal.cluster.Message;
@@ -13,6 +14,7 @@ import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -61,8 +63,7 @@ public final class DivergedNode {
     final boolean isInOutput = random.nextBoolean();
     final boolean isRestarted = !isInOutput && random.nextBoolean();
     if (isRestarted) {
-      cluster.crash(id);
-      cluster.start(id);
+      restartIdle(plan, cluster, id);
     }
     final GroupProcess wrong = GroupProcess.of(cluster.node(id));
     wrong.diverge(isInOutput);
@@ -80,5 +81,16 @@ public final class DivergedNode {
       throw new SimulationFailure("a diverged node did not stop: node=" + id);
     }
     return true;
+  }
+
+  /** Without sessions and after a snapshot, the node usually has nothing left to apply. */
+  private static void restartIdle(
+      final SimulationPlan plan, final SimulatedCluster cluster, final int id) {
+    final ReplicaGroup group = GroupProcess.of(cluster.node(id)).group();
+    cluster.runUntil(() -> group.applier().sessions().size() == 0, 2 * plan.sessionTimeoutNs());
+    final CompletableFuture<Long> snapshot = group.takeSnapshot();
+    cluster.runUntil(snapshot::isDone, TIMEOUT_NS);
+    cluster.crash(id);
+    cluster.start(id);
   }
 }
