@@ -4,7 +4,6 @@ import io.synod.api.CommandContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
-import io.synod.codec.frame.Bytes;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Calls a state machine as a node would, and captures its replies. A call that throws has the reply
  * {@link Operation#failure}.
  */
-final class Replay implements CommandContext, QueryContext {
+public final class Replay implements CommandContext, QueryContext {
   private static final byte[] EMPTY = new byte[0];
 
   private final UnsafeBuffer view = new UnsafeBuffer(EMPTY);
@@ -27,12 +26,12 @@ final class Replay implements CommandContext, QueryContext {
   private long outputHash;
 
   /** Creates a replay of a cluster that starts at an application version. */
-  Replay(final int version) {
+  public Replay(final int version) {
     this.version = version;
   }
 
   /** Applies a command and returns the reply, which is empty if the state machine gave none. */
-  byte[] apply(final StateMachine machine, final AppliedCommand command) {
+  public byte[] apply(final StateMachine machine, final AppliedCommand command) {
     applied = command;
     principal = principals.getOrDefault(command.session(), "");
     view.wrap(command.command());
@@ -40,14 +39,14 @@ final class Replay implements CommandContext, QueryContext {
   }
 
   /** Delivers a timer expiry, a session event or an activation. */
-  void hear(final StateMachine machine, final AppliedEvent event) {
+  public void hear(final StateMachine machine, final AppliedEvent event) {
     applied =
         new AppliedCommand(event.instance(), event.position(), event.clusterTimeNs(), 0, 0, EMPTY);
     call(() -> deliver(machine, event));
   }
 
   /** Returns a hash of all outcomes, messages and requests so far. */
-  long outputHash() {
+  public long outputHash() {
     return outputHash;
   }
 
@@ -60,6 +59,12 @@ final class Replay implements CommandContext, QueryContext {
     }
     onOutput("reply", Arrays.hashCode(reply));
     return reply == null ? EMPTY : reply;
+  }
+
+  private static byte[] copy(final DirectBuffer buffer, final int offset, final int length) {
+    final byte[] bytes = new byte[length];
+    buffer.getBytes(offset, bytes);
+    return bytes;
   }
 
   private void onOutput(final Object... parts) {
@@ -84,7 +89,7 @@ final class Replay implements CommandContext, QueryContext {
   }
 
   /** Runs a query as of an instance and returns the result. */
-  byte[] ask(
+  public byte[] ask(
       final StateMachine machine, final String sender, final long instance, final byte[] query) {
     principal = sender;
     applied = new AppliedCommand(instance, 0, clusterTimeNs(), 0, 0, query);
@@ -127,8 +132,7 @@ final class Replay implements CommandContext, QueryContext {
     if (reply != null) {
       throw new IllegalStateException("the command already has a reply: " + applied);
     }
-    reply = new byte[length];
-    buffer.getBytes(offset, reply);
+    reply = copy(buffer, offset, length);
   }
 
   @Override
@@ -150,12 +154,12 @@ final class Replay implements CommandContext, QueryContext {
   @Override
   public void push(
       final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
-    onOutput("push", sessionId, Bytes.copy(buffer, offset, length));
+    onOutput("push", sessionId, copy(buffer, offset, length));
   }
 
   @Override
   public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
-    onOutput("event", Bytes.copy(buffer, offset, length));
+    onOutput("event", copy(buffer, offset, length));
     return length <= MAX_EVENT_LENGTH;
   }
 }

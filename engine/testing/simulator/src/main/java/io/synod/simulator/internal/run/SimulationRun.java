@@ -35,7 +35,6 @@ import io.synod.simulator.internal.history.LinearizabilitySearch;
 import io.synod.simulator.internal.history.LogOrderCheck;
 import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.history.SearchResult;
-import io.synod.simulator.internal.history.SnapshotDiagnosis;
 import io.synod.simulator.internal.history.Violation;
 import io.synod.simulator.internal.node.EventfulMachine;
 import io.synod.simulator.internal.node.GroupProcess;

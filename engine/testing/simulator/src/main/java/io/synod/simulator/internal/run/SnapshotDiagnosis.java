@@ -1,9 +1,15 @@
-package io.synod.simulator.internal.history;
+package io.synod.simulator.internal.run;
 
 import io.synod.api.StateMachine;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
 import io.synod.server.internal.replica.rsm.SnapshotHash;
 import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.history.AppliedCommand;
+import io.synod.simulator.internal.history.AppliedEvent;
+import io.synod.simulator.internal.history.History;
+import io.synod.simulator.internal.history.LogOrderCheck;
+import io.synod.simulator.internal.history.Operation;
+import io.synod.simulator.internal.history.Replay;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +27,7 @@ import java.util.function.Supplier;
  * The snapshot is the cause if replays of the log agree with each other as long as they load no
  * snapshot, but not with a replay that restores its state after every instance.
  */
-public final class SnapshotDiagnosis {
+final class SnapshotDiagnosis {
   /** Every replay is repeated, so that chance is not mistaken for the effect of a snapshot. */
   private static final int REPEATS = 3;
 
@@ -47,7 +53,7 @@ public final class SnapshotDiagnosis {
   /**
    * Takes the arguments of a {@link LogOrderCheck}, and an invariant that returns its violation.
    */
-  public SnapshotDiagnosis(
+  SnapshotDiagnosis(
       final Supplier<? extends StateMachine> machines,
       final Function<StateMachine, String> invariant,
       final IntFunction<String> principals,
@@ -59,7 +65,7 @@ public final class SnapshotDiagnosis {
   }
 
   /** Returns the fault of the snapshots, or null if the log shows none. Call it only once. */
-  public SimulationFailure find(
+  SimulationFailure find(
       final History history, final List<AppliedCommand> log, final List<AppliedEvent> events) {
     addCalls(log, events);
     history.operations().stream().filter(Operation::isQuery).forEach(this::addQuery);
