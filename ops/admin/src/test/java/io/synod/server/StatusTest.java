@@ -239,7 +239,7 @@ class StatusTest {
 
       final Exception thrown = assertThrows(Exception.class, () -> node.terminationFuture().get());
       final String failure = thrown.getCause().getMessage();
-      assertTrue(failure.contains("bad state at the command session="), failure);
+      assertTrue(failure.contains("bad state at a command session="), failure);
       assertTrue(get("/v1/status").body().contains("\"failure\":\"" + failure + "\""));
     }
   }

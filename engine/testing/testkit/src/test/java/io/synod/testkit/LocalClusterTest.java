@@ -205,7 +205,7 @@ class LocalClusterTest {
   void shouldReportAFailedNodeInsteadOfWaiting() {
     try (LocalCluster cluster = LocalCluster.start(1, ScriptedMachine::new);
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
-      final var reply = client.send(buffer("fail"), 0, 4, TIMEOUT);
+      final var reply = client.send(buffer("error"), 0, 5, TIMEOUT);
       assertThrows(CompletionException.class, cluster.node(1).terminationFuture()::join);
       final AssertionError e = assertThrows(AssertionError.class, cluster::awaitLeader);
       assertTrue(e.getMessage().contains("node 1: failed"), e.getMessage());

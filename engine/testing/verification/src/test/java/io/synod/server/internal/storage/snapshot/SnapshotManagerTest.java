@@ -46,6 +46,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -385,6 +386,29 @@ class SnapshotManagerTest {
 
       isBroken[0] = false;
       assertEquals(11, ask(snapshots, questions).getNow(0L));
+    }
+  }
+
+  /** Otherwise a node that verifies a large file would report its snapshot as stuck. */
+  @Test
+  void shouldCountTheVerificationOfASnapshotAsProgress() {
+    final Configuration pair = Configuration.servers(1, 2);
+    final Replica replica = replica(pair, new SimulatedStore(false));
+    final UnsafeBuffer value = new UnsafeBuffer(new byte[1]);
+    try (SnapshotManager snapshots =
+        started(pair, 1, new CommandApplier(machine, new NoReplies(), 1), replica)) {
+      for (long instance = 1; instance < 10 && !snapshots.isSnapshotInProgress(); instance++) {
+        replica.inbox().onAccept(2, Ballot.of(1, 2), 1, instance, instance, value, 0, 1);
+        replica.doWork(nowNs);
+        snapshots.onApplied(instance, 1);
+      }
+      ofState.runAll();
+
+      final MutableLong writes = new MutableLong();
+      final SnapshotOutput counting = (buffer, offset, length) -> writes.increment();
+      machine.saveSnapshot(counting);
+      new SystemState().save(counting);
+      assertTrue(snapshots.progress() > writes.get());
     }
   }
 
