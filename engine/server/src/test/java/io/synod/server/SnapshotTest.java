@@ -230,6 +230,7 @@ class SnapshotTest {
           () -> cluster.metric(other, Metric.SNAPSHOTS_TAKEN) >= 4);
 
       assertTrue(cluster.node(checker).notReadyReason().contains("could not load"));
+      assertEquals(1, cluster.metric(other, Metric.JOURNAL_IS_HELD_BACK));
       for (int id = 1; id <= 3; id++) {
         assertEquals(id == checker ? 1 : 0, cluster.metric(id, Metric.SNAPSHOT_UNLOADABLE));
         assertEquals(0, cluster.metric(id, Metric.JOURNAL_COMPACTED_INSTANCE));
@@ -241,6 +242,11 @@ class SnapshotTest {
       cluster.stop(checker);
       cluster.start(checker, false, new EchoMachine());
       runUntil(cluster, client, "a truncated log", () -> allTruncated(cluster, 0, checker, other));
+      runUntil(
+          cluster,
+          client,
+          "the release of the log",
+          () -> cluster.metric(other, Metric.JOURNAL_IS_HELD_BACK) == 0);
       assertSameState(cluster, checker, other);
     }
   }

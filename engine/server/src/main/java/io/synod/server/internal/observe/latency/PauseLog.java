@@ -16,6 +16,9 @@ final class PauseLog {
   static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
   static final int BURST = 5;
 
+  /** Such pauses are too long to be frequent. */
+  private static final long ALWAYS_LOGGED_NS = TimeUnit.SECONDS.toNanos(1);
+
   private final LatencyEvent.Kind kind;
   private final ErrorLogger logger;
   private final AtomicLong totalNs = new AtomicLong();
@@ -45,7 +48,7 @@ final class PauseLog {
       return;
     }
     longPauses.incrementAndGet();
-    if (tryTakeLine(startNs) || durationNs >= 2 * loggedDurationNs) {
+    if (tryTakeLine(startNs) || durationNs >= Math.min(2 * loggedDurationNs, ALWAYS_LOGGED_NS)) {
       logger.onInfo(
           NodeEvent.Kind.PAUSE,
           "was paused for {} ms by {}{}",

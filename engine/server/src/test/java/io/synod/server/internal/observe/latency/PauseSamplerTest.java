@@ -141,19 +141,27 @@ class PauseSamplerTest implements PauseSampler.Probe {
       query("client" + i, 60);
       sampler.onCycle(nowNs);
     }
-    query("bob", 3000);
+    query("bob", 900);
     sampler.onCycle(nowNs);
     sampler.sample();
     assertEquals(
-        "was paused for 3000 ms by a query (principal=bob) (95 similar suppressed)",
+        "was paused for 900 ms by a query (principal=bob) (95 similar suppressed)",
         log().get(PauseLog.BURST));
     final Metrics metrics = new Metrics();
     events.registerMetrics(metrics);
     assertEquals(101, metrics.values().get(Metric.LONG_PAUSES.key("callback")));
-    assertEquals(9000 * MS, metrics.values().get(Metric.PAUSE_NANOSECONDS.key("callback")));
+    assertEquals(6900 * MS, metrics.values().get(Metric.PAUSE_NANOSECONDS.key("callback")));
 
     events.add(Kind.CALLBACK, nowNs + PauseLog.INTERVAL_NS, 60 * MS, 0);
     assertEquals(PauseLog.BURST + 2, log().size());
+  }
+
+  @Test
+  void shouldLogEveryPauseOfASecond() {
+    for (int i = 0; i < 2 * PauseLog.BURST; i++) {
+      events.add(Kind.HOST, i * 1000 * MS, 1000 * MS, 0);
+    }
+    assertEquals(2 * PauseLog.BURST, log().size());
   }
 
   @Test
