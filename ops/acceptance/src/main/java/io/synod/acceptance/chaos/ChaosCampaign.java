@@ -1,5 +1,6 @@
 package io.synod.acceptance.chaos;
 
+import io.synod.cli.Choice;
 import io.synod.cli.Json;
 import io.synod.cli.Termination;
 import io.synod.cli.process.ChildProcess;
@@ -140,8 +141,8 @@ final class ChaosCampaign {
         Stream.of(ChaosFault.values()).filter(fault -> !plan.faults().contains(fault)).toList();
     return ("./ops/synod chaos --topology " + plan.topology() + " --seed " + plan.seed())
         + (" --rate " + plan.rate() + " --max-gap " + plan.maxGapMs() + "ms")
-        + (plan.isMembership() || plan.isExchange()
-            ? (plan.isExchange() ? " --exchange" : " --membership")
+        + (plan.kind() != RoundPlan.Kind.FAULTS
+            ? " --" + Choice.word(plan.kind())
             : skipped.size() < plan.faults().size()
                 ? option(" --skip ", skipped)
                 : option(" --fault ", plan.faults()));

@@ -1,5 +1,6 @@
 package io.synod.acceptance.chaos;
 
+import io.synod.acceptance.chaos.RoundPlan.Kind;
 import io.synod.cli.Arguments;
 import io.synod.cli.DurationConverter;
 import io.synod.cli.Termination;
@@ -42,7 +43,8 @@ import picocli.CommandLine.Spec;
       "  synod chaos --topology five --seed 7",
       "  synod chaos --topology three --fault kill-leader,send-errors --rounds 5",
       "  synod chaos --membership --topology three",
-      "  synod chaos --exchange --topology three"
+      "  synod chaos --exchange --topology three",
+      "  synod chaos --large-state --topology three,witness"
     },
     exitCodeList = {
       "0:all rounds passed",
@@ -109,6 +111,12 @@ public final class ChaosCommand implements Callable<Integer> {
   private boolean isExchange;
 
   @Option(
+      names = "--large-state",
+      description =
+          "Instead of the faults: take snapshots, kill nodes and replace a disk while the state has a million entries.")
+  private boolean isLargeState;
+
+  @Option(
       names = "--adapter",
       paramLabel = "COMMAND",
       description =
@@ -167,7 +175,7 @@ public final class ChaosCommand implements Callable<Integer> {
       return unavailable(
           "it needs Linux, root or user namespaces, iproute2 and nftables: " + e.getMessage());
     }
-    faults.removeIf(fault -> !isMembership && !isExchange && !isAvailable(fault, sandbox));
+    faults.removeIf(fault -> kind() == Kind.FAULTS && !isAvailable(fault, sandbox));
     if (topologiesFor(faults).isEmpty()) {
       return unavailable("none of the selected faults is available");
     }
@@ -194,8 +202,7 @@ public final class ChaosCommand implements Callable<Integer> {
           new RoundPlan(
               topology,
               seed + i,
-              isMembership,
-              isExchange,
+              kind(),
               faults,
               adapters,
               rate,
@@ -205,15 +212,31 @@ public final class ChaosCommand implements Callable<Integer> {
               warmsUp));
     }
     final List<?> steps =
-        isExchange
-            ? List.of(ExchangeScenario.Step.values())
-            : isMembership ? List.of(MembershipScenario.Step.values()) : faults;
+        switch (kind()) {
+          case FAULTS -> faults;
+          case MEMBERSHIP -> List.of(MembershipScenario.Step.values());
+          case EXCHANGE -> List.of(ExchangeScenario.Step.values());
+          case LARGE_STATE -> List.of(LargeStateScenario.Step.values());
+        };
     return campaign.finish(steps) ? 0 : FAILED;
+  }
+
+  private Kind kind() {
+    if (isLargeState) {
+      return Kind.LARGE_STATE;
+    }
+    return isExchange ? Kind.EXCHANGE : isMembership ? Kind.MEMBERSHIP : Kind.FAULTS;
   }
 
   private void checkArguments(final List<ChaosFault> faults) {
     Arguments.checkPositive(spec, "--rounds", rounds);
     Arguments.checkRange(spec, "--rate", rate, 1, MAX_RATE);
+    if (isLargeState) {
+      Arguments.check(
+          spec,
+          !isMembership && !isExchange && faults.size() == ChaosFault.values().length,
+          "--large-state has its own faults: leave out --membership, --exchange, --fault and --skip");
+    }
     if (isExchange) {
       Arguments.check(
           spec,

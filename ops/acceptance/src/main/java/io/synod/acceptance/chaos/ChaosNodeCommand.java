@@ -24,6 +24,10 @@ public final class ChaosNodeCommand extends NodeCommand {
   @Option(names = "--sync-delay")
   private Path syncDelay;
 
+  /** The number of entries in the {@link Ballast}. */
+  @Option(names = "--ballast")
+  private int ballast;
+
   @Override
   protected Application application(final ApplicationLoader loader, final String configuredName) {
     if (syncDelay != null) {
@@ -39,7 +43,9 @@ public final class ChaosNodeCommand extends NodeCommand {
       public StateMachine createStateMachine() {
         try {
           return new RecordingMachine(
-              new LineFile.Writer(applied), Integer.parseInt(Files.readString(release)));
+              new LineFile.Writer(applied),
+              Integer.parseInt(Files.readString(release)),
+              new Ballast(ballast));
         } catch (final IOException e) {
           throw new UncheckedIOException(e);
         }

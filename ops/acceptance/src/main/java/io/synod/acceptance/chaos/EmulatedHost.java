@@ -1,6 +1,7 @@
 package io.synod.acceptance.chaos;
 
 import io.synod.acceptance.conformance.Adapter;
+import io.synod.cli.JvmFlags;
 import io.synod.cli.process.ChildProcess;
 import io.synod.cli.process.Shell;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.agrona.IoUtil;
 
 /**
@@ -19,12 +21,10 @@ final class EmulatedHost {
 
   /** These keep the CPU use low, which matters more than peak speed here. */
   private static final List<String> JVM_FLAGS =
-      List.of(
-          "-Xmx512m",
-          "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:MetaspaceSize=64m",
-          "-XX:-UsePerfData");
+      List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
+
+  private static final List<String> SMALL_HEAP =
+      List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:MetaspaceSize=64m");
 
   private static final String CONNECT =
       """
@@ -49,6 +49,7 @@ final class EmulatedHost {
   private final WallClock clock;
 
   private List<String> arguments;
+  private List<String> heapFlags = SMALL_HEAP;
 
   /**
    * Connects a host to the bridge.
@@ -98,9 +99,15 @@ final class EmulatedHost {
     arguments = value;
   }
 
+  /** Gives the host's process a larger heap, and the collector that {@code synod node} has. */
+  void useLargeHeap() {
+    heapFlags = Stream.concat(JvmFlags.ofNode().stream(), Stream.of("-Xmx1g")).toList();
+  }
+
   /** Starts the {@code synod} command of this host. The {@link Testbed} watches it. */
   ChildProcess launch(final List<String> extraArguments) {
     final List<String> flags = new ArrayList<>(JVM_FLAGS);
+    flags.addAll(heapFlags);
     flags.add("-Djava.io.tmpdir=" + directory);
     flags.add("-XX:ErrorFile=" + log + ".crash");
     final List<String> allArguments = new ArrayList<>(arguments);

@@ -158,6 +158,10 @@ final class Monitor {
     return sum;
   }
 
+  long metric(final int node, final Metric metric) throws InterruptedException {
+    return status(node).metric(metric);
+  }
+
   /** Whether a node has stopped voting because its disk is full. */
   boolean isOutOfSpace(final int node) throws InterruptedException {
     return status(node).metric(Metric.JOURNAL_HAS_CAPACITY) == 0;

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs one round inside a {@link Sandbox}: a new cluster, each fault once, the {@link
- * MembershipScenario} or the {@link ExchangeScenario}, then the checks.
+ * Runs one round inside a {@link Sandbox}: a new cluster, each fault once or a scenario, then the
+ * checks.
  */
 @Command(name = "chaos-round", hidden = true)
 public final class RoundCommand implements Callable<Integer> {
@@ -93,6 +93,12 @@ public final class RoundCommand implements Callable<Integer> {
       }
     } else if (plan.isExchange()) {
       runExchange();
+    } else if (plan.isLargeState()) {
+      final LargeStateScenario largeState =
+          new LargeStateScenario(plan, testbed, monitor, operator, this::print);
+      for (final LargeStateScenario.Step step : LargeStateScenario.Step.values()) {
+        runStep(step, step.description, () -> largeState.run(step));
+      }
     } else {
       runFaults();
     }

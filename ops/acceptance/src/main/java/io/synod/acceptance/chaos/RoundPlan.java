@@ -5,9 +5,7 @@ import java.util.List;
 /**
  * The input of a round, as written to its plan.json.
  *
- * @param isMembership whether the round is the {@link MembershipScenario}, which ignores the faults
- *     and the time limit.
- * @param isExchange whether the round is the {@link ExchangeScenario}, which also ignores them.
+ * @param kind every kind but {@link Kind#FAULTS} ignores the faults and the time limit.
  * @param faults the selected faults, in any order.
  * @param adapters the shell commands that start the clients' adapters, or {@link #JAVA}.
  * @param rate the operations per second of each client.
@@ -19,8 +17,7 @@ import java.util.List;
 record RoundPlan(
     Topology topology,
     long seed,
-    boolean isMembership,
-    boolean isExchange,
+    Kind kind,
     List<ChaosFault> faults,
     List<String> adapters,
     int rate,
@@ -32,6 +29,28 @@ record RoundPlan(
 
   /** Stands for the adapter of the Java client. */
   static final String JAVA = "java";
+
+  /**
+   * What a round does. Each kind after the first has its own scenario, and an option of its name.
+   */
+  enum Kind {
+    FAULTS,
+    MEMBERSHIP,
+    EXCHANGE,
+    LARGE_STATE
+  }
+
+  boolean isMembership() {
+    return kind == Kind.MEMBERSHIP;
+  }
+
+  boolean isExchange() {
+    return kind == Kind.EXCHANGE;
+  }
+
+  boolean isLargeState() {
+    return kind == Kind.LARGE_STATE;
+  }
 
   /** The seed rotates the adapters, so that each takes its turn as the client that only reads. */
   String adapter(final int client) {

@@ -154,6 +154,11 @@ final class Testbed extends ProcessCluster {
     return new SyncDelay(scratch.resolve(node + "/sync-delay"));
   }
 
+  /** Whether a node has begun a snapshot and has not published it yet. */
+  boolean isSaving(final int node) {
+    return Files.exists(dataDirectory(node).resolve("snapshots/own.part"));
+  }
+
   /** The hosts of the current members. */
   List<Integer> nodes() {
     return List.copyOf(nodes);
@@ -277,6 +282,9 @@ final class Testbed extends ProcessCluster {
 
   private void addNode(final int id) throws IOException, InterruptedException {
     addHost(id, "node", nodeArguments(id));
+    if (plan.isLargeState()) {
+      host(id).useLargeHeap();
+    }
     disks.put(id, new Volume(scratch.resolve(id + "/disk"), plan.hasLoopDevices()));
   }
 
@@ -288,7 +296,10 @@ final class Testbed extends ProcessCluster {
         new ArrayList<>(List.of("chaos-node", settingsFile(id).toString()));
     arguments.addAll(
         List.of("--applied=" + AppliedCommands.file(output, id), "--release=" + releaseFile()));
-    if (!plan.isMembership()
+    if (plan.isLargeState()) {
+      arguments.add("--ballast=" + LargeStateScenario.ENTRIES);
+    }
+    if (plan.kind() == RoundPlan.Kind.FAULTS
         && plan.faults().stream()
             .anyMatch(fault -> fault.action == ChaosFault.Action.DELAY_SYNCS)) {
       arguments.add("--sync-delay=" + syncDelay(id).file());

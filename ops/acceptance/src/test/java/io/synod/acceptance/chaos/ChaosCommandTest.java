@@ -43,6 +43,14 @@ class ChaosCommandTest {
   }
 
   @Test
+  void shouldRejectOptionsThatTheLargeStateScenarioCannotFollow() {
+    final CommandRun run = CommandRun.of("chaos", "--large-state", "--exchange");
+
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("--large-state has its own faults"), run.err());
+  }
+
+  @Test
   void shouldNotRunARoundOutsideASandbox() {
     final CommandRun run = CommandRun.of("chaos-round", directory.toString());
     assertEquals(1, run.exitCode());
