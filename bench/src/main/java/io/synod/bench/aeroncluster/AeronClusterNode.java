@@ -10,10 +10,12 @@ import io.aeron.cluster.ElectionState;
 import io.aeron.cluster.service.ClusterCounters;
 import io.aeron.cluster.service.ClusterMarkFile;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.baseline.BaselineSettings;
+import io.synod.bench.orders.OrderMap;
 import io.synod.server.internal.node.runtime.OwnedDirectory;
 import io.synod.server.internal.peers.transport.DriverTuning;
 import java.io.File;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
@@ -31,11 +34,13 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
  * One member of the Aeron Cluster that Synod is compared with. It consists of a media driver, an
- * archive, a consensus module and an echo service.
+ * archive, a consensus module and a service. That is an echo, unless {@link
+ * OrderMap#CAPACITY_PROPERTY} is set.
  */
 public final class AeronClusterNode implements AutoCloseable {
   /** The largest IPC MTU that fits the short terms of the archive's control channel. */
@@ -100,12 +105,40 @@ public final class AeronClusterNode implements AutoCloseable {
   public static boolean hasJoined(final Path directory) {
     final File clusterDirectory = directory.resolve("cluster").toFile();
     // The service starts last, so the consensus module's files are complete if its file exists.
-    if (!new File(clusterDirectory, ClusterMarkFile.markFilenameForService(0)).exists()) {
-      return false;
-    }
+    return new File(clusterDirectory, ClusterMarkFile.markFilenameForService(0)).exists()
+        && withCounter(directory, AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID, AtomicCounter::get)
+            == ElectionState.CLOSED.code();
+  }
+
+  /** Returns the leadership term that a member is in. */
+  public static long leadershipTermId(final Path directory) {
+    return withCounter(
+        directory, AeronCounters.CLUSTER_LEADERSHIP_TERM_ID_TYPE_ID, AtomicCounter::get);
+  }
+
+  /** Returns the number of snapshots that a member has completed since its start. */
+  public static long snapshots(final Path directory) {
+    return withCounter(
+        directory, AeronCounters.CLUSTER_SNAPSHOT_COUNTER_TYPE_ID, AtomicCounter::get);
+  }
+
+  /** Asks the leader for a snapshot on all members, and returns false if it is not ready. */
+  public static boolean requestSnapshot(final Path directory) {
+    return withCounter(
+            directory,
+            AeronCounters.CLUSTER_CONTROL_TOGGLE_TYPE_ID,
+            toggle -> ClusterControl.ToggleState.SNAPSHOT.toggle(toggle) ? 1 : 0)
+        == 1;
+  }
+
+  /**
+   * Applies a function to a counter of another process, or returns -1 if it has no such counter.
+   */
+  private static long withCounter(
+      final Path directory, final int typeId, final ToLongFunction<AtomicCounter> function) {
     try (ClusterMarkFile mark =
         new ClusterMarkFile(
-            clusterDirectory,
+            directory.resolve("cluster").toFile(),
             ClusterMarkFile.FILENAME,
             SystemEpochClock.INSTANCE,
             MARK_FILE_TIMEOUT_MS,
@@ -114,13 +147,11 @@ public final class AeronClusterNode implements AutoCloseable {
           ClusterControl.mapCounters(
               new File(
                   mark.loadControlProperties().aeronDirectoryName, CncFileDescriptor.CNC_FILE));
-      final int id =
-          ClusterCounters.find(
-              counters, AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID, mark.clusterId());
-      final boolean isClosed =
-          id >= 0 && counters.getCounterValue(id) == ElectionState.CLOSED.code();
+      final int id = ClusterCounters.find(counters, typeId, mark.clusterId());
+      final long result =
+          id < 0 ? -1 : function.applyAsLong(new AtomicCounter(counters.valuesBuffer(), id));
       IoUtil.unmap(counters.valuesBuffer().byteBuffer());
-      return isClosed;
+      return result;
     }
   }
 
@@ -181,7 +212,7 @@ public final class AeronClusterNode implements AutoCloseable {
         .ipcMtuLength(Math.min(transport.mtuLength(), MAX_IPC_MTU))
         .publicationTermBufferLength(BaselineSettings.SHORT_TERM_LENGTH)
         .ipcTermBufferLength(BaselineSettings.SHORT_TERM_LENGTH)
-        .termBufferSparseFile(false)
+        .termBufferSparseFile(Boolean.getBoolean(Configuration.TERM_BUFFER_SPARSE_FILE_PROP_NAME))
         .initialWindowLength(BaselineSettings.SOCKET_BUFFER_LENGTH)
         .socketSndbufLength(BaselineSettings.SOCKET_BUFFER_LENGTH)
         .socketRcvbufLength(BaselineSettings.SOCKET_BUFFER_LENGTH)
@@ -225,7 +256,10 @@ public final class AeronClusterNode implements AutoCloseable {
     return new ClusteredServiceContainer.Context()
         .aeronDirectoryName(buffers.path().toString())
         .clusterDir(directory.resolve("cluster").toFile())
-        .clusteredService(new EchoService())
+        .clusteredService(
+            System.getProperty(OrderMap.CAPACITY_PROPERTY) == null
+                ? new EchoService()
+                : new OrderMapService())
         .idleStrategySupplier(settings.transport().idle()::strategy)
         .errorHandler(errorHandler);
   }

@@ -1,6 +1,7 @@
 package io.synod.bench.aeroncluster;
 
 import io.aeron.Aeron;
+import io.aeron.driver.Configuration;
 import io.synod.bench.baseline.BaselineSettings;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -28,6 +29,20 @@ public record AeronClusterSettings(BaselineSettings transport, Threads threads, 
           "aeron.cluster.leader.heartbeat.timeout", "200ms",
           "aeron.cluster.election.timeout", "200ms",
           "aeron.cluster.election.status.interval", "25ms");
+
+  /**
+   * The system properties for a large state. Sessions outlast a snapshot, whose channel has longer
+   * terms and messages than the others. Term buffers are sparse, so that the media driver does not
+   * stop to fill those of a snapshot or a catch-up.
+   */
+  public static final Map<String, String> LONG_SNAPSHOTS =
+      Map.of(
+          "aeron.cluster.session.timeout",
+          "3600s",
+          Configuration.TERM_BUFFER_SPARSE_FILE_PROP_NAME,
+          "true",
+          "aeron.cluster.snapshot.channel",
+          "aeron:ipc?alias=snapshot|term-length=4m|mtu=16k");
 
   private static final int PORTS_PER_MEMBER = 5;
   public static final int PORT_COUNT = MEMBERS * PORTS_PER_MEMBER + 1;

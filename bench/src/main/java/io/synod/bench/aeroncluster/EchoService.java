@@ -15,8 +15,8 @@ import org.agrona.concurrent.IdleStrategy;
  * An Aeron Cluster service that replies with the command, as {@link
  * io.synod.examples.echo.EchoMachine} does for Synod.
  */
-final class EchoService implements ClusteredService {
-  private IdleStrategy idle;
+class EchoService implements ClusteredService {
+  IdleStrategy idle;
 
   @Override
   public void onStart(final Cluster cluster, final Image snapshotImage) {

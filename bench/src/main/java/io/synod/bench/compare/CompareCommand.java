@@ -4,6 +4,7 @@ import io.aeron.Aeron;
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
+import io.synod.bench.orders.OrderMap;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.Report;
 import io.synod.bench.report.ReportOptions;
@@ -11,12 +12,15 @@ import io.synod.cli.Arguments;
 import io.synod.cli.Choice;
 import io.synod.cli.DurationConverter;
 import io.synod.cli.JvmFlags;
+import io.synod.cli.UserException;
 import io.synod.cli.process.LoopbackCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -39,11 +43,17 @@ import picocli.CommandLine.TypeConversionException;
       "Compares Synod, Aeron Cluster and plain Aeron.",
       "The systems run interleaved, each in new JVMs, on loopback or on --hosts. Writes a page with tables, plots"
           + " and all settings. Separate multiple values of an option with commas. --quick"
-          + " defaults to one short round of 64-byte commands at REPLICATED."
+          + " defaults to one short round of 64-byte commands at REPLICATED.",
+      "large-state defaults to --rate=5000, --duration=60s, and the MTU and idle strategy that each system ships with. It exits with 1 if Synod has an unplanned election."
     })
 public final class CompareCommand implements Callable<Integer> {
   /** The headers of Aeron and Aeron Cluster that precede each command. */
   private static final int HEADER_LENGTH = 64;
+
+  private static final int MAX_STATE_MB = 100_000;
+
+  /** The memory of the client, and that of three nodes outside their heaps. */
+  private static final long OTHER_MEMORY_MIB = 2560;
 
   @Spec private CommandSpec spec;
   @Mixin private ReportOptions options;
@@ -54,7 +64,7 @@ public final class CompareCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "steady",
       description =
-          "Any of steady, failover, loss and many-clients (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts.")
+          "Any of steady, failover, loss and many-clients, or large-state alone (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts.")
   private List<Situation> situations;
 
   @Option(
@@ -69,6 +79,20 @@ public final class CompareCommand implements Callable<Integer> {
       defaultValue = "0.1",
       description = "Share of the packets that loss drops (default: ${DEFAULT-VALUE}).")
   private double lossPercent;
+
+  @Option(
+      names = "--state-sizes",
+      paramLabel = "MB",
+      split = ",",
+      description =
+          "Sizes of the state on the heap in large-state (default: 10,1000,2000; with --quick: 10).")
+  private List<Integer> stateSizes;
+
+  @Option(
+      names = "--collector",
+      paramLabel = "zgc|serial|g1|shenandoah",
+      description = "Garbage collector of all nodes and clients (default: that of synod node).")
+  private CollectorChoice collector = CollectorChoice.DEFAULT;
 
   @Option(
       names = "--port",
@@ -194,6 +218,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   private Agents agents = Agents.NONE;
   private Plan plan;
+  private Results results;
 
   private enum Level {
     REPLICATED,
@@ -226,14 +251,64 @@ public final class CompareCommand implements Callable<Integer> {
     Arguments.checkRange(spec, "--sessions", orDefault(sessions, 100, 1000), 20, 10_000);
     Arguments.check(
         spec, lossPercent > 0 && lossPercent <= 50, "--loss must be above 0 and at most 50");
+    if (situations.contains(Situation.LARGE_STATE)) {
+      applyLargeStateDefaults();
+      checkLargeState();
+    }
     applyHostDefaults();
     Arguments.checkRange(spec, "--mtu", mtu, Deployment.MIN_MTU, Deployment.MAX_MTU);
     Arguments.check(spec, mtu % 32 == 0, "--mtu=" + mtu + " is not a multiple of 32");
     final Idle clusterIdle = idle == null ? defaultIdle() : idle;
-    plan = plan(new Tuning(clusterIdle, clusterIdle, clusterIdle, threads, idleStrategy, mtu));
+    plan =
+        plan(
+            new Tuning(
+                clusterIdle, clusterIdle, clusterIdle, threads, idleStrategy, mtu, collector));
     checkSystems();
     Arguments.createDirectory("--data", data);
-    return options.run("comparison", "Synod, Aeron Cluster and plain Aeron", this::run);
+    final int exitCode =
+        options.run("comparison", "Synod, Aeron Cluster and plain Aeron", this::run);
+    if (results != null) {
+      results.checkLargeStates();
+    }
+    return exitCode;
+  }
+
+  private void applyLargeStateDefaults() {
+    rate = Objects.requireNonNullElse(rate, 5_000L);
+    duration = orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(60));
+    mtu = Objects.requireNonNullElse(mtu, Deployment.MIN_MTU);
+    idle = Objects.requireNonNullElse(idle, Idle.BACK_OFF);
+    idleStrategy = Objects.requireNonNullElse(idleStrategy, Idle.AUTO);
+  }
+
+  private void checkLargeState() throws IOException {
+    Arguments.check(
+        spec,
+        situations.size() == 1,
+        "large-state has its own defaults: run it without other --situations");
+    final Setup setup = setups().get(0);
+    Arguments.checkRange(
+        spec, "--payloads", setup.length(), OrderMap.MIN_COMMAND_LENGTH, Deployment.MAX_PAYLOAD);
+    final long availableMib = HostInfo.availableMemory() >> 20;
+    for (final int size : statesMb()) {
+      Arguments.checkRange(spec, "--state-sizes", size, 1, MAX_STATE_MB);
+      final long heapMib = setup.withState(size).heapMib();
+      final long neededMib = LoopbackCluster.NODES * heapMib + OTHER_MEMORY_MIB;
+      if (neededMib > availableMib) {
+        throw new UserException(
+            String.format(
+                Locale.ROOT,
+                "a state of %,d MB needs %,d MiB of memory, including three heaps of %,d MiB, but %,d MiB are available: free some, or choose smaller --state-sizes",
+                size,
+                neededMib,
+                heapMib,
+                availableMib));
+      }
+    }
+  }
+
+  private List<Integer> statesMb() {
+    return orDefault(stateSizes, List.of(10), List.of(10, 1000, 2000));
   }
 
   private void checkSystems() {
@@ -298,11 +373,21 @@ public final class CompareCommand implements Callable<Integer> {
     report.condition("idle strategy of the other systems", Choice.word(idleStrategy));
     report.condition("orders", SystemUnderTest.ORDERS);
     report.condition("MTU", mtu);
+    if (situations.contains(Situation.LARGE_STATE)) {
+      report.condition("commands/s", rate);
+      statesMb().stream()
+          .map(plan.setups().get(0)::withState)
+          .forEach(
+              each ->
+                  report.condition(
+                      "state of " + each.describeState(),
+                      "%,d orders in a heap of %,d MiB".formatted(each.orders(), each.heapMib())));
+    }
     report.condition(
         "flags of every JVM",
         "`%s %s`"
             .formatted(
-                String.join(" ", LoopbackCluster.JVM_FLAGS), String.join(" ", JvmFlags.current())));
+                String.join(" ", collector.jvmFlags()), String.join(" ", JvmFlags.current())));
     if (idle == null
         && !options.isQuick()
         && situations.contains(Situation.STEADY)
@@ -311,7 +396,7 @@ public final class CompareCommand implements Callable<Integer> {
     } else {
       report.condition("Aeron Cluster's idle strategy", Choice.word(plan.tuning().idle()));
     }
-    new Comparison(plan, report).run();
+    results = new Comparison(plan, report).run();
   }
 
   private Plan plan(final Tuning tuning) {
@@ -326,7 +411,8 @@ public final class CompareCommand implements Callable<Integer> {
             orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(5)).toMillis(),
             rate == null ? 0 : rate,
             orDefault(sessions, 100, 1000),
-            lossPercent),
+            lossPercent,
+            statesMb()),
         port,
         tuning,
         data,

@@ -19,7 +19,7 @@ final class Comparison {
   }
 
   /** Saves the page after every round, because a full comparison takes long. */
-  void run() throws IOException, InterruptedException {
+  Results run() throws IOException, InterruptedException {
     final int trials = plan.rounds() * plan.trials(1).size();
     report.progress(
         "%d trials, about %d min"
@@ -49,6 +49,7 @@ final class Comparison {
       report.progress(System.lineSeparator() + RoundTrips.table(multiples));
     }
     results.sections().forEach(section -> section.print(report));
+    return results;
   }
 
   private void checkAnySuccess() {
@@ -82,7 +83,9 @@ final class Comparison {
     }
     final Outcome outcome;
     try {
-      outcome = TrialCommand.fork(trial, plan.data());
+      outcome =
+          TrialCommand.fork(
+              trial, plan.data(), step -> report.progress("  " + trial.system() + ": " + step));
     } catch (final UserException e) {
       results.fail(trial, e.getMessage());
       report.progress("  " + trial.system() + " failed: " + e.getMessage());

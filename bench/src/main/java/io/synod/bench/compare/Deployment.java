@@ -4,12 +4,14 @@ import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.baseline.BaselineNode;
 import io.synod.bench.baseline.BaselineSettings;
+import io.synod.bench.orders.OrderMap;
 import io.synod.cli.process.Hosts;
 import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.ClientContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,7 +45,8 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
 
   /** Checks a deployment that came from the network, and throws if an agent cannot run the node. */
   void checkRemoteNode(final int id) {
-    if (Stream.of(system, hosts, tuning.idle(), tuning.otherIdle(), tuning.threads())
+    if (Stream.of(
+            system, hosts, tuning.idle(), tuning.otherIdle(), tuning.threads(), tuning.collector())
         .anyMatch(Objects::isNull)) {
       throw new IllegalArgumentException("a value is missing or unknown");
     }
@@ -52,6 +55,7 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
     }
     checkRange("id", id, 1, nodeIds().size());
     checkRange("length", setup.length(), MIN_PAYLOAD, MAX_PAYLOAD);
+    checkRange("stateMb", setup.stateMb(), 0, 0);
     checkRange("mtu", tuning.mtu(), MIN_MTU, MAX_MTU);
     checkRange("port", port, MIN_PORT, MAX_PORT);
   }
@@ -69,6 +73,17 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
     return system == SystemUnderTest.SYNOD_TLS
         ? client.tls(directory.resolve("client-" + CLIENT))
         : client;
+  }
+
+  /** Returns the flags of a node's JVM, which are the same for all systems. */
+  List<String> jvmFlags() {
+    final List<String> flags = new ArrayList<>(tuning.collector().jvmFlags());
+    if (setup.stateMb() > 0) {
+      flags.add("-Xms" + setup.heapMib() + "m");
+      flags.add("-Xmx" + setup.heapMib() + "m");
+      flags.add("-D" + OrderMap.CAPACITY_PROPERTY + "=" + setup.orders());
+    }
+    return flags;
   }
 
   AeronClusterSettings aeronClusterSettings() {

@@ -57,7 +57,8 @@ final class IdleSearch {
               plan.tuning().withIdle(idle),
               plan.agents());
       try {
-        final List<LoadResult> loads = TrialCommand.fork(trial, plan.data()).loads;
+        final List<LoadResult> loads =
+            TrialCommand.fork(trial, plan.data(), report::progress).loads;
         final Candidate candidate =
             new Candidate(
                 idle,

@@ -1,9 +1,9 @@
 package io.synod.bench.compare;
 
-import io.synod.api.Application;
 import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.baseline.BaselineSettings;
+import io.synod.bench.orders.OrderMap;
 import io.synod.cli.Json;
 import io.synod.cli.process.ChildProcess;
 import io.synod.cli.process.LoopbackCluster;
@@ -79,6 +79,10 @@ final class LocalNodes implements Nodes {
     return directory.resolve("node-" + (id - 1));
   }
 
+  Path log(final int id) {
+    return directory.resolve("node-" + id + ".log");
+  }
+
   @Override
   public Usage usage() {
     return Usage.of(processes.pids());
@@ -104,19 +108,23 @@ final class LocalNodes implements Nodes {
     CloseHelper.quietClose(processes);
   }
 
-  private Application application() {
+  private String application() {
+    if (deployment.setup().stateMb() > 0) {
+      return OrderMap.class.getName();
+    }
     return deployment.system() == SystemUnderTest.ORDER_BOOK
-        ? new ExchangeApplication()
-        : new EchoApplication();
+        ? new ExchangeApplication().name()
+        : new EchoApplication().name();
   }
 
   private ProcessCluster prepareSynod(final List<Integer> ids) {
     final Map<String, String> settings = new HashMap<>(deployment.synodSettings());
     settings.putAll(overrides);
-    final List<String> options = List.of("--application=" + application().name());
+    final List<String> options = List.of("--application=" + application());
     final LoopbackCluster cluster =
         new LoopbackCluster(
             deployment.hosts(), ids, directory, deployment.port(), settings, options);
+    cluster.setJvmFlags(deployment.jvmFlags());
     if (deployment.system() == SystemUnderTest.SYNOD_TLS) {
       cluster.useTls();
       cluster.identity(Role.CLIENT, Deployment.CLIENT);
@@ -133,14 +141,14 @@ final class LocalNodes implements Nodes {
             : BaselineSettings.PORT_COUNT);
     final Path file = directory.resolve("deployment.json").toAbsolutePath();
     Json.write(file, deployment);
-    final List<String> flags = new ArrayList<>(LoopbackCluster.JVM_FLAGS);
+    final List<String> flags = new ArrayList<>(deployment.jvmFlags());
     overrides.forEach((name, value) -> flags.add("-D" + name + "=" + value));
     return new ProcessCluster() {
       @Override
       protected ChildProcess launch(final int id, final List<String> arguments) {
         return ChildProcess.start(
             "node " + id,
-            directory.resolve("node-" + id + ".log"),
+            log(id),
             flags,
             List.of("bench-node", file.toString(), Integer.toString(id - 1)));
       }

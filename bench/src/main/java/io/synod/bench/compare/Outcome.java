@@ -23,6 +23,9 @@ final class Outcome {
   /** The reason why the trial ended early, or null. Its results until then are valid. */
   String failure;
 
+  /** The elections that nothing in the trial has asked for. Only the large state counts them. */
+  long unplannedElections;
+
   /** A plot of times. If it has dots, they are sorted by their time, and have no x of their own. */
   record Chart(String name, String title, String xAxis, String yAxis, Style style) {}
 

@@ -26,6 +26,8 @@ record Plan(
     Agents agents) {
   private static final long START_AND_STOP_MS = 4_000;
   private static final long TYPICAL_WARM_UP_MS = 30_000;
+  private static final long TYPICAL_RESTARTS_MS = 40_000;
+  private static final long TYPICAL_MS_PER_MB = 150;
 
   /** A situation other than the steady one takes about as long as this many loads. */
   private static final int TYPICAL_PERIODS = 12;
@@ -58,15 +60,16 @@ record Plan(
 
   long estimatedMs() {
     final long overheadMs = START_AND_STOP_MS + Math.min(workload.warmUpMs(), TYPICAL_WARM_UP_MS);
-    return rounds
-        * trials(1).stream()
-            .mapToLong(
-                each ->
-                    each.situation() == Situation.STEADY
-                        ? each.payloads().size() * each.loads().size()
-                        : TYPICAL_PERIODS)
-            .map(periods -> overheadMs + periods * workload.measuredMs())
-            .sum();
+    return rounds * trials(1).stream().mapToLong(each -> overheadMs + measuringMs(each)).sum();
+  }
+
+  private long measuringMs(final Trial trial) {
+    return switch (trial.situation()) {
+      case STEADY -> workload.measuredMs() * trial.payloads().size() * trial.loads().size();
+      case LARGE_STATE ->
+          workload.measuredMs() + TYPICAL_RESTARTS_MS + TYPICAL_MS_PER_MB * trial.setup().stateMb();
+      default -> TYPICAL_PERIODS * workload.measuredMs();
+    };
   }
 
   private Trial trial(
@@ -83,8 +86,13 @@ record Plan(
         round, situation, system, setup, payloads, run, workload, port, chosen, agents);
   }
 
-  /** Groups the setups that differ only in their length. Only the steady situation has several. */
+  /**
+   * Groups the setups that differ only in their length. Only the steady situation has such groups.
+   */
   private Collection<List<Setup>> groups(final Situation situation) {
+    if (situation == Situation.LARGE_STATE) {
+      return workload.statesMb().stream().map(setups.get(0)::withState).map(List::of).toList();
+    }
     return situation == Situation.STEADY
         ? setups.stream()
             .collect(

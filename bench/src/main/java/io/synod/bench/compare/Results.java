@@ -2,6 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.report.Spread;
 import io.synod.cli.Choice;
+import io.synod.cli.UserException;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ final class Results {
   private final List<LoadResult> all = new ArrayList<>();
   private final List<Outcome> situations = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
+  private final List<String> fatalFailures = new ArrayList<>();
   private final Map<String, String> settings = new LinkedHashMap<>();
 
   void add(final Trial trial, final Outcome outcome) {
@@ -26,6 +28,9 @@ final class Results {
     }
     if (outcome.failure != null) {
       fail(trial, outcome.failure);
+    }
+    if (trial.system().isSynod() && outcome.unplannedElections > 0) {
+      fail(trial, "unplanned elections: " + outcome.unplannedElections);
     }
     all.addAll(outcome.loads);
     settings.putIfAbsent(
@@ -43,6 +48,21 @@ final class Results {
   void fail(final Trial trial, final String reason) {
     failures.add(
         "round " + trial.round() + ", " + trial.system() + ", " + trial.part() + ": " + reason);
+    if (trial.situation() == Situation.LARGE_STATE && trial.system().isSynod()) {
+      fatalFailures.add(failures.get(failures.size() - 1));
+    }
+  }
+
+  /**
+   * Throws a {@link UserException} unless Synod has completed every large state without an
+   * unplanned election.
+   */
+  void checkLargeStates() {
+    if (!fatalFailures.isEmpty()) {
+      throw new UserException(
+          "Synod must run a large state without a failure or an unplanned election: "
+              + String.join("; ", fatalFailures));
+    }
   }
 
   List<LoadResult> all() {

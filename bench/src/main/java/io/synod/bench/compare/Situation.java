@@ -24,7 +24,18 @@ enum Situation {
       """
       Each of Synod's sessions has a connection to every node, and the default timeout. Aeron \
       Cluster's sessions share one media driver. An active session has one command in flight, unless its row says \
-      otherwise. The CPU time is that of the leader's whole process.""");
+      otherwise. The CPU time is that of the leader's whole process."""),
+  LARGE_STATE(
+      "Large state",
+      """
+      Both systems run the same map of orders with the same heap and collector, under an open \
+      loop. A gap is the time between two replies. Synod takes a snapshot on one follower, and \
+      Aeron Cluster on all members at once; its commercial standby snapshots avoid that. Aeron \
+      Cluster keeps its default election timeout of 10 s, and has no command that replaces a member. Synod \
+      plans one election for a transfer of leadership, and one for each of the two \
+      configurations of a replacement. A restart lasts from the start of the process until its \
+      service has caught up. Its *rest* excludes the start of the JVM, the engine's start on an \
+      empty node, and the replay.""");
 
   final String title;
   final String method;

@@ -16,6 +16,9 @@ import java.util.function.Supplier;
 abstract class SituationTrial {
   static final long TIMEOUT_S = 60;
 
+  /** Marks the lines of the trial's output that the comparison shows. */
+  static final String PROGRESS = "progress: ";
+
   final Trial trial;
   final TrialSizes workload;
   final Outcome outcome;
@@ -38,9 +41,16 @@ abstract class SituationTrial {
     return Map.of();
   }
 
+  /** Runs before the client connects, if the nodes may take longer than it would wait. */
+  void awaitLaunch(final Nodes nodes) throws IOException, InterruptedException {}
+
   /** Returns the most commands that the system's client will have in flight. */
   int window() {
     return Collections.max(trial.loads());
+  }
+
+  static void progress(final String step) {
+    System.out.println(PROGRESS + step);
   }
 
   /** Adds results to the outcome. */
@@ -54,6 +64,12 @@ abstract class SituationTrial {
         trial.agents().isEmpty()
             ? new LocalNodes(deployment, deployment.nodeIds(), directory, overrides)
             : new RemoteNodes(deployment, trial.agents().clients());
+    try {
+      awaitLaunch(nodes);
+    } catch (final IOException | InterruptedException | RuntimeException e) {
+      nodes.close();
+      throw e;
+    }
     try (RunningSystem running = new RunningSystem(deployment, nodes, directory, window())) {
       system = running;
       try {

@@ -3,14 +3,18 @@ package io.synod.bench.compare;
 import io.synod.bench.run.WorkDirectory;
 import io.synod.cli.Json;
 import io.synod.cli.Termination;
+import io.synod.cli.UserException;
 import io.synod.cli.process.ChildProcess;
-import io.synod.cli.process.LoopbackCluster;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -29,6 +33,7 @@ public final class TrialCommand implements Callable<Integer> {
 
   private static final int MAX_WARM_UPS = 4;
   private static final int MAX_PERIODS = 20;
+  private static final long MAX_S_PER_MB = 3;
 
   @Parameters(index = "0", paramLabel = "FILE", description = "The trial, as JSON.")
   private Path file;
@@ -40,25 +45,33 @@ public final class TrialCommand implements Callable<Integer> {
   private String outerNamespace;
 
   /** Runs this command as a child process, in a temporary directory below {@code data}. */
-  static Outcome fork(final Trial trial, final Path data) throws IOException, InterruptedException {
+  static Outcome fork(final Trial trial, final Path data, final Consumer<String> progress)
+      throws IOException, InterruptedException {
     final boolean isLossy = trial.situation() == Situation.LOSS;
     try (WorkDirectory directory = WorkDirectory.onIdleDisk(data)) {
       final Path input = directory.path().resolve(TRIAL_FILE);
       final Path output = directory.path().resolve(OUTCOME_FILE);
+      final Path log = directory.path().resolve("client.log");
       Json.write(input, trial);
       try (ChildProcess client =
           ChildProcess.start(
               "the client",
-              directory.path().resolve("client.log"),
+              log,
               isLossy ? LossyLoopback.launcher() : List.of(),
-              LoopbackCluster.JVM_FLAGS,
+              trial.tuning().collector().jvmFlags(),
               List.of(
                   "bench-trial", input.toString(), isLossy ? LossyLoopback.namespace() : "none"))) {
         final long limitMs =
             trial.payloads().size()
                 * (MAX_WARM_UPS * trial.workload().warmUpMs()
                     + (MAX_PERIODS + trial.loads().size()) * trial.workload().measuredMs());
-        client.awaitEnd(GRACE_S + TimeUnit.MILLISECONDS.toSeconds(limitMs));
+        awaitEnd(
+            client,
+            GRACE_S
+                + TimeUnit.MILLISECONDS.toSeconds(limitMs)
+                + MAX_S_PER_MB * trial.setup().stateMb(),
+            log,
+            progress);
 
         if (!Files.exists(output)) {
           client.checkAlive();
@@ -66,6 +79,31 @@ public final class TrialCommand implements Callable<Integer> {
       }
       return Json.read(output, Outcome.class);
     }
+  }
+
+  /** Waits for the trial's process, and passes on the progress that it logs. */
+  private static void awaitEnd(
+      final ChildProcess client,
+      final long timeoutS,
+      final Path log,
+      final Consumer<String> progress)
+      throws IOException, InterruptedException {
+    try (BufferedReader reader =
+        new BufferedReader(
+            new InputStreamReader(Files.newInputStream(log), StandardCharsets.UTF_8))) {
+      for (long waitedS = 0; waitedS < timeoutS; waitedS++) {
+        final boolean hasEnded = client.process().waitFor(1, TimeUnit.SECONDS);
+        reader
+            .lines()
+            .filter(line -> line.startsWith(SituationTrial.PROGRESS))
+            .forEach(line -> progress.accept(line.substring(SituationTrial.PROGRESS.length())));
+        if (hasEnded) {
+          return;
+        }
+      }
+    }
+    throw new UserException(
+        "the client has not ended after " + timeoutS + " s: " + client.lastLines());
   }
 
   @Override
@@ -78,6 +116,10 @@ public final class TrialCommand implements Callable<Integer> {
           case FAILOVER -> new FailoverTrial(trial);
           case LOSS -> new LossTrial(trial, outerNamespace);
           case MANY_CLIENTS -> new ManyClientsTrial(trial);
+          case LARGE_STATE ->
+              trial.system().isSynod()
+                  ? new SynodLargeStateTrial(trial)
+                  : new AeronLargeStateTrial(trial);
         };
     return Termination.guard(
         () -> {

@@ -1,5 +1,7 @@
 package io.synod.bench.compare;
 
+import java.util.List;
+
 /**
  * The sizes that all trials of a comparison share.
  *
@@ -8,6 +10,12 @@ package io.synod.bench.compare;
  * @param ratePerSecond the rate of an open loop, or 0 to derive it from the preceding load.
  * @param sessions the largest number of sessions in {@link Situation#MANY_CLIENTS}.
  * @param lossPercent the share of the packets that {@link Situation#LOSS} drops.
+ * @param statesMb the sizes of the state in {@link Situation#LARGE_STATE}.
  */
 record TrialSizes(
-    long warmUpMs, long measuredMs, long ratePerSecond, int sessions, double lossPercent) {}
+    long warmUpMs,
+    long measuredMs,
+    long ratePerSecond,
+    int sessions,
+    double lossPercent,
+    List<Integer> statesMb) {}

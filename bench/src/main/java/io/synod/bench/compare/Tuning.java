@@ -19,11 +19,12 @@ record Tuning(
     Idle openLoopIdle,
     Threads threads,
     Idle otherIdle,
-    int mtu) {
+    int mtu,
+    CollectorChoice collector) {
 
   /** Returns a copy with other idle strategies for Aeron Cluster. */
   Tuning withIdle(final Idle other, final Idle singleCommand, final Idle openLoop) {
-    return new Tuning(other, singleCommand, openLoop, threads, otherIdle, mtu);
+    return new Tuning(other, singleCommand, openLoop, threads, otherIdle, mtu, collector);
   }
 
   /** Returns a copy in which Aeron Cluster uses one idle strategy for every load. */

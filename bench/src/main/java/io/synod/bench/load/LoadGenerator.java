@@ -137,7 +137,7 @@ public final class LoadGenerator implements Agent {
    * Returns the number of commands of an open loop that have been due so far, whether or not they
    * were sent.
    */
-  long due() {
+  public long due() {
     return sent.get() + overdue(System.nanoTime(), (double) nextDueNs.get());
   }
 

@@ -62,6 +62,19 @@ public final class HostInfo {
     return Math.min(networkSetting("rmem_max"), networkSetting("wmem_max"));
   }
 
+  /** Returns the bytes of memory that new processes can use, within the limit of a container. */
+  public static long availableMemory() throws IOException {
+    final long limit =
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    final Path file = Path.of("/proc/meminfo");
+    return !Files.exists(file)
+        ? limit
+        : Files.readAllLines(file).stream()
+            .filter(line -> line.startsWith("MemAvailable:"))
+            .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+            .reduce(limit, Math::min);
+  }
+
   /** Returns 0 if the kernel does not report the setting. */
   private static long networkSetting(final String name) {
     try {

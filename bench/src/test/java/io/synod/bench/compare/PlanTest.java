@@ -66,6 +66,15 @@ class PlanTest {
     assertEquals(List.of(Trials.SETUP, Trials.SETUP), trials(1, Trial::setup, AERON_CLUSTER));
   }
 
+  @Test
+  void shouldInterleaveTheSystemsForEachSizeOfALargeState() {
+    situations = List.of(Situation.LARGE_STATE);
+
+    assertEquals(
+        List.of(10, 10, 1000, 1000),
+        trials(1, trial -> trial.setup().stateMb(), AERON_CLUSTER, SYNOD, BASELINE));
+  }
+
   private <T> List<T> trials(
       final int round, final Function<Trial, T> property, final SystemUnderTest... systems) {
     return new Plan(

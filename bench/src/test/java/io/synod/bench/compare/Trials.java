@@ -8,10 +8,16 @@ import java.util.List;
 /** Trials for the tests that do not run them. */
 final class Trials {
   static final Setup SETUP = new Setup(false, 64);
-  static final TrialSizes WORKLOAD = new TrialSizes(1, 1, 0, 20, 1);
+  static final TrialSizes WORKLOAD = new TrialSizes(1, 1, 0, 20, 1, List.of(10, 1000));
   static final Tuning TUNING =
       new Tuning(
-          Idle.YIELD, Idle.YIELD, Idle.YIELD, Threads.SHARED, Idle.YIELD, LoopbackCluster.MTU);
+          Idle.YIELD,
+          Idle.YIELD,
+          Idle.YIELD,
+          Threads.SHARED,
+          Idle.YIELD,
+          LoopbackCluster.MTU,
+          CollectorChoice.DEFAULT);
 
   private Trials() {}
 

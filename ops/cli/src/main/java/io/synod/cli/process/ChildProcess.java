@@ -200,8 +200,8 @@ public final class ChildProcess implements AutoCloseable {
     }
   }
 
-  /** Skips the lines that an earlier process wrote to the same file. */
-  private String lastLines() {
+  /** Returns the end of the log, without what an earlier process wrote to the same file. */
+  public String lastLines() {
     try {
       final byte[] all = Files.readAllBytes(log);
       final int start = (int) Math.min(logStart, all.length);

@@ -154,6 +154,12 @@ public final class LoopbackCluster extends ProcessCluster {
     jvmFlags.add(flag);
   }
 
+  /** Replaces {@link #JVM_FLAGS} for the nodes that start from now on. */
+  public void setJvmFlags(final List<String> flags) {
+    jvmFlags.clear();
+    jvmFlags.addAll(flags);
+  }
+
   /** Reads a counter from a node's counters file without disturbing the node; 0 if it is absent. */
   public long metric(final int id, final Metric metric) {
     return CountersFile.read(dataDirectory(id).resolve("counters.dat"))
@@ -269,7 +275,7 @@ public final class LoopbackCluster extends ProcessCluster {
     return IDS.stream().map(id -> id + "=" + endpoint(id)).collect(Collectors.joining(","));
   }
 
-  private Path dataDirectory(final int id) {
+  public Path dataDirectory(final int id) {
     return directory.resolve("node-" + id);
   }
 
