@@ -21,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Tells a faulty snapshot from nondeterminism after a run has failed. Both make replicas differ.
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
  */
 final class SnapshotDiagnosis {
   /** Every replay is repeated, so that chance is not mistaken for the effect of a snapshot. */
-  private static final int REPEATS = 3;
+  private static final int REPEATS = 6;
 
   /** The state machine that loads each snapshot. */
   private enum Target {
@@ -110,10 +111,8 @@ final class SnapshotDiagnosis {
     final List<Observation> plain = replay(Target.NONE);
     final List<Observation> restored = replay(target);
     final int at = Arrays.mismatch(plain.toArray(), restored.toArray());
-    for (int i = 0; i < REPEATS; i++) {
-      if (at < 0 || !plain.equals(replay(Target.NONE)) || !restored.equals(replay(target))) {
-        return null;
-      }
+    if (at < 0 || !repeats(Target.NONE, plain) || !repeats(target, restored)) {
+      return null;
     }
     final RuntimeException thrown = at == restored.size() ? loadFailure : null;
     return new SimulationFailure(
@@ -123,6 +122,10 @@ final class SnapshotDiagnosis {
             + plain.get(at).instance
             + "\n  Replays of the log agree with each other unless they load snapshots.",
         thrown);
+  }
+
+  private boolean repeats(final Target target, final List<Observation> first) {
+    return IntStream.range(0, REPEATS).allMatch(i -> replay(target).equals(first));
   }
 
   private static String describe(final Target target, final RuntimeException thrown) {
@@ -140,14 +143,14 @@ final class SnapshotDiagnosis {
     final List<Observation> seen = new ArrayList<>();
     final Replay replay = new Replay(firstVersion);
     StateMachine machine = machines.get();
-    StateMachine used = machines.get();
+    StateMachine used = null;
     for (final long instance : calls.keySet()) {
       for (final BiConsumer<Replay, StateMachine> call : calls.get(instance)) {
         call.accept(replay, machine);
       }
       seen.add(observe(instance, replay, machine));
       if (target != Target.NONE) {
-        final StateMachine next = target == Target.NEW ? machines.get() : used;
+        final StateMachine next = target == Target.NEW || used == null ? machines.get() : used;
         if (!restore(machine, next, replay.applicationVersion())) {
           break;
         }
