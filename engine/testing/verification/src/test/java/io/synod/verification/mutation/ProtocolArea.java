@@ -94,6 +94,8 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "only the host calls it, after a divergence",
                   "SnapshotManager.onLoaded: LangUtil.rethrowUnchecked",
                   "JaCoCo does not count a call that throws",
+                  "SnapshotManager.hashFully: result.completeExceptionally",
+                  "needs a saveSnapshot that throws",
                   "SnapshotFetcher.isIdle:",
                   "needs a hole below a fetched snapshot, as in SnapshotManagerTest",
                   "SnapshotFetcher.execute: } catch (final ClosedChannelException",
