@@ -68,6 +68,7 @@ import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * Hosts a {@link ReplicaGroup} on Aeron, files and threads. One thread starts the agent, calls
@@ -195,6 +196,8 @@ public final class NodeAgent implements Agent {
       nowNs = System.nanoTime();
       slowWorkNs = nowNs;
       progressNs = nowNs;
+      // The watchdog may need this thread's core to give the engine back.
+      group.applier().gate().idleStrategy(YieldingIdleStrategy.INSTANCE);
       latency.start(group, journal, new Watch());
       logRecovery(startNs);
       metrics.publish();

@@ -2,6 +2,8 @@ package io.synod.server.internal.replica.rsm;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NoOpIdleStrategy;
 
 /**
  * The boundary between the engine and application code on the node's thread. Between {@link #enter}
@@ -27,6 +29,7 @@ public final class CallbackGate {
   private final AtomicInteger state = new AtomicInteger(IN_ENGINE);
   private final InputView input = new InputView();
   private FailureListener failures = (callback, call, thrown) -> {};
+  private IdleStrategy idleStrategy = NoOpIdleStrategy.INSTANCE;
   private Callback callback;
   private String principal;
   private long calls;
@@ -34,6 +37,11 @@ public final class CallbackGate {
   /** Sets the listener for exceptions. By default they are ignored. */
   public void failureListener(final FailureListener listener) {
     failures = listener;
+  }
+
+  /** Sets how the node's thread waits for a borrower. By default it spins. */
+  public void idleStrategy(final IdleStrategy strategy) {
+    idleStrategy = strategy;
   }
 
   /** Returns a view of the next callback's input, which is valid until {@link #exit}. */
@@ -90,11 +98,10 @@ public final class CallbackGate {
     return callback.describe(principal) + " " + position;
   }
 
-  /** Takes the engine back for the node's thread. The borrower may need this thread's core. */
-  @SuppressWarnings("ThreadPriorityCheck")
+  /** Takes the engine back for the node's thread. */
   void reclaim() {
     while (state.compareAndExchange(IN_CALLBACK, IN_ENGINE) == BORROWED) {
-      Thread.yield();
+      idleStrategy.idle();
     }
   }
 }
