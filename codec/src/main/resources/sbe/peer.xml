@@ -208,7 +208,7 @@
 
   <sbe:message name="SnapshotLoaded" id="23" description="Allows compaction, because the sender's state machine has loaded a snapshot">
     <field name="sender" id="1" type="Sender"/>
-    <field name="instance" id="2" type="int64" description="Instance of the snapshot"/>
+    <field name="instance" id="2" type="int64" description="Instance of the snapshot, or 0 if the sender has failed to load its own"/>
   </sbe:message>
 
   <sbe:message name="ClockProbe" id="30" description="Asks for the receiver's wall clock, or answers that request">

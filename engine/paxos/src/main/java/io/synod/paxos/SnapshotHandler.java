@@ -48,6 +48,6 @@ public interface SnapshotHandler {
   /** Handles {@link SnapshotSender#retainLog}. */
   void onRetainLog(int from, long after);
 
-  /** Handles {@link SnapshotSender#snapshotLoaded}. The instance is at least 1. */
+  /** Handles {@link SnapshotSender#snapshotLoaded}. */
   void onSnapshotLoaded(int from, long instance);
 }

@@ -7,6 +7,9 @@ import org.agrona.DirectBuffer;
  * the transport is back-pressured, and a message that was sent may still be lost.
  */
 public interface SnapshotSender {
+  /** Stands for the instance in {@link #snapshotLoaded} if the load has failed. */
+  long LOAD_FAILED = 0;
+
   /**
    * Requests the part of a snapshot that starts at a byte position. The receiver decides the part's
    * length.

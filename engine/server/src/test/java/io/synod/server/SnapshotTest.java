@@ -229,6 +229,9 @@ class SnapshotTest {
           "many snapshots",
           () -> cluster.metric(other, Metric.SNAPSHOTS_TAKEN) >= 4);
 
+      // A backup would now ask the other follower, which must not lose its state too.
+      cluster.awaitResult("a snapshot", cluster.node(other).takeSnapshot());
+
       assertTrue(cluster.node(checker).notReadyReason().contains("could not load"));
       assertEquals(1, cluster.metric(other, Metric.JOURNAL_IS_HELD_BACK));
       for (int id = 1; id <= 3; id++) {
@@ -260,6 +263,28 @@ class SnapshotTest {
       run(cluster, client, 2_000);
       cluster.awaitHashes(leader);
       assertEquals(0, cluster.metric(leader, Metric.SNAPSHOTS_TAKEN));
+    }
+  }
+
+  @Test
+  void shouldKeepTheLastSnapshotThatWasLoaded() {
+    try (TestCluster cluster = cluster(SERVERS)) {
+      final SynodClient client = connect(cluster);
+      run(cluster, client, 10);
+      final int leader = cluster.awaitLeader();
+      final int checker = leader == 3 ? 2 : 3;
+      final int other = 6 - leader - checker;
+      cluster.awaitHashes(1, 2, 3);
+      final long loaded = cluster.awaitResult("a snapshot", cluster.node(other).takeSnapshot());
+      cluster.machine(checker).forgetting();
+
+      runUntil(
+          cluster,
+          client,
+          "many snapshots",
+          () -> cluster.metric(other, Metric.SNAPSHOTS_TAKEN) >= 4);
+
+      assertTrue(Files.exists(cluster.snapshotFile(other, loaded)));
     }
   }
 

@@ -634,7 +634,7 @@ public final class PeerDecoder {
 
   private boolean onSnapshotLoaded(final int from, final DirectBuffer buffer, final int body) {
     snapshotLoaded.wrap(buffer, body, blockLength, version);
-    if (!isInstance(snapshotLoaded.instance())) {
+    if (!isThrough(snapshotLoaded.instance())) {
       return false;
     }
     snapshots.onSnapshotLoaded(from, snapshotLoaded.instance());

@@ -12,7 +12,8 @@ import java.util.function.IntPredicate;
  *
  * <p>One follower loads each of its snapshots back before it publishes it, and tells its peers. The
  * load replaces that node's state, because a second copy may not fit into the heap. If all
- * followers did this, a faulty load could destroy the majority of the states.
+ * followers did this, a faulty load could destroy the majority of the states. For the same reason,
+ * no node loads a snapshot back while a peer reports that it has failed to.
  */
 final class LoadCheck {
   private static final int RETRIES_PER_REPORT = 4;
@@ -22,7 +23,10 @@ final class LoadCheck {
   private final SnapshotSender sender;
   private final IntPredicate isAbsent;
   private long ownLoaded;
-  private long loadedThrough;
+  private volatile long loadedThrough;
+  private boolean hasFailed;
+  private boolean hasPeerFailed;
+  private long peerFailedNs;
   private long nextReportNs;
 
   /** Creates the check. {@code isAbsent} tells by id whether a peer needs a substitute. */
@@ -52,7 +56,10 @@ final class LoadCheck {
         == own;
   }
 
-  /** Returns the newest instance whose snapshot some node has loaded, or 0 if none is known. */
+  /**
+   * Returns the newest instance whose snapshot some node has loaded, or 0 if none is known. Any
+   * thread may call this.
+   */
   long loadedThrough() {
     return loadedThrough;
   }
@@ -61,16 +68,32 @@ final class LoadCheck {
   void onLoaded(final long instance, final long nowNs) {
     ownLoaded = instance;
     nextReportNs = nowNs;
-    onReported(instance);
+    onReported(instance, nowNs);
   }
 
-  void onReported(final long instance) {
-    loadedThrough = Math.max(loadedThrough, instance);
+  /** Notes that this node has lost its state in a load. */
+  void onFailed(final long nowNs) {
+    hasFailed = true;
+    onLoaded(SnapshotSender.LOAD_FAILED, nowNs);
+  }
+
+  boolean hasPeerFailed() {
+    return hasPeerFailed;
+  }
+
+  void onReported(final long instance, final long nowNs) {
+    if (instance == SnapshotSender.LOAD_FAILED) {
+      hasPeerFailed = true;
+      peerFailedNs = nowNs;
+    } else if (instance > loadedThrough) {
+      loadedThrough = instance;
+    }
   }
 
   /** Repeats the report, because it may be lost, and a peer that restarts forgets it. */
   void doSlowWork(final long nowNs) {
-    if (ownLoaded == 0 || nowNs - nextReportNs < 0) {
+    hasPeerFailed &= nowNs - peerFailedNs < settings.expiryNs();
+    if ((ownLoaded == 0 && !hasFailed) || nowNs - nextReportNs < 0) {
       return;
     }
     nextReportNs = nowNs + RETRIES_PER_REPORT * settings.retryNs();

@@ -350,7 +350,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   @Override
   public void onSnapshotLoaded(final int from, final long instance) {
-    loadCheck.onReported(instance);
+    loadCheck.onReported(instance, nowNs);
   }
 
   @Override
@@ -482,7 +482,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private void onWritten(final long instance, final boolean loadsBack, final Throwable thrown) {
     // Read the flag first, because installing a snapshot starts a new task and resets it.
     final boolean isAbandoned = task.isAbandoned();
-    if (thrown == null && loadsBack && !isAbandoned) {
+    if (thrown == null && loadsBack && !isAbandoned && !loadCheck.hasPeerFailed()) {
       task.submit(machine -> loadBack(), failure -> onLoadedBack(instance, failure));
       return;
     }
@@ -532,11 +532,13 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     }
     isUnloadable = true;
     task.quarantine();
+    loadCheck.onFailed(nowNs);
     logger.onError("has lost its state, and only votes from now on", reason);
   }
 
   private void admitOwn(final long instance, final boolean isLoaded) {
     try {
+      directory.pin(isLoaded ? instance : loadCheck.loadedThrough());
       directory.admit(directory.outgoing(), instance);
       final Stored stored = stored();
       worker.complete(
@@ -786,6 +788,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
     @Override
     public void admit(final Path file, final long instance) {
+      directory.pin(loadCheck.loadedThrough());
       final SnapshotMetadata head = directory.admit(file, instance);
       final Stored stored = stored();
       worker.complete(

@@ -39,7 +39,7 @@ public final class CheckingHandler
 
   @Override
   public void onSnapshotLoaded(final int from, final long instance) {
-    check(from, instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
+    check(from, instance >= 0 && instance <= PeerDecoder.MAX_INSTANCE);
   }
 
   @Override
