@@ -310,7 +310,7 @@ class ApplicationVersionTest {
   }
 
   private static long hash(final LocalCluster cluster, final int id) {
-    return cluster.node(id).stateHash().join().hash();
+    return cluster.node(id).fullStateHash().join().hash();
   }
 
   private static AsyncClient connect(final long clusterId, final String endpoint) {
