@@ -87,6 +87,7 @@ final class ConnectionLimiter {
     for (int i = connections.all().size() - 1; i >= 0; i--) {
       final ClientConnection connection = connections.all().get(i);
       connection.lastHeardNs = Math.min(nowNs, connection.lastHeardNs + stallNs);
+      connection.replies.onStall(nowNs, stallNs);
       if (!connection.isLive() && nowNs - connection.stateSinceNs > LINGER_NS) {
         connections.close(connection);
       } else if (hasTimedOut(connection, nowNs)) {

@@ -52,6 +52,11 @@ final class ReplyChannel {
     return isBlocked && nowNs - lastProgressNs > timeoutNs;
   }
 
+  /** Excuses the client for the time in which this node was paused. */
+  void onStall(final long nowNs, final long stallNs) {
+    lastProgressNs += Math.min(stallNs, nowNs - lastProgressNs);
+  }
+
   /** Returns the first command whose reply must be resent from the reply cache, or 0 for none. */
   long resendFrom() {
     return resendFrom;

@@ -9,6 +9,7 @@ import io.synod.server.internal.node.config.NodeSettings;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,6 +263,22 @@ class HostileConnectionTest {
     assertTrue(deaf.isClosedByNode());
     assertTrue(node.warnings.get(0).contains("does not read its replies"), node.warnings::toString);
     assertEquals(List.of("COMMAND 1"), other.commit(1, 1).take());
+  }
+
+  /** The replies to a slow command are written with the time at which its duty cycle began. */
+  @Test
+  void shouldNotEvictAClientForTheTimeThatTheNodeWasStalled() {
+    final Client client = node.admitted("ann", 1);
+    client.stream.other().writeCredit = 0;
+    client.commit(1, 1);
+
+    node.nowNs += TimeUnit.SECONDS.toNanos(5);
+    node.run();
+    client.stream.other().writeCredit = Long.MAX_VALUE;
+    node.pass(2000, client.wire::keepAlive);
+
+    assertEquals(List.of(), node.warnings);
+    assertEquals(List.of("COMMAND 1"), client.take());
   }
 
   @Test
