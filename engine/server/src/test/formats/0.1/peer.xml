@@ -201,13 +201,14 @@
   <sbe:message name="StateHash" id="22" description="The hash of the sender's state">
     <field name="sender" id="1" type="Sender"/>
     <field name="instance" id="2" type="int64" description="Last instance that was applied to the state"/>
-    <field name="hash" id="3" type="int64" description="Hash of the state after that instance"/>
-    <field name="hashVersion" id="4" type="int32" description="Newest application version of the code that computed the hash, from 1. Only hashes of one version are comparable"/>
+    <field name="systemHash" id="3" type="int64" description="Hash of the sessions, the timers and all of the state machine's output through that instance"/>
+    <field name="machineHash" id="5" type="int64" description="The state machine's own hash"/>
+    <field name="hashVersion" id="4" type="int32" description="Newest application version of the sender's code, from 1. Only machine hashes of one version are comparable"/>
   </sbe:message>
 
-  <sbe:message name="StateHashRequest" id="23" description="Asks a learner to hash its state and send a StateHash to all learners">
+  <sbe:message name="SnapshotLoaded" id="23" description="Allows compaction, because the sender's state machine has loaded a snapshot">
     <field name="sender" id="1" type="Sender"/>
-    <field name="instance" id="2" type="int64" description="Instance after which to hash; a receiver that has passed it ignores the request"/>
+    <field name="instance" id="2" type="int64" description="Instance of the snapshot, or 0 if the sender has failed to load its own"/>
   </sbe:message>
 
   <sbe:message name="ClockProbe" id="30" description="Asks for the receiver's wall clock, or answers that request">

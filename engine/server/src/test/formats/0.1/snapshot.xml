@@ -25,6 +25,11 @@
       <validValue name="STATE" description="The state machine">1</validValue>
       <validValue name="SESSIONS" description="The system state: a SessionTable, each Session by ascending id with its CachedReplies, a TimerTable, each Timer by ascending id, and a Feed">2</validValue>
     </enum>
+    <enum name="Outcome" encodingType="uint8">
+      <validValue name="APPLIED" description="The payload is the command's reply">0</validValue>
+      <validValue name="REJECTED" description="The command was not applied, and the payload is the reason">1</validValue>
+      <validValue name="FAILED" description="The state machine threw; there is no payload">2</validValue>
+    </enum>
   </types>
 
   <sbe:message name="SnapshotHeader" id="1" description="The start of the file. A later version may append fields and data">
@@ -80,7 +85,7 @@
   <sbe:message name="CachedReply" id="6" semanticType="Headerless" description="Precedes the payload of each cached reply. It has no message header">
     <field name="instance" id="1" type="int64" description="Instance in which the command was chosen"/>
     <field name="length" id="2" type="int32" description="Length of the payload in bytes"/>
-    <field name="rejected" id="3" type="uint8" description="1 if the command was rejected and the payload gives the reason; otherwise 0"/>
+    <field name="outcome" id="3" type="Outcome"/>
   </sbe:message>
 
   <sbe:message name="TimerTable" id="7" semanticType="Headerless" description="Follows the sessions. It has no message header">
@@ -93,7 +98,8 @@
     <field name="intervalNs" id="3" type="int64" description="Period in nanoseconds, or 0 for a one-shot timer"/>
   </sbe:message>
 
-  <sbe:message name="Feed" id="9" semanticType="Headerless" description="Follows the timers. It has no message header">
+  <sbe:message name="Output" id="9" semanticType="Headerless" description="Follows the timers. It has no message header">
     <field name="published" id="1" type="int64" description="Sequence number of the last published event, or 0 if there is none"/>
+    <field name="hash" id="2" type="int64" description="Running hash of all of the state machine's output"/>
   </sbe:message>
 </sbe:messageSchema>
