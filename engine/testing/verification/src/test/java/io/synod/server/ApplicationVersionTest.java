@@ -2,7 +2,6 @@ package io.synod.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -168,7 +167,7 @@ class ApplicationVersionTest {
         restart(cluster, 1, AccountV2::new);
         assertEquals("version=1 dollars=2", call(client, 1));
         cluster.awaitSameState();
-        assertNotEquals(hash(cluster, 1), hash(cluster, 2), "the releases hash differently");
+        assertEquals(hash(cluster, 1), hash(cluster, 2), "both releases save the same state");
         oldBackup = backUp(cluster, 1, directories.get(1));
 
         restart(cluster, 1, AccountV1::new);
