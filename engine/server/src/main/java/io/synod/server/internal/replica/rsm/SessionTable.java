@@ -43,8 +43,7 @@ public final class SessionTable {
   private ReplyCache replyCache = new ReplyCache();
   private ClientSession last;
   private long hashSum;
-  private final BiConsumer<Client, ClientSession> hashAdder =
-      (client, session) -> hashSum += session.hash();
+  private final BiConsumer<Client, ClientSession> hashAdder = this::addToHash;
 
   /** The number of pushes that the state machine has addressed to all sessions. */
   private long pushes;
@@ -190,6 +189,10 @@ public final class SessionTable {
     hashSum = Hash.add(Hash.add(byId.size(), pushes), replyCache.limit());
     byClient.forEach(hashAdder);
     return hashSum;
+  }
+
+  private void addToHash(final Client unused, final ClientSession session) {
+    hashSum += session.hash();
   }
 
   private void save(final ClientSession session, final SnapshotOutput output) {

@@ -1,10 +1,10 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.server.internal.replica.rsm.CallbackGate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.log.EntryKind;
+import io.synod.server.internal.replica.rsm.CallbackGate;
 import io.synod.server.internal.replica.rsm.CommandRun;
 import java.util.ArrayList;
 import java.util.List;

@@ -159,7 +159,7 @@ class PauseSamplerTest implements PauseSampler.Probe {
   @Test
   void shouldLogEveryPauseOfASecond() {
     for (int i = 0; i < 2 * PauseLog.BURST; i++) {
-      events.add(Kind.HOST, i * 1000 * MS, 1000 * MS, 0);
+      events.add(Kind.HOST, i * 1000L * MS, 1000 * MS, 0);
     }
     assertEquals(2 * PauseLog.BURST, log().size());
   }
