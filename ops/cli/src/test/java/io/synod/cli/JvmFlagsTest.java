@@ -8,6 +8,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class JvmFlagsTest {
+  /** Otherwise replicas that reply with an exception's message would diverge. */
+  @Test
+  void shouldKeepTheMessagesOfFrequentExceptions() {
+    assertTrue(JvmFlags.current().contains("-XX:-OmitStackTraceInFastThrow"));
+  }
+
   /** The JVM silently ignores a CompileCommand for a method that has been renamed. */
   @Test
   void shouldNameOnlyMethodsThatExist() throws ClassNotFoundException {
