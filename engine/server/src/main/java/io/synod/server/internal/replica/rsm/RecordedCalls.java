@@ -86,7 +86,7 @@ final class RecordedCalls extends ForwardingContext {
     add(
         "reply",
         List.of(),
-        Bytes.copy(buffer, offset, length),
+        copyIfValid(buffer, offset, length),
         () -> super.reply(buffer, offset, length));
   }
 
@@ -110,7 +110,7 @@ final class RecordedCalls extends ForwardingContext {
     add(
         "push",
         List.of(sessionId),
-        Bytes.copy(buffer, offset, length),
+        copyIfValid(buffer, offset, length),
         () -> super.push(sessionId, buffer, offset, length));
   }
 
@@ -119,13 +119,19 @@ final class RecordedCalls extends ForwardingContext {
     return ask(
         "publish",
         List.of(),
-        Bytes.copy(buffer, offset, length),
+        copyIfValid(buffer, offset, length),
         () -> super.publish(buffer, offset, length));
   }
 
   @Override
   public void closeSession(final long sessionId) {
     add("closeSession", List.of(sessionId), EMPTY, () -> super.closeSession(sessionId));
+  }
+
+  /** The real context must judge false bounds, as it does on the nodes that make no check. */
+  private static byte[] copyIfValid(final DirectBuffer buffer, final int offset, final int length) {
+    final boolean isValid = offset >= 0 && length >= 0 && length <= buffer.capacity() - offset;
+    return isValid ? Bytes.copy(buffer, offset, length) : EMPTY;
   }
 
   private void add(

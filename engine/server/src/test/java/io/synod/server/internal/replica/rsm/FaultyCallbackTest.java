@@ -176,6 +176,23 @@ class FaultyCallbackTest {
         () -> checked.command(context -> TEXT.getByte(index.getAndIncrement())));
   }
 
+  /** A node that checks a call must neither diverge from the others nor run out of memory. */
+  @Test
+  void shouldTreatAFalseLengthAlikeWithTheDeterminismCheck() {
+    final Node checked = new Node(machine -> new DeterminismChecker(machine, 1));
+    final List<Consumer<CommandContext>> variants =
+        List.of(
+            context -> context.publish(TEXT, 0, EventContext.MAX_EVENT_LENGTH + 1),
+            context -> context.reply(TEXT, 0, Integer.MAX_VALUE),
+            context -> context.push(SESSION, TEXT, 0, -1));
+    for (final Consumer<CommandContext> variant : variants) {
+      node.command(variant);
+      checked.command(variant);
+      assertEquals(node.outputs, checked.outputs);
+      assertEquals(node.applier.stateHash(), checked.applier.stateHash());
+    }
+  }
+
   /** The later commands remove the timer and the reply from the state. */
   private static long hashAfter(final Consumer<CommandContext> callback) {
     final Node other = new Node();
