@@ -55,7 +55,7 @@ final class SnapshotTask implements AutoCloseable {
           Throwable thrown = null;
           try {
             use.accept(stateMachine);
-          } catch (final RuntimeException | Error e) {
+          } catch (final Throwable e) {
             thrown = e;
           }
           final Throwable result = thrown;

@@ -46,6 +46,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -249,6 +250,22 @@ class SnapshotManagerTest {
     }
 
     assertTrue(request.isCompletedExceptionally());
+  }
+
+  /** Kotlin, for example, throws such exceptions without declaring them. */
+  @Test
+  void shouldTakeTheStateMachineBackAfterACheckedException() {
+    final IOException checked = new IOException();
+    final List<Throwable> outcomes = new ArrayList<>();
+    final Replica replica = replica();
+    replica.start(nowNs, 0, null);
+    try (SnapshotTask task = new SnapshotTask(machine, replica.prefix(), ofState)) {
+      task.submit(state -> LangUtil.rethrowUnchecked(checked), outcomes::add);
+      ofState.runAll();
+      task.doWork();
+      assertEquals(List.of(checked), outcomes);
+      assertFalse(task.isInProgress());
+    }
   }
 
   private static Configuration with(
