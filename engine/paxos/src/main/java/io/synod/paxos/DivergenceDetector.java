@@ -284,7 +284,7 @@ public final class DivergenceDetector implements StateHashHandler {
     }
     boolean isUseful = instance > newest;
     for (final Round round : rounds) {
-      round.hasHeardLaggard |= !round.hasReported(from);
+
       isUseful |= round.instance == instance;
     }
     // The hashes of a peer that replays an old log must not displace the current rounds.
@@ -302,8 +302,21 @@ public final class DivergenceDetector implements StateHashHandler {
   }
 
   /**
+   * Notes that a peer is alive. If it is a learner, its hashes are worth waiting for, because it
+   * may only be saving or loading a snapshot.
+   */
+  public void onHeard(final int from) {
+    final int index = latest.indexOf(from);
+    if (index >= 0 && members.get(index).isLearner()) {
+      for (final Round round : rounds) {
+        round.hasHeardLaggard |= !round.hasReported(from);
+      }
+    }
+  }
+
+  /**
    * Sends the newest hashes if that is due, and returns the work count. It replaces {@link #doWork}
-   * while the node cannot stop, and tells the peers that its hashes are worth waiting for.
+   * while the node cannot stop.
    */
   public int sendHashes(final long nowNs) {
     if (newest > 0 && nowNs - sentNs >= resendNs) {

@@ -476,13 +476,13 @@ class DivergenceDetectorTest {
     assertEquals(1_000, nodes.get(1).agreedThrough());
   }
 
-  /** Lets node 2 diverge while node 3, which is returned, only repeats an old hash. */
+  /** Lets node 2 diverge while node 3, which is returned, is alive but sends no hash. */
   private DivergenceDetector runWithoutThirdHash(final int periods) {
     run(1, 1, 0);
     final DivergenceDetector third = nodes.remove(3);
     for (int i = 0; i < periods; i++) {
       run(1, 1, 2);
-      third.sendHashes(nowNs);
+      nodes.values().forEach(node -> node.onHeard(3));
     }
     return third;
   }

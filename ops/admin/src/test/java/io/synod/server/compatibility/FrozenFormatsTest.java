@@ -209,7 +209,9 @@ class FrozenFormatsTest {
     final long total = fixtures.number("total");
     cluster.await("the whole log", () -> node.isLeader() && machine.total() == total);
 
-    assertEquals(fixtures.number("stateHash"), cluster.awaitHashes(1).get(0).hash());
+    assertEquals(
+        fixtures.number("stateHash"),
+        cluster.awaitResult("a hash", cluster.node(1).stateHash()).hash());
 
     assertEquals(fixtures.number("configuration"), cluster.metric(1, Metric.CONFIGURATION));
     assertEquals(fixtures.number("fingerprint"), NodeInternals.runner(node).config().fingerprint());

@@ -415,6 +415,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
     membership.onHeard(from);
+    divergence.onHeard(from);
     health.contact().onClockProbe(from, isReply);
     if (isReply) {
       crashes.onReply(from, originNs);
@@ -442,7 +443,7 @@ public final class ReplicaGroup implements AutoCloseable {
         recordHashes(replica.status().appliedThrough(), false);
       }
       divergence.doWork(nowNs);
-    } else if (!snapshots.isUnloadable()) {
+    } else {
       divergence.sendHashes(nowNs);
     }
   }
