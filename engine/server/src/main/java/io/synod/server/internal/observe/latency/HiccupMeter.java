@@ -25,6 +25,7 @@ public final class HiccupMeter implements AutoCloseable {
   private final Runnable watch;
   private final ThreadWorker worker;
   private volatile boolean isRunning = true;
+  private long intervalStartNs = System.nanoTime();
 
   /**
    * Starts the measuring thread, which is named after the node. It runs {@code watch} after each
@@ -52,20 +53,27 @@ public final class HiccupMeter implements AutoCloseable {
   }
 
   private void run() {
-    long intervalStartNs = System.nanoTime();
     while (isRunning) {
-      final long startNs = System.nanoTime();
-      LockSupport.parkNanos(this, sleepNs);
-      final long lateNs = System.nanoTime() - startNs - sleepNs;
-      watch.run();
-      // Correct for coordinated omission: a wake-up that was due during a long pause would have
-      // waited for the rest of it.
-      histograms.recordPause(lateNs, sleepNs);
-      if (startNs - intervalStartNs >= INTERVAL_NS) {
-        intervalStartNs = startNs;
-        histograms.endInterval(System.currentTimeMillis());
-        heap.update();
+      try {
+        measure();
+      } catch (final OutOfMemoryError ignored) {
+        // A node survives a query that fills the heap, and must still be watched afterwards.
       }
+    }
+  }
+
+  private void measure() {
+    final long startNs = System.nanoTime();
+    LockSupport.parkNanos(this, sleepNs);
+    final long lateNs = System.nanoTime() - startNs - sleepNs;
+    watch.run();
+    // Correct for coordinated omission: a wake-up that was due during a long pause would have
+    // waited for the rest of it.
+    histograms.recordPause(lateNs, sleepNs);
+    if (startNs - intervalStartNs >= INTERVAL_NS) {
+      intervalStartNs = startNs;
+      histograms.endInterval(System.currentTimeMillis());
+      heap.update();
     }
   }
 }
