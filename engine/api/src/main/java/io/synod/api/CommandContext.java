@@ -22,9 +22,8 @@ public interface CommandContext extends EventContext {
   /**
    * Replies to the client that sent the command. If the state machine does not call this method,
    * the client receives an empty reply. If the command throws afterwards, the client receives the
-   * failure instead, unless 4 MiB of output have already forced the reply out. Call it on every
-   * replica alike: only the node that serves the client sends the reply, but another node may have
-   * to resend it after a failover.
+   * failure instead. Call it on every replica alike: only the node that serves the client sends the
+   * reply, but another node may have to resend it after a failover.
    *
    * @param buffer the reply, which is copied before the call returns.
    * @param length the reply's length in bytes, at most {@code max.reply.length}. If it is longer,

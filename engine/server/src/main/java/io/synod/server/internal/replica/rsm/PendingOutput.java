@@ -59,8 +59,12 @@ final class PendingOutput {
     return limit >= FULL_LENGTH;
   }
 
-  /** Adds the messages to the running hash, passes them on and forgets them. */
-  void drain(final SystemState systemState, final Handler handler) {
+  /**
+   * Adds the messages to the running hash, passes them on and forgets them.
+   *
+   * @param keepsReply true while the callback runs, because a failure may still replace its reply.
+   */
+  void drain(final SystemState systemState, final Handler handler, final boolean keepsReply) {
     final int end = limit;
     limit = 0;
     for (int at = 0; at < end; ) {
@@ -68,8 +72,14 @@ final class PendingOutput {
       final int length = bytes.getInt(at + LENGTH_OFFSET);
       final long sessionId = bytes.getLong(at + SESSION_OFFSET);
       final int kept = Math.min(length, MAX_KEPT_LENGTH);
-      systemState.onOutput(kind, Hash.add(sessionId, bytes.byteArray(), at + HEADER_LENGTH, kept));
-      handler.onMessage(kind, sessionId, bytes, at + HEADER_LENGTH, length);
+      if (keepsReply && kind == REPLY) {
+        limit = HEADER_LENGTH + kept;
+        System.arraycopy(bytes.byteArray(), at, bytes.byteArray(), 0, limit);
+      } else {
+        systemState.onOutput(
+            kind, Hash.add(sessionId, bytes.byteArray(), at + HEADER_LENGTH, kept));
+        handler.onMessage(kind, sessionId, bytes, at + HEADER_LENGTH, length);
+      }
       at += HEADER_LENGTH + kept;
     }
   }

@@ -294,7 +294,7 @@ final class StateMachineInvoker implements CommandContext {
     gate.reclaim();
     checkSinks();
     try {
-      pending.drain(systemState, deliverer);
+      pending.drain(systemState, deliverer, true);
     } catch (final RuntimeException | Error e) {
       sinkFailure = e;
       throw e;
@@ -321,7 +321,7 @@ final class StateMachineInvoker implements CommandContext {
   private void finishCallback() {
     gate.exit();
     checkSinks();
-    pending.drain(systemState, deliverer);
+    pending.drain(systemState, deliverer, false);
     failure = null;
   }
 

@@ -65,6 +65,29 @@ class FaultyCallbackTest {
   }
 
   @Test
+  void shouldHoldTheReplyBackWhileLongOutputIsPassedOn() {
+    final DirectBuffer event = new UnsafeBuffer(new byte[EventContext.MAX_EVENT_LENGTH]);
+    final Consumer<CommandContext> flood =
+        context -> {
+          context.publish(TEXT, 0, 1);
+          context.reply(TEXT, 0, 2);
+          for (int i = 0; i < 10; i++) {
+            context.publish(event, 0, event.capacity());
+          }
+        };
+    node.command(flood);
+    node.command(
+        flood.andThen(
+            context -> {
+              throw new ArithmeticException();
+            }));
+
+    assertEquals(24, node.outputs.size());
+    node.outputs.removeIf(output -> output.startsWith("event"));
+    assertEquals(List.of("reply 2", "failed java.lang.ArithmeticException"), node.outputs);
+  }
+
+  @Test
   void shouldReportTheFailureToARetryAfterASnapshot() {
     node.command(context -> context.reply(TEXT, 0, -1));
     final Node restored = new Node();
