@@ -48,7 +48,7 @@ enum synod_code {
     SYNOD_E_NOT_SENT = -8,  /**< The command will never be applied. It is safe to send it again. */
     SYNOD_E_UNKNOWN = -9,   /**< The command may be applied. Do not send it again. */
     SYNOD_E_REJECTED = -10, /**< The request was rejected, and has had no effect. */
-    SYNOD_E_EVICTED = -11,  /**< The command was applied, but its reply is no longer cached. */
+    SYNOD_E_EVICTED = -11,  /**< The command has run, but its outcome is no longer cached. */
     SYNOD_E_REPLY_TOO_LONG = -12, /**< The command was applied, but its reply is too long. */
     SYNOD_E_TIMEOUT = -13,        /**< The query has no result, and has had no effect. */
     SYNOD_E_FAILED = -14 /**< The state machine threw, so the command may be applied in part. */

@@ -30,7 +30,7 @@ const char *synod_strerror(int code)
     case SYNOD_E_REJECTED:
         return "the request was rejected";
     case SYNOD_E_EVICTED:
-        return "the command was applied, but its reply is no longer cached; query its outcome";
+        return "the command has run, but its outcome is no longer cached; query the state";
     case SYNOD_E_REPLY_TOO_LONG:
         return "the command was applied, but its reply exceeds max.reply.length; query its outcome";
     case SYNOD_E_TIMEOUT:

@@ -42,7 +42,7 @@ class CommandFailedError(SynodError):
 
 
 class ReplyEvictedError(SynodError):
-    """The command was applied, but its reply is no longer cached. Do not resend it."""
+    """The command has run, but its outcome is no longer cached. Do not resend it."""
 
 
 class ReplyTooLongError(SynodError):

@@ -294,7 +294,7 @@ def _error(kind: int, payload: bytes) -> SynodError:
         why = f"the state machine threw {wire.text(payload) or 'an exception'}"
         return CommandFailedError(f"{why}, so the command may be applied in part; {remedy}")
     if kind == _EVICTED:
-        return ReplyEvictedError(f"the command was applied, but its reply was evicted; {remedy}")
+        return ReplyEvictedError(f"the command has run, but its outcome was evicted; {remedy}")
     if kind == _TOO_LONG:
         limit = int.from_bytes(payload[:4], "little")
         why = f"its reply exceeds max.reply.length of {limit} bytes"

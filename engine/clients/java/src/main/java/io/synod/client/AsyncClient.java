@@ -76,7 +76,7 @@ public final class AsyncClient implements AutoCloseable {
    *     the timeout expired or the client stopped.
    * @throws CommandFailedException if the state machine threw, so the command may be applied in
    *     part.
-   * @throws ReplyEvictedException if the command was applied, but its reply is lost.
+   * @throws ReplyEvictedException if the command has run, but its reply or its failure is lost.
    * @throws ReplyTooLongException if the command was applied, but its reply is too long to send.
    * @throws RejectedException if this client is not authorised to send the command.
    * @throws IllegalArgumentException if the command is too long.
