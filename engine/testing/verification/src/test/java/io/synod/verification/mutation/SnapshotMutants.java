@@ -162,6 +162,11 @@ final class SnapshotMutants {
               .needs(Fault.SLOW_SNAPSHOT)
               .edit("SnapshotManager", "wantsCopy && store.isShortOfSpace()", "wantsCopy")
               .caughtBy("a leader saved"),
+          mutant("saves back to back", "a node spends at most half of its time on saves")
+              .failsTest(
+                  "io.synod.server.internal.storage.snapshot.SnapshotManagerTest",
+                  "shouldApplyTheLogForAsLongAsTheLastSaveTook")
+              .edit("SnapshotManager", "2 * lastSaveNs", "lastSaveNs"),
           mutant("abandoned save forgotten", "an abandoned save is retried")
               .needs(Fault.SLOW_SNAPSHOT, Fault.CRASH)
               .edit("SnapshotManager", "isDue = true;", "")

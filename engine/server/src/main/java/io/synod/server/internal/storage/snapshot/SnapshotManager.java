@@ -86,6 +86,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private boolean isLoading;
   private long saveStartNs;
 
+  /** How long the last save took, or 0 if it did not complete. */
+  private long lastSaveNs;
+
   /** The header of the last snapshot that was fetched, or null. */
   private SnapshotMetadata lastFetched;
 
@@ -405,11 +408,19 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       // A leader that gets no copy lets its log grow, and pauses its clients only as a last resort.
       isDue = false;
       wantsCopy = true;
-    } else if (!mayHaveToLead()
-        && (status.knownChosen() - status.appliedThrough() <= MAX_LAG || store.isShortOfSpace())) {
+    } else if (!mayHaveToLead() && (hasCaughtUp() || store.isShortOfSpace())) {
       wantsCopy = false;
       take(status.appliedThrough(), schedule.trigger());
     }
+  }
+
+  /**
+   * After a save, the node applies the log for at least as long. If saves outlast the interval, it
+   * would otherwise save all the time and never be ready.
+   */
+  private boolean hasCaughtUp() {
+    return replica.status().knownChosen() - replica.status().appliedThrough() <= MAX_LAG
+        && (lastSaveNs == 0 || nowNs - saveStartNs >= 2 * lastSaveNs);
   }
 
   private boolean mayHaveToLead() {
@@ -420,6 +431,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private void take(final long instance, final String cause) {
     logger.onInfo(Kind.SNAPSHOT, "is taking a snapshot at instance {} {}", instance, cause);
     saveStartNs = nowNs;
+    lastSaveNs = 0;
     final long clusterTimeNs = applier.clusterTimeNs();
     final long logBytes = schedule.logBytes();
     // Clients wait for the leader's snapshot, so it runs at full speed.
@@ -557,12 +569,13 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private void onSaved(final Stored stored) {
     isSaving = false;
     taken++;
+    lastSaveNs = nowNs - saveStartNs;
     logger.onInfo(
         Kind.SNAPSHOT,
         "saved the snapshot of instance {} ({} bytes) in {} ms",
         stored.newest,
         stored.bytes,
-        TimeUnit.NANOSECONDS.toMillis(nowNs - saveStartNs));
+        TimeUnit.NANOSECONDS.toMillis(lastSaveNs));
     onNewest(stored);
     if (waiting != null) {
       compactor.freeSpace(newest);

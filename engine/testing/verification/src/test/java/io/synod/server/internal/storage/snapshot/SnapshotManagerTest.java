@@ -429,6 +429,29 @@ class SnapshotManagerTest {
     }
   }
 
+  @Test
+  void shouldApplyTheLogForAsLongAsTheLastSaveTook() {
+    final Replica replica = replica();
+    final UnsafeBuffer value = new UnsafeBuffer(new byte[1]);
+    final List<Long> startsNs = new ArrayList<>();
+    try (SnapshotManager snapshots =
+        started(CONFIGURATION, 1, new CommandApplier(machine, new NoReplies(), 1), replica)) {
+      for (long instance = 1; nowNs <= 200; instance++, nowNs += 10) {
+        replica.inbox().onAccept(2, Ballot.of(1, 2), 1, instance, instance, value, 0, 1);
+        replica.doWork(nowNs);
+        snapshots.doWork(nowNs);
+        snapshots.onApplied(instance, 1);
+        if (snapshots.isSnapshotInProgress()) {
+          startsNs.add(nowNs);
+          nowNs += 50;
+          work(snapshots, ofState);
+          work(snapshots, ofFiles);
+        }
+      }
+    }
+    assertEquals(List.of(0L, 100L, 200L), startsNs);
+  }
+
   private CompletableFuture<Long> ask(
       final SnapshotManager snapshots, final Queue<CompletableFuture<Long>> questions) {
     final CompletableFuture<Long> question = new CompletableFuture<>();
