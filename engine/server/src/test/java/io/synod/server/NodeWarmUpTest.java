@@ -17,6 +17,7 @@ import io.synod.server.internal.node.pki.TemporaryAuthority;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.node.runtime.OwnedDirectory;
 import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,11 +62,11 @@ class NodeWarmUpTest {
     context.durability(Durability.DURABLE).bootstrap(true);
 
     try (SynodNode node = SynodNode.launch(context, echo.createStateMachine())) {
-      final long initialHash = echo.createStateMachine().stateHash();
+      final long initialHash = SnapshotHash.of(echo.createStateMachine(), 1);
       assertTrue(log(node).contains("has failed: java.lang.IllegalStateException: no more"));
       assertFalse(log(node).contains("follower"), log(node));
       assertEquals(4, machines.size(), "three nodes and one restart");
-      assertTrue(machines.stream().anyMatch(machine -> machine.stateHash() != initialHash));
+      assertTrue(machines.stream().anyMatch(machine -> SnapshotHash.of(machine, 1) != initialHash));
       assertEquals(0, node.metric(Metric.SESSIONS.key(), -1));
       assertTrue(before.containsAll(temporaryDirectories()));
       final StateHash hash = node.stateHash().get();
