@@ -78,7 +78,6 @@ class MigrationTest {
 
   private List<Long> replies(final Engine engine) throws Exception {
     final List<Long> replies = new ArrayList<>();
-    loads.set(0);
     engine.run(
         true,
         client -> {
@@ -93,6 +92,7 @@ class MigrationTest {
           // Unless the machine stalls, this timer is still pending when the snapshot is taken.
           replies.add(client.call(command(HOLD, 5, 50, 2000)));
         });
+    loads.set(0);
     engine.run(
         false,
         client -> {
