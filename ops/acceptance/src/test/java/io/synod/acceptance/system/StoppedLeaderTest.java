@@ -107,6 +107,8 @@ class StoppedLeaderTest implements ConnectionListener {
             LoopbackCluster.processes(directory, CommandRun.freePort(), settings, List.of());
         SynodClient writer =
             SynodClient.connect(context(cluster).leaderTimeoutMs(1000).connectionListener(this))) {
+      // Two nodes can commit before the third has started, but the pauses need it for a quorum.
+      await(writer, null, () -> LoopbackCluster.IDS.stream().allMatch(cluster::isReady));
       write(writer, null);
       final int first = leader;
       final int follower = first % LoopbackCluster.NODES + 1;
