@@ -41,7 +41,6 @@ record Plan(
         order.removeIf(system -> !takesPart(system, situation, group.get(0)));
         Collections.rotate(order, 1 - round);
         for (final SystemUnderTest system : order) {
-
           for (final List<Setup> shared : shareNodes(system, group)) {
             for (final List<Integer> run : runs(system, situation)) {
               trials.add(trial(round, situation, system, shared, run));

@@ -225,7 +225,6 @@ public final class DivergenceDetector implements StateHashHandler {
     latest = configuration;
     members = configuration.members();
     allMembers = (int) ((1L << members.size()) - 1);
-
     unsent = newest > 0 ? allMembers : 0;
   }
 
@@ -284,7 +283,6 @@ public final class DivergenceDetector implements StateHashHandler {
     }
     boolean isUseful = instance > newest;
     for (final Round round : rounds) {
-
       isUseful |= round.instance == instance;
     }
     // The hashes of a peer that replays an old log must not displace the current rounds.

@@ -528,7 +528,6 @@ class DivergenceDetectorTest {
   }
 
   private void start(final Configuration configuration) {
-
     nodes.clear();
     diverged.clear();
     right.clear();

@@ -44,7 +44,6 @@ public final class AsyncClient implements AutoCloseable {
    * @throws IllegalArgumentException if settings are invalid; the message lists all of them.
    */
   public static AsyncClient launch(final ClientContext context) {
-
     final RequestLoop loop =
         new RequestLoop(
             context.connector(),

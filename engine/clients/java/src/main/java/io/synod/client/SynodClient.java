@@ -37,7 +37,6 @@ public final class SynodClient implements AutoCloseable {
   private final ClientCore core;
 
   private SynodClient(final ClientContext context) {
-
     calls = new BlockingCalls(context.connector(), context.listeners());
     core = calls.core();
   }

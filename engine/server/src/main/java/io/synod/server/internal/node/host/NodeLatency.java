@@ -132,7 +132,6 @@ final class NodeLatency implements AutoCloseable {
 
   /** Returns the latencies and the events after the given one. Any thread may call this. */
   LatencyStats stats(final long afterEvent) {
-
     return new LatencyStats(
         startedMs,
         System.currentTimeMillis(),

@@ -287,7 +287,6 @@ public enum Metric {
   }
 
   Metric(final Kind kind, final String help, final String label, final String labelValues) {
-
     this.kind = kind;
     this.help = help;
     this.label = label;

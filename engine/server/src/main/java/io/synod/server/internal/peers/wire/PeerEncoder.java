@@ -94,7 +94,6 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
 
   /** Creates the encoder of one incarnation of a node. */
   public PeerEncoder(final WireConfig config, final long incarnation, final PeerOutput output) {
-
     this.output = output;
     nodeId = config.nodeId();
     maxValueBytes = config.maxValueBytes();

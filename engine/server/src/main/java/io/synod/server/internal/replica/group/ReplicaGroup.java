@@ -186,7 +186,6 @@ public final class ReplicaGroup implements AutoCloseable {
 
   /** Recovers the replica from the store, and starts to load the newest snapshot. */
   public void start(final long nowNs) {
-
     replica.sealCheck(capabilityCheck::checkFormat);
     final long restoredThrough = snapshots.restore();
     replica.start(nowNs, restoredThrough, applier.configuration());
@@ -239,7 +238,6 @@ public final class ReplicaGroup implements AutoCloseable {
    * @throws DivergenceException if this node's state differs from the majority's.
    */
   public void doSlowWork(final long nowNs) {
-
     replicaMetrics.doSlowWork(nowNs);
     clusterClock.isConfirmed(isLatestConfirmed());
     clusterClock.doWork();

@@ -109,7 +109,6 @@ public final class ClientSession {
 
   /** Records the epoch of a keep-alive entry. A lower epoch can arrive late and does not count. */
   void onEpoch(final long newer) {
-
     epoch = Math.max(epoch, newer);
   }
 

@@ -181,7 +181,6 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** Starts to load the newest snapshot into the state machine. The replica must have started. */
   public void start() {
     if (directory.newestInstance() > 0) {
-
       onNewest(stored());
       if (isLearner) {
         load(directory.newest(), head -> installWaiting());

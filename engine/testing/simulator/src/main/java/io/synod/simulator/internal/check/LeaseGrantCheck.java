@@ -22,7 +22,6 @@ final class LeaseGrantCheck {
   private final Map<Integer, Long> resigned = new HashMap<>();
 
   LeaseGrantCheck(final SimulatedCluster cluster) {
-
     this.cluster = cluster;
   }
 
