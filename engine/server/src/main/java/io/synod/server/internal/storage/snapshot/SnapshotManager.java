@@ -806,6 +806,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       worker.complete(
           () -> {
             lastFetched = head;
+            // The node may have saved a snapshot during the transfer, and be due for the next.
+            isDue &= stored.newest <= newest;
             onNewest(stored);
           });
     }
@@ -822,7 +824,6 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
               : "it needs one to compact its journal");
       fetchProblem = "";
       wantsCopy = false;
-      isDue = false;
       if (replica.prefix().lacks(instance)) {
         toInstall = lastFetched;
         if (task.isInProgress()) {

@@ -432,15 +432,12 @@ class SnapshotManagerTest {
   @Test
   void shouldApplyTheLogForAsLongAsTheLastSaveTook() {
     final Replica replica = replica();
-    final UnsafeBuffer value = new UnsafeBuffer(new byte[1]);
     final List<Long> startsNs = new ArrayList<>();
     try (SnapshotManager snapshots =
         started(CONFIGURATION, 1, new CommandApplier(machine, new NoReplies(), 1), replica)) {
       for (long instance = 1; nowNs <= 200; instance++, nowNs += 10) {
-        replica.inbox().onAccept(2, Ballot.of(1, 2), 1, instance, instance, value, 0, 1);
-        replica.doWork(nowNs);
         snapshots.doWork(nowNs);
-        snapshots.onApplied(instance, 1);
+        apply(instance, replica, snapshots);
         if (snapshots.isSnapshotInProgress()) {
           startsNs.add(nowNs);
           nowNs += 50;
@@ -450,6 +447,41 @@ class SnapshotManagerTest {
       }
     }
     assertEquals(List.of(0L, 100L, 200L), startsNs);
+  }
+
+  /** The node saves instance 1 while it fetches a copy of it, and then postpones its next turn. */
+  @Test
+  void shouldKeepItsTurnIfAFetchedSnapshotIsNotNewer() throws IOException {
+    final SnapshotDirectory other = directory("other");
+    save(other, 1);
+    final UnsafeBuffer file = new UnsafeBuffer(Files.readAllBytes(other.file(1)));
+    final Replica replica = replica();
+    try (SnapshotManager snapshots =
+        started(CONFIGURATION, 1, new CommandApplier(machine, new NoReplies(), 1), replica)) {
+      snapshots.onSnapshotChunk(2, 1, 0, file.capacity(), file, 0, 0);
+      work(snapshots, ofFiles);
+      apply(1, replica, snapshots);
+      nowNs += 50;
+      work(snapshots, ofState);
+      snapshots.onSnapshotChunk(2, 1, 0, file.capacity(), file, 0, file.capacity());
+      ofFiles.runAll();
+      snapshots.doWork(nowNs);
+      apply(2, replica, snapshots);
+      work(snapshots, ofFiles);
+      assertFalse(snapshots.isSnapshotInProgress());
+
+      snapshots.doSlowWork(nowNs + 50);
+
+      assertTrue(snapshots.isSnapshotInProgress());
+    }
+  }
+
+  private void apply(final long instance, final Replica replica, final SnapshotManager snapshots) {
+    replica
+        .inbox()
+        .onAccept(2, Ballot.of(1, 2), 1, instance, instance, new UnsafeBuffer(new byte[1]), 0, 1);
+    replica.doWork(nowNs);
+    snapshots.onApplied(instance, 1);
   }
 
   private CompletableFuture<Long> ask(
