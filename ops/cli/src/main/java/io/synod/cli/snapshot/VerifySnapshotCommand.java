@@ -5,6 +5,7 @@ import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Json;
 import io.synod.cli.SettingsSources;
 import io.synod.cli.SnapshotVerifier;
+import io.synod.cli.UserException;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
@@ -68,7 +69,7 @@ final class VerifySnapshotCommand implements Callable<Integer> {
     for (final Path file : SnapshotFiles.of(SettingsSources.orDataDirectory(place, spec))) {
       final Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("file", file.toString());
-      String line;
+      String line = null;
       try {
         final SnapshotMetadata head = SnapshotVerifier.verify(file);
         final boolean isCompared = SnapshotVerifier.checkLoads(file, head, loader);
@@ -96,9 +97,13 @@ final class VerifySnapshotCommand implements Callable<Integer> {
         fields.put("corruption", e.getMessage());
         line = "CORRUPT: " + e.getMessage();
         exitCode = SOME_CORRUPT;
+      } catch (final UserException e) {
+        fields.put("loadFailure", e.getMessage());
+        spec.commandLine().getErr().println("synod: " + e.getMessage());
+        exitCode = SOME_CORRUPT;
       }
       all.add(fields);
-      if (!json) {
+      if (!json && line != null) {
         out.println(line);
       }
     }

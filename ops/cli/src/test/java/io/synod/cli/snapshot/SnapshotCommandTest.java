@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.cli.CommandRun;
+import io.synod.cli.SumMachine;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.IOException;
@@ -49,6 +50,16 @@ class SnapshotCommandTest {
     final CommandRun both = CommandRun.of("snapshot", "verify", data.toString(), "--json");
     assertEquals(1, both.exitCode());
     assertEquals(1, both.out().lines().filter(line -> line.contains("\"corruption\"")).count());
+  }
+
+  @Test
+  void shouldNameEverySnapshotThatCannotBeLoaded() {
+    save();
+    final CommandRun run =
+        CommandRun.of(
+            "snapshot", "verify", data.toString(), "--application=" + SumMachine.class.getName());
+    assertEquals(1, run.exitCode());
+    assertEquals(2, run.err().lines().filter(line -> line.contains("cannot load")).count());
   }
 
   @Test
