@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
     name = "restore",
     description = {
       "Creates the data directory of one node of a new cluster from an archive, a backup, or the data directory of a stopped node. The source is only read.",
-      "It loads the newest usable snapshot and replays the log with the application. Run it for every node, with that node's settings, a new cluster.id, and the same source and target."
+      "It starts from the newest usable snapshot, and runs the application only if there is a log to replay. Run it for every node, with that node's settings, a new cluster.id, and the same source and target."
     },
     exitCodeList = {
       "0:the directory is on disk, or --supervised had nothing to do",

@@ -232,8 +232,7 @@ public final class StatusCommand implements Callable<Integer> {
         out.printf(
             Locale.ROOT,
             nodeColumn
-                + "found that another node had diverged at instance %d: its log names that"
-                + " node%n",
+                + "found that another node had diverged at instance %d: its log names that node (shown until a restart)%n",
             node.endpoint(),
             differed);
       }

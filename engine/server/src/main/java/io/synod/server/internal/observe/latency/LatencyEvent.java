@@ -33,7 +33,7 @@ public record LatencyEvent(
     /** An fsync of the journal was slow at {@code durability=durable}. */
     FSYNC("slow fsync", "", "an fsync of its journal"),
     /** The node's thread ran the engine, or the code of an application that lends it the thread. */
-    ENGINE("engine work", "", "work outside the callbacks"),
+    ENGINE("engine work", "", "engine work"),
     /** A pause of the node's thread that began and ended between two samples. */
     UNSAMPLED("brief pause", "", "work that no sample has seen"),
     /** The time without a leader. The detail is the new leader's id. */
