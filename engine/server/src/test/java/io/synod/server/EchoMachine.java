@@ -35,7 +35,7 @@ public final class EchoMachine implements StateMachine {
   }
 
   /** Makes the machine load a state that differs from the one that it saved. */
-  EchoMachine forgetting() {
+  public EchoMachine forgetting() {
     isForgetting = true;
     return this;
   }

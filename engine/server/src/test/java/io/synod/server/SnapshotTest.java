@@ -230,7 +230,9 @@ class SnapshotTest {
           () -> cluster.metric(other, Metric.SNAPSHOTS_TAKEN) >= 4);
 
       // A backup would now ask the other follower, which must not lose its state too.
-      cluster.awaitResult("a snapshot", cluster.node(other).takeSnapshot());
+      assertThrows(
+          CompletionException.class,
+          () -> cluster.awaitResult("a snapshot", cluster.node(other).takeSnapshot()));
 
       assertTrue(cluster.node(checker).notReadyReason().contains("could not load"));
       assertEquals(1, cluster.metric(other, Metric.JOURNAL_IS_HELD_BACK));

@@ -328,6 +328,11 @@ public final class ReplicaGroup implements AutoCloseable {
     return snapshots.newest();
   }
 
+  /** See {@link SnapshotManager#loadedThrough}. */
+  public long loadedSnapshot() {
+    return snapshots.loadedThrough();
+  }
+
   /** A number that changes while a snapshot is saved or loaded. Any thread may call this. */
   public long snapshotProgress() {
     return snapshots.progress();

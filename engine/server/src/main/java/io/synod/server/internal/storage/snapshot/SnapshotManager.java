@@ -257,6 +257,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     return newest;
   }
 
+  /** Returns the newest instance whose snapshot some node has loaded. Any thread may call this. */
+  public long loadedThrough() {
+    return loadCheck.loadedThrough();
+  }
+
   /**
    * Holds back compaction for a reader that is not a member, within the same bound as for a peer.
    */
@@ -747,6 +752,10 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         || (replica.status().appliedThrough() == newest && loadCheck.loadedThrough() >= newest)) {
       compactor.freeSpace(newest);
       request.complete(newest);
+    } else if (loadCheck.hasPeerFailed()) {
+      refuse(
+          request,
+          "takes no snapshot on request, because another node could not load its own; synod status names that node");
     } else {
       waiting = request;
       take(replica.status().appliedThrough(), "on request");
