@@ -59,7 +59,7 @@ final class GroupMutants {
           mutant(
                   "queries answered during the replay",
                   "a restarted node reads only after its replay")
-              .needs(Fault.CRASH_ALL, Fault.CRASH, Fault.GREEDY_CLIENT)
+              .needs(Fault.CRASH_ALL, Fault.CRASH, Fault.SLOW_SNAPSHOT)
               .edit("ReplicaGroup", "queries.start();", ""),
           mutant(
                   "queries answered during a snapshot",

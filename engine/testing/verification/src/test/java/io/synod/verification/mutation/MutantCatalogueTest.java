@@ -21,6 +21,16 @@ class MutantCatalogueTest {
   }
 
   @Test
+  void shouldNameOnlyTestClassesThatExist() {
+    final ClassLoader loader = getClass().getClassLoader();
+    assertAll(
+        mutants()
+            .map(Mutant::test)
+            .filter(test -> !test.isEmpty())
+            .map(test -> () -> loader.loadClass(test.substring(0, test.indexOf('#')))));
+  }
+
+  @Test
   void shouldNameEachMutantOnce() {
     assertEquals(mutants().count(), mutants().map(Mutant::name).distinct().count());
   }

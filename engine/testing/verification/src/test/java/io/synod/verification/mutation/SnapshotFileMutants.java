@@ -11,12 +11,11 @@ final class SnapshotFileMutants {
           mutant("snapshot renamed before its fsync", "a file is synced before it gets its name")
               .edit("SnapshotDirectory", "      disk.sync(part);\n", ""),
           mutant("last loaded snapshot deleted", "the retained log has a snapshot to start from")
-              .failsTest("io.synod.server.SnapshotTest", "shouldKeepTheLastSnapshotThatWasLoaded")
+              .failsTest("server.SnapshotTest", "shouldKeepTheLastSnapshotThatWasLoaded")
               .edit("SnapshotDirectory", "pinned = instance;", ""),
           mutant("failed load repeated", "a faulty load costs one state, also on request")
               .failsTest(
-                  "io.synod.server.SnapshotTest",
-                  "shouldKeepTheLogAndServeUntilAFaultyLoadIsCorrected")
+                  "server.SnapshotTest", "shouldKeepTheLogAndServeUntilAFaultyLoadIsCorrected")
               .edit("LoadCheck", "hasPeerFailed = true;", ""),
           mutant("name of a snapshot not synced", "the log is truncated only at a durable snapshot")
               .edit(

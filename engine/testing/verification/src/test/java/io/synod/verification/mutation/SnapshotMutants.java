@@ -164,7 +164,7 @@ final class SnapshotMutants {
               .caughtBy("a leader saved"),
           mutant("saves back to back", "a node spends at most half of its time on saves")
               .failsTest(
-                  "io.synod.server.internal.storage.snapshot.SnapshotManagerTest",
+                  "server.internal.storage.snapshot.SnapshotManagerTest",
                   "shouldApplyTheLogForAsLongAsTheLastSaveTook")
               .edit("SnapshotManager", "2 * lastSaveNs", "lastSaveNs"),
           mutant("abandoned save forgotten", "an abandoned save is retried")
