@@ -141,7 +141,12 @@ class ClientProcess implements ConnectionListener {
     }
     final ReadConsistency consistency = environment.any(CONSISTENCIES);
     final byte[] query = environment.queries().next(environment.random(), client, 1);
-    final long number = core.offerQuery(new UnsafeBuffer(query), 0, query.length, consistency);
+    final DirectBuffer buffer = new UnsafeBuffer(query);
+    // A deadline would hide a query that is never answered, so half of the queries have none.
+    final long number =
+        environment.random().nextBoolean()
+            ? core.offerQuery(buffer, 0, query.length, consistency)
+            : core.offerQuery(buffer, 0, query.length, consistency, Long.MAX_VALUE);
     if (number < 0) {
       return false;
     }
