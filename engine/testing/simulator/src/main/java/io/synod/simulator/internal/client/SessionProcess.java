@@ -111,7 +111,7 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
   }
 
   /** Offers a new command, and returns false if the core does not accept it. */
-  boolean offerNewCommand() {
+  public boolean offerNewCommand() {
     final boolean isOwner = session.owner == this;
     if (!core().isConnected() || (isOwner && isBehind())) {
       return false;

@@ -83,9 +83,9 @@ class TailLossTest {
 
     repeat(this::query, 3);
     final long ofQueries = clientProbes();
-    repeat(this::command, 3);
+    repeat(this::commandAlone, 3);
     final List<Long> probes = List.of(ofQueries, clientProbes() - ofQueries, leaderProbes());
-    repeat(this::command, 20);
+    repeat(this::commandAlone, 20);
 
     assertTrue(probes.stream().allMatch(count -> count > 0 && count <= 6), probes::toString);
     assertEquals(probes, List.of(ofQueries, clientProbes() - ofQueries, leaderProbes()));
@@ -120,6 +120,12 @@ class TailLossTest {
 
   private void command() {
     client.supply(1);
+    await();
+  }
+
+  /** A supplied command may come with random queries, whose probes would be counted too. */
+  private void commandAlone() {
+    assertTrue(client.process().offerNewCommand());
     await();
   }
 
