@@ -294,7 +294,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  /** Prints the worst view, because a node that is cut off from its cluster sees no lag. */
+  /** Prints the worst view, because a partitioned node sees no lag. */
   static void printArchive(final List<NodeStatus> nodes, final PrintWriter out) {
     nodes.stream()
         .filter(node -> node.metrics().containsKey(Metric.ARCHIVE_INSTANCE.key()))

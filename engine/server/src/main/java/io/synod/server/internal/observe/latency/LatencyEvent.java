@@ -79,7 +79,7 @@ public record LatencyEvent(
       return !cause.isEmpty();
     }
 
-    /** Names the cause of a pause, in words that follow "paused by". */
+    /** Names the cause of a pause, as a phrase that follows "paused by". */
     String cause(final long value, final String principal) {
       return this == CALLBACK ? describe(value, principal) : cause;
     }
