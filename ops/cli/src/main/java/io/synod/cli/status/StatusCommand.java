@@ -228,15 +228,23 @@ public final class StatusCommand implements Callable<Integer> {
         printMismatch(nodeColumn, node, DropReason.FOREIGN_CONFIGURATION, differing(nodes), out);
       }
       final long differed = node.metric(Metric.PEER_DIVERGED_INSTANCE);
-      if (differed > 0) {
+      if (differed > 0 && !haveAgreedSince(nodes, differed)) {
         out.printf(
             Locale.ROOT,
             nodeColumn
-                + "found that another node had diverged at instance %d: its log names that node (shown until a restart)%n",
+                + "found that another node had diverged at instance %d: its log names that node %n",
             node.endpoint(),
             differed);
       }
     }
+  }
+
+  /** A node that has diverged stops, so a repair is complete only when every node is up. */
+  private static boolean haveAgreedSince(final List<NodeStatus> nodes, final long instance) {
+    return nodes.stream().allMatch(NodeStatus::isUp)
+        && nodes.stream()
+            .filter(node -> node.metric(Metric.STATE_HASHES) > 0)
+            .allMatch(node -> node.metric(Metric.STATE_AGREED_INSTANCE) >= instance);
   }
 
   /** Returns the format of the first column, which must fit long names such as those of pods. */

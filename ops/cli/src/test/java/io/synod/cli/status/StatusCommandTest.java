@@ -1,6 +1,7 @@
 package io.synod.cli.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.net.protocol.Endpoint;
@@ -77,6 +78,38 @@ class StatusCommandTest {
         List.of(),
         "",
         false);
+  }
+
+  @Test
+  void shouldShowADivergenceUntilAllNodesHaveAgreedAgain() {
+    assertTrue(table(compared(1, 50, 60), compared(2, 0, 40)).contains("diverged at instance 50"));
+    assertFalse(table(compared(1, 50, 60), compared(2, 0, 60)).contains("diverged"));
+  }
+
+  private static NodeStatus compared(final int id, final long differed, final long agreed) {
+    final Map<String, Long> metrics =
+        Map.of(
+            Metric.STATE_HASHES.key(),
+            1L,
+            Metric.PEER_DIVERGED_INSTANCE.key(),
+            differed,
+            Metric.STATE_AGREED_INSTANCE.key(),
+            agreed);
+    return new NodeStatus(
+        Endpoint.parse("127.0.0.1:" + (1000 + id)),
+        "",
+        "server",
+        Map.of(),
+        metrics,
+        List.of(),
+        "",
+        false);
+  }
+
+  private static String table(final NodeStatus... nodes) {
+    final StringWriter out = new StringWriter();
+    StatusCommand.print(List.of(nodes), new PrintWriter(out, true));
+    return out.toString();
   }
 
   private static String print(final NodeStatus... nodes) {
