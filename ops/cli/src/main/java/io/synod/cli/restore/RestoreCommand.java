@@ -9,6 +9,7 @@ import io.synod.cli.Arguments;
 import io.synod.cli.FileProblem;
 import io.synod.cli.JvmSetup;
 import io.synod.cli.MessageText;
+import io.synod.cli.SnapshotVerifier;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
 import io.synod.cli.journal.ClusterHistory;
@@ -51,7 +52,7 @@ import picocli.CommandLine.Spec;
     name = "restore",
     description = {
       "Creates the data directory of one node of a new cluster from an archive, a backup, or the data directory of a stopped node. The source is only read.",
-      "It starts from the newest usable snapshot, and runs the application only if there is a log to replay. Run it for every node, with that node's settings, a new cluster.id, and the same source and target."
+      "It starts from the newest usable snapshot, and replays the log after it. With --application, it always checks that the snapshot loads. Run it for every node, with that node's settings, a new cluster.id, and the same source and target."
     },
     exitCodeList = {
       "0:the directory is on disk, or --supervised had nothing to do",
@@ -262,7 +263,11 @@ public final class RestoreCommand implements Callable<Integer> {
               + (target.isTime() ? " at or before " + target : "")
               + ": there is nothing to restore");
     }
-    return replay == null ? start.file() : replay.save(scratch.resolve("result"));
+    if (replay != null) {
+      return replay.save(scratch.resolve("result"));
+    }
+    SnapshotVerifier.checkLoads(start.file(), start.head(), loader);
+    return start.file();
   }
 
   /** Clients may have seen commands committed that a single node knows only as votes. */

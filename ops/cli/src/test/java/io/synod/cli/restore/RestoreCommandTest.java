@@ -21,6 +21,7 @@ import io.synod.paxos.ConfigurationCodec;
 import io.synod.server.internal.replica.rsm.BatchBuilder;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.SessionTable;
+import io.synod.server.internal.replica.rsm.SystemState;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import io.synod.server.internal.storage.datadir.StoredMembership;
@@ -76,6 +77,9 @@ class RestoreCommandTest {
       }
       """;
   private static final String ANSWER = "context.publish(sum, 0, 1); context.reply(sum, 0, 2);";
+
+  /** Makes {@link #restore} omit the option. */
+  private static final String NO_APPLICATION = "--application=";
 
   @TempDir private Path temp;
 
@@ -248,7 +252,7 @@ class RestoreCommandTest {
     Files.delete(files(temp.resolve("node/snapshots"), "0060").get(0));
     assertRestored(75, restore("node", "b", "--to-instance=75"));
     assertRestored(75, restore("archive", "c", "--to-instance=75"));
-    assertRestored(75, restore("saved", "d", "--application=NotNeeded", "--to-instance=75"));
+    assertRestored(75, restore("saved", "d", NO_APPLICATION, "--to-instance=75"));
     assertRestored(76, restore("archive", "other", "--to-instance=76"));
     for (final String name : List.of("b", "c", "d")) {
       assertEquals(
@@ -387,6 +391,17 @@ class RestoreCommandTest {
   }
 
   @Test
+  void shouldRefuseASnapshotThatTheApplicationCannotLoad() {
+    final SnapshotDirectory snapshots = new SnapshotDirectory(temp.resolve("node/snapshots"), 5, 2);
+    snapshots.save(
+        new SnapshotMetadata(5, null, 70, 0, 0, 1, 1, "SumMachine", 1, 1),
+        output -> {},
+        new SystemState()::save);
+
+    assertRefused(restore("node", "new", "--to-instance=70"), "SumMachine cannot load");
+  }
+
+  @Test
   void shouldNotCompareAClassWithItself() {
     assertRefused(
         journal(
@@ -435,6 +450,7 @@ class RestoreCommandTest {
         arguments.add(option);
       }
     }
+    arguments.remove(NO_APPLICATION);
     return CommandRun.of(arguments.toArray(String[]::new));
   }
 
