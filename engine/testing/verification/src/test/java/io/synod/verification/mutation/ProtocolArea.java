@@ -88,7 +88,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "LogCompactor",
                   "LoadCheck"),
               Map.of(
-                  "SnapshotManager.newest:",
+                  "SnapshotManager.loadedThrough:",
                   "only the export service calls it",
                   "SnapshotManager.saveTo:",
                   "only the host calls it, after a divergence",
