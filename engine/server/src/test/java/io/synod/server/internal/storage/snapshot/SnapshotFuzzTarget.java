@@ -56,7 +56,8 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
     } catch (final SnapshotException expected) {
       return false;
     }
-    try (SnapshotReader reader = SnapshotReader.open(file, CLUSTER_ID)) {
+    // An intact file of a newer format passes that check, so it is opened as a node opens it.
+    try (SnapshotReader reader = SnapshotReader.open(SnapshotDisk.SYSTEM, file, CLUSTER_ID)) {
       reader.copyTo((buffer, offset, length) -> buffer.boundsCheck(offset, length));
       reader.beginSessions();
       reader.copyTo((buffer, offset, length) -> buffer.boundsCheck(offset, length));
