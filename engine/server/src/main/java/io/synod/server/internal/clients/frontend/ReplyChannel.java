@@ -2,6 +2,7 @@ package io.synod.server.internal.clients.frontend;
 
 import io.synod.net.protocol.ByteQueue;
 import io.synod.net.protocol.FrameChannel;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
 /**
@@ -17,6 +18,12 @@ final class ReplyChannel {
 
   /** A full socket is tried again after this fraction of the time for which it has been full. */
   private static final int RETRY_DIVISOR = 4;
+
+  /**
+   * The longest wait before a full socket is tried again. A socket may seem to have been full for
+   * as long as this node was paused, and a client that hears nothing connects again.
+   */
+  static final long MAX_RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final FrameChannel channel;
   private final ByteQueue queue;
@@ -89,7 +96,7 @@ final class ReplyChannel {
     final int written = channel.flush();
     hasEnded = written == FrameChannel.END;
     lastProgressNs = written != 0 || !isBlocked ? nowNs : lastProgressNs;
-    retryNs = nowNs + (nowNs - lastProgressNs) / RETRY_DIVISOR;
+    retryNs = nowNs + Math.min(MAX_RETRY_DELAY_NS, (nowNs - lastProgressNs) / RETRY_DIVISOR);
     isBlocked = !channel.isFlushed();
     trim();
     return written == 0 ? 0 : 1;
