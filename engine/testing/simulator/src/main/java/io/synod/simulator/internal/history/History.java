@@ -106,6 +106,16 @@ public final class History {
     return Collections.unmodifiableList(operations);
   }
 
+  /**
+   * Returns the operations that a linearization must explain with the workload's model. A command
+   * at which the simulator threw is left out, because it has not reached the workload.
+   */
+  public List<Operation> modelledOperations() {
+    return operations.stream()
+        .filter(each -> each.isOrdered() && !Operation.isFailure(each.reply()))
+        .toList();
+  }
+
   /** Returns the number of operations invoked. */
   public int size() {
     return operations.size();

@@ -576,13 +576,7 @@ public final class SimulationRun {
               + violation);
     }
     if (search != null) {
-      // A command that threw has not reached the workload.
-      final SearchResult result =
-          search.search(
-              history.operations().stream()
-                  .filter(Operation::isOrdered)
-                  .filter(each -> !Operation.isFailure(each.reply()))
-                  .toList());
+      final SearchResult result = search.search(history.modelledOperations());
       if (result.verdict() == SearchResult.Verdict.VIOLATION) {
         throw new SimulationFailure("no order explains the history: " + result.violation());
       }

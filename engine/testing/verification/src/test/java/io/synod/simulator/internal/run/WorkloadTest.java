@@ -96,8 +96,7 @@ class WorkloadTest {
       final SimulationRun run =
           new SimulationRun(StandardWorkload.plan(seed).withWorkload(workload));
       run.run();
-      final List<Operation> operations =
-          run.history().operations().stream().filter(Operation::isOrdered).toList();
+      final List<Operation> operations = run.history().modelledOperations();
       final SearchResult result = workload.search(0).search(operations);
       verdicts.merge(result.verdict(), 1, Integer::sum);
       if (result.verdict() == Verdict.LINEARIZABLE) {
