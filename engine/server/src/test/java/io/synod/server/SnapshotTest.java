@@ -230,9 +230,11 @@ class SnapshotTest {
           () -> cluster.metric(other, Metric.SNAPSHOTS_TAKEN) >= 4);
 
       // A backup would now ask the other follower, which must not lose its state too.
-      assertThrows(
-          CompletionException.class,
-          () -> cluster.awaitResult("a snapshot", cluster.node(other).takeSnapshot()));
+      final Exception refusal =
+          assertThrows(
+              CompletionException.class,
+              () -> cluster.awaitResult("a snapshot", cluster.node(other).takeSnapshot()));
+      assertTrue(refusal.getMessage().contains("another node could not"), refusal::getMessage);
 
       assertTrue(cluster.node(checker).notReadyReason().contains("could not load"));
       assertEquals(1, cluster.metric(other, Metric.JOURNAL_IS_HELD_BACK));
