@@ -143,14 +143,14 @@ final class SnapshotDiagnosis {
     final List<Observation> seen = new ArrayList<>();
     final Replay replay = new Replay(firstVersion);
     StateMachine machine = machines.get();
-    StateMachine used = null;
+    StateMachine used = target == Target.USED ? afterAllCalls() : null;
     for (final long instance : calls.keySet()) {
       for (final BiConsumer<Replay, StateMachine> call : calls.get(instance)) {
         call.accept(replay, machine);
       }
       seen.add(observe(instance, replay, machine));
       if (target != Target.NONE) {
-        final StateMachine next = target == Target.NEW || used == null ? machines.get() : used;
+        final StateMachine next = target == Target.NEW ? machines.get() : used;
         if (!restore(machine, next, replay.applicationVersion())) {
           break;
         }
@@ -160,6 +160,14 @@ final class SnapshotDiagnosis {
       seen.add(observe(instance, replay, machine));
     }
     return seen;
+  }
+
+  /** The first load must find a state too, because the run may have ended after one instance. */
+  private StateMachine afterAllCalls() {
+    final Replay replay = new Replay(firstVersion);
+    final StateMachine machine = machines.get();
+    calls.values().forEach(each -> each.forEach(call -> call.accept(replay, machine)));
+    return machine;
   }
 
   private boolean restore(final StateMachine from, final StateMachine to, final int version) {
