@@ -24,6 +24,7 @@ restore:
   # Further arguments of synod restore, such as [--to-time, "2026-12-26T17:30:00Z"].
   args: []
   # A Secret with environment variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  # Its keys are also files in /etc/synod-store, so AWS_CA_BUNDLE can name one of them.
   secret: ""
   # A claim to mount at /archive. All pods must be able to mount it at once.
   claim: ""

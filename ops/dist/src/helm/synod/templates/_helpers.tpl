@@ -68,6 +68,19 @@ securityContext:
 {{- end }}
 {{- end }}
 
+{{/* These two take the name of the store's Secret, which may be empty, and mount its keys as files. */}}
+{{- define "synod.storeMount" -}}
+{{- if . -}}
+- {name: store, mountPath: /etc/synod-store, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{- define "synod.storeVolume" -}}
+{{- with . -}}
+- {name: store, secret: {secretName: {{ . | quote }}, optional: true}}
+{{- end }}
+{{- end }}
+
 {{/* The variables of a node and of its restore. */}}
 {{- define "synod.nodeEnv" -}}
 - name: POD_NAME

@@ -37,12 +37,14 @@ spec:
           resources: {{- toYaml .Values.archiver.resources | nindent 12 }}
           volumeMounts:
             {{- include "synod.volumeMounts" . | nindent 12 }}
+            {{- include "synod.storeMount" .Values.archiver.secret | nindent 12 }}
             {{- if .Values.archiver.claim }}
             - name: archive
               mountPath: /archive
             {{- end }}
       volumes:
         {{- include "synod.volumes" (list . "-archiver") | nindent 8 }}
+        {{- include "synod.storeVolume" .Values.archiver.secret | nindent 8 }}
         {{- with .Values.archiver.claim }}
         - name: archive
           persistentVolumeClaim:

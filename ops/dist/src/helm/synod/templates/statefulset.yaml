@@ -50,6 +50,7 @@ spec:
             {{- include "synod.volumeMounts" . | nindent 12 }}
             - name: data
               mountPath: /var/lib/synod
+            {{- include "synod.storeMount" .Values.restore.secret | nindent 12 }}
             {{- if .Values.restore.claim }}
             - name: archive
               mountPath: /archive
@@ -91,6 +92,7 @@ spec:
               mountPath: /dev/shm
       volumes:
         {{- include "synod.volumes" (list . "") | nindent 8 }}
+        {{- include "synod.storeVolume" (and .Values.restore.from .Values.restore.secret) | nindent 8 }}
         {{- if and .Values.restore.from .Values.restore.claim }}
         - name: archive
           persistentVolumeClaim:

@@ -114,24 +114,31 @@ public final class Archive implements AutoCloseable {
   }
 
   private static Archive find(final ObjectStore store) {
-    final byte[] bytes;
+    final String text;
     try {
-      bytes = store.get(DESCRIPTOR, input -> input.readNBytes(MAX_DESCRIPTOR_LENGTH));
+      text =
+          store.getIntact(
+              DESCRIPTOR,
+              input -> new String(input.readNBytes(MAX_DESCRIPTOR_LENGTH), StandardCharsets.UTF_8),
+              read -> parse(read) != null);
     } catch (final ArchiveException e) {
       if (e.kind() == Kind.MISSING) {
         return null;
       }
       throw e;
     }
-    final Matcher m = TEXT.matcher(new String(bytes, StandardCharsets.UTF_8));
-    if (!m.matches() || !ObjectDigest.of(utf8(m.group(1))).equals(m.group(6))) {
-      throw ArchiveException.damaged(store.locate(DESCRIPTOR), "its checksum is wrong");
-    }
+    final Matcher m = parse(text);
     if (!m.group(2).equals("1")) {
       throw new ArchiveException(store.locate("") + " has a newer format: upgrade Synod");
     }
     final Configuration origin = ConfigurationCodec.decode(Base64.getDecoder().decode(m.group(5)));
     return new Archive(store, Long.parseLong(m.group(3)), m.group(4), origin);
+  }
+
+  /** Returns the fields of a descriptor, or null if it is damaged. */
+  private static Matcher parse(final String text) {
+    final Matcher m = TEXT.matcher(text);
+    return m.matches() && ObjectDigest.of(utf8(m.group(1))).equals(m.group(6)) ? m : null;
   }
 
   /** Opens a cluster's archive in a directory or in S3, and creates it if there is none. */
@@ -235,28 +242,37 @@ public final class Archive implements AutoCloseable {
    * @param progress receives the number of bytes that are done.
    */
   public void download(final SnapshotEntry entry, final Path file, final LongConsumer progress) {
-    try (OutputStream output =
-        Channels.newOutputStream(
-            Files.newByteChannel(
-                file,
-                Set.of(
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(
-                    PosixFilePermissions.fromString("rw-------"))))) {
-      copy(entry, output, progress);
-    } catch (final IOException e) {
-      throw new ArchiveException(
-          Kind.FATAL, "cannot write " + file + ": " + Directories.reason(e), e);
+    store.getIntact(entry.name(), input -> copy(input, file, progress), entry.checksum()::equals);
+  }
+
+  /** Reads a snapshot and verifies it. The progress is in bytes. */
+  void verify(final SnapshotEntry entry, final LongConsumer progress) {
+    store.getIntact(
+        entry.name(),
+        input -> ObjectDigest.copy(input, OutputStream.nullOutputStream(), progress),
+        entry.checksum()::equals);
+  }
+
+  private static String copy(final InputStream input, final Path file, final LongConsumer progress)
+      throws IOException {
+    try (OutputStream output = create(file)) {
+      return ObjectDigest.copy(input, output, progress);
     }
   }
 
-  void copy(final SnapshotEntry entry, final OutputStream output, final LongConsumer progress) {
-    final String found =
-        store.get(entry.name(), input -> ObjectDigest.copy(input, output, progress));
-    if (!found.equals(entry.checksum())) {
-      throw ArchiveException.damaged(store.locate(entry.name()), ObjectDigest.MISMATCH);
+  private static OutputStream create(final Path file) {
+    try {
+      return Channels.newOutputStream(
+          Files.newByteChannel(
+              file,
+              Set.of(
+                  StandardOpenOption.CREATE,
+                  StandardOpenOption.TRUNCATE_EXISTING,
+                  StandardOpenOption.WRITE),
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+    } catch (final IOException e) {
+      throw new ArchiveException(
+          Kind.FATAL, "cannot write " + file + ": " + Directories.reason(e), e);
     }
   }
 

@@ -35,7 +35,10 @@ public final class ArchiveException extends RuntimeException {
   static ArchiveException damaged(final String object, final String problem) {
     return new ArchiveException(
         Kind.DAMAGED,
-        object + " is damaged (" + problem + "): replace it with a copy, or remove it",
+        object
+            + " is damaged ("
+            + problem
+            + "): replace it with an intact copy, or move it out of the archive and keep it",
         null);
   }
 

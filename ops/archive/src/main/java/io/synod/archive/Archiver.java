@@ -75,7 +75,7 @@ public final class Archiver {
   private volatile long storedTimeNs;
   private volatile long marked;
   private long snapshotTimeNs;
-  private long reported = -1;
+  private long reported;
   private volatile int gaps;
 
   /**
@@ -107,19 +107,29 @@ public final class Archiver {
    * @throws ArchiveException if waiting would not help.
    */
   public void run() {
-    try (ObjectStore store = stores.get();
-        ExportClient subscriber = subscribers.get()) {
+    try (ExportClient subscriber = subscribers.get()) {
       log = subscriber;
-      try {
-        start(store);
-        follow();
-      } catch (final InterruptedException e) {
-        finish();
-      } finally {
-        uploader.shutdownNow();
-        chores.shutdownNow();
-        awaitEnd(chores);
+      // The nodes must show a lag even if this archiver never reaches its store.
+      report(0);
+      try (ObjectStore store = stores.get()) {
+        archiveTo(store);
+      } catch (final ArchiveException e) {
+        subscriber.awaitMembers();
+        throw e;
       }
+    }
+  }
+
+  private void archiveTo(final ObjectStore store) {
+    try {
+      start(store);
+      follow();
+    } catch (final InterruptedException e) {
+      finish();
+    } finally {
+      uploader.shutdownNow();
+      chores.shutdownNow();
+      awaitEnd(chores);
     }
   }
 
@@ -358,14 +368,12 @@ public final class Archiver {
                 .mapToLong(Gap::first)
                 .distinct()
                 .count();
-    report(-1);
+    report(0);
   }
 
   private synchronized void report(final long instance) {
     reported = Math.max(reported, instance);
-    if (reported >= 0) {
-      log.report(reported, gaps);
-    }
+    log.report(reported, gaps);
   }
 
   private void finish() {

@@ -42,7 +42,7 @@ public final class Backup implements AutoCloseable {
     final Archive archive =
         new Archive(store, cluster.clusterId(), cluster.application(), cluster.origin());
     final SnapshotEntry entry = archive.addSnapshot(snapshot);
-    archive.copy(entry, OutputStream.nullOutputStream(), done -> {});
+    archive.verify(entry, done -> {});
     // An interrupted backup has no descriptor, so it never looks complete.
     Archive.create(store, cluster.clusterId(), cluster.application(), cluster.origin());
     if (store instanceof StreamStore packed) {

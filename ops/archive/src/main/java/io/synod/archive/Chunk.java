@@ -190,9 +190,15 @@ final class Chunk {
       throw ArchiveException.damaged(object, "no chunk is that long");
     }
     final int limit = HEADER_LENGTH + compressBound(entry.length()) + 1;
-    final byte[] bytes = store.get(entry.name(), input -> input.readNBytes(limit));
-    if (bytes.length < HEADER_LENGTH || !ObjectDigest.of(bytes).equals(entry.checksum())) {
-      throw ArchiveException.damaged(object, ObjectDigest.MISMATCH);
+    final byte[] bytes =
+        store
+            .getIntact(
+                entry.name(),
+                input -> ByteBuffer.wrap(input.readNBytes(limit)),
+                read -> ObjectDigest.of(read.array()).equals(entry.checksum()))
+            .array();
+    if (bytes.length < HEADER_LENGTH) {
+      throw ArchiveException.damaged(object, "no chunk is that short");
     }
     final long[] head = new long[HEADER_LENGTH / Long.BYTES];
     ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().get(head);

@@ -14,8 +14,6 @@ import java.util.function.LongConsumer;
  * writer.
  */
 final class ObjectDigest {
-  static final String MISMATCH = "its checksum is not the one in its name";
-
   private ObjectDigest() {}
 
   static String of(final byte[] bytes) {

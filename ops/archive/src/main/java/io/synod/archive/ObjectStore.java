@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -13,6 +14,8 @@ import java.util.stream.Stream;
  * ArchiveException}.
  */
 interface ObjectStore extends AutoCloseable {
+  int MAX_READS = 5;
+
   /** The bytes of a new object. A store may read them several times. */
   interface Content {
     InputStream open() throws IOException;
@@ -43,6 +46,30 @@ interface ObjectStore extends AutoCloseable {
   }
 
   <T> T get(String name, Reader<T> reader);
+
+  /**
+   * Reads an object that can be checked. A transfer can damage the bytes too, so the object counts
+   * as damaged only if two reads in a row have the same wrong result.
+   *
+   * @param reader may be called several times. Equal bytes must give equal results.
+   */
+  default <T> T getIntact(final String name, final Reader<T> reader, final Predicate<T> isIntact) {
+    T previous = null;
+    for (int i = 0; i < MAX_READS; i++) {
+      final T result = get(name, reader);
+      if (isIntact.test(result)) {
+        return result;
+      }
+      if (result.equals(previous)) {
+        throw ArchiveException.damaged(locate(name), "its checksum is wrong");
+      }
+      previous = result;
+    }
+    throw new ArchiveException(
+        ArchiveException.Kind.UNAVAILABLE,
+        "every read of " + locate(name) + " gives other bytes: check the store and the path to it",
+        null);
+  }
 
   /** Returns some of the next names in a folder, in ascending order, or none at the end. */
   List<String> page(String folder, String after);

@@ -1,7 +1,6 @@
 package io.synod.archive;
 
 import io.synod.archive.Catalog.Mark;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -28,7 +27,7 @@ public final class Retention {
       final Archive archive, final SnapshotEntry base, final LongConsumer progress) {
     final ObjectStore store = archive.store();
     final Catalog catalog = new Catalog(archive);
-    archive.copy(base, OutputStream.nullOutputStream(), done -> {});
+    archive.verify(base, done -> {});
     new Mark(Catalog.Type.START, 1, base.instance()).put(store);
     long deleted = 0;
     for (final ChunkEntry entry : archive.chunks(0)) {

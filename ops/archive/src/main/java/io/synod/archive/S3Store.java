@@ -1,15 +1,25 @@
 package io.synod.archive;
 
 import io.synod.archive.ArchiveException.Kind;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.TrustManager;
+import org.agrona.CloseHelper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -19,18 +29,31 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** Keeps objects under a prefix of an S3 bucket. */
+/**
+ * Keeps objects under a prefix of an S3 bucket. Once the store has answered, a request that fails
+ * for a passing reason is repeated for a while. Until then, a failure is reported at once, because
+ * its cause is more likely a wrong option.
+ */
 final class S3Store implements ObjectStore {
   static final String SCHEME = "s3://";
 
+  private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
+  private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(2);
+  private static final long MIN_BACK_OFF_MS = 100;
+  private static final long MAX_BACK_OFF_MS = 5_000;
   private static final int PART_LENGTH = 16 << 20;
   private static final int MAX_PARTS = 10_000;
   private static final int NOT_FOUND = 404;
   private static final int EXISTS = 412;
   private static final int NOT_IMPLEMENTED = 501;
+
+  private interface Request<T> {
+    T send() throws IOException;
+  }
 
   private final String bucket;
   private final String prefix;
@@ -38,6 +61,7 @@ final class S3Store implements ObjectStore {
   private final DefaultCredentialsProvider credentials;
   private final S3Client client;
   private volatile String ifNoneMatch = "*";
+  private volatile boolean hasAnswered;
 
   S3Store(final String location, final StoreOptions options) {
     final String[] parts = location.substring(SCHEME.length()).split("/+", 2);
@@ -47,6 +71,7 @@ final class S3Store implements ObjectStore {
     bucket = parts[0];
     prefix = parts.length < 2 || parts[1].isEmpty() ? "" : parts[1].replaceAll("/+$", "") + "/";
     this.options = options;
+    final TrustManager[] authorities = CaBundle.trustManagers();
     credentials = DefaultCredentialsProvider.builder().build();
     try {
       credentials.resolveCredentials();
@@ -61,7 +86,9 @@ final class S3Store implements ObjectStore {
     client =
         S3Client.builder()
             .httpClientBuilder(
-                UrlConnectionHttpClient.builder().socketTimeout(Duration.ofSeconds(30)))
+                UrlConnectionHttpClient.builder()
+                    .socketTimeout(Duration.ofSeconds(30))
+                    .tlsTrustManagersProvider(() -> authorities))
             // The socket's timeout does not cover a write that blocks.
             .overrideConfiguration(c -> c.apiCallAttemptTimeout(Duration.ofMinutes(2)))
             .credentialsProvider(credentials)
@@ -86,6 +113,17 @@ final class S3Store implements ObjectStore {
 
   @Override
   public void put(final String name, final long length, final Content content) {
+    send(
+        "write",
+        name,
+        () -> {
+          write(name, length, content);
+          return null;
+        });
+  }
+
+  private void write(final String name, final long length, final Content content)
+      throws IOException {
     final String condition = ifNoneMatch;
     try (InputStream input = content.open()) {
       if (condition == null && exists(prefix + name)) {
@@ -105,12 +143,12 @@ final class S3Store implements ObjectStore {
                     .ssekmsKeyId(options.kmsKey()),
             RequestBody.fromBytes(bytes));
       }
-    } catch (final SdkException | IOException | UncheckedIOException e) {
-      if (status(e) == NOT_IMPLEMENTED && condition != null) {
+    } catch (final S3Exception e) {
+      if (e.statusCode() == NOT_IMPLEMENTED && condition != null) {
         ifNoneMatch = null;
-        put(name, length, content);
-      } else if (status(e) != EXISTS) {
-        throw failure("write", name, e);
+        write(name, length, content);
+      } else if (e.statusCode() != EXISTS) {
+        throw e;
       }
     }
   }
@@ -174,42 +212,36 @@ final class S3Store implements ObjectStore {
 
   @Override
   public <T> T get(final String name, final Reader<T> reader) {
-    try (var input = client.getObject(r -> r.bucket(bucket).key(prefix + name))) {
+    try (InputStream input = new Download(name)) {
       return reader.read(input);
-    } catch (final SdkException | IOException | UncheckedIOException e) {
-      throw code(e).equals("NoSuchKey")
-          ? ArchiveException.missing(locate(name))
-          : failure("read", name, e);
+    } catch (final IOException e) {
+      throw failure("read", name, e);
     }
   }
 
   @Override
   public List<String> page(final String folder, final String after) {
-    try {
-      // A page of the store may be empty although more follow.
-      for (final var page :
-          client.listObjectsV2Paginator(
-              r ->
-                  r.bucket(bucket)
-                      .prefix(prefix + folder)
-                      .startAfter(after.isEmpty() ? null : prefix + after))) {
-        if (!page.contents().isEmpty()) {
-          return page.contents().stream().map(o -> o.key().substring(prefix.length())).toList();
-        }
+    return send("list", folder, () -> firstPage(folder, after));
+  }
+
+  /** A page of the store may be empty although more follow. */
+  private List<String> firstPage(final String folder, final String after) {
+    for (final var page :
+        client.listObjectsV2Paginator(
+            r ->
+                r.bucket(bucket)
+                    .prefix(prefix + folder)
+                    .startAfter(after.isEmpty() ? null : prefix + after))) {
+      if (!page.contents().isEmpty()) {
+        return page.contents().stream().map(o -> o.key().substring(prefix.length())).toList();
       }
-      return List.of();
-    } catch (final SdkException | UncheckedIOException e) {
-      throw failure("list", folder, e);
     }
+    return List.of();
   }
 
   @Override
   public void delete(final String name) {
-    try {
-      client.deleteObject(r -> r.bucket(bucket).key(prefix + name));
-    } catch (final SdkException | UncheckedIOException e) {
-      throw failure("delete", name, e);
-    }
+    send("delete", name, () -> client.deleteObject(r -> r.bucket(bucket).key(prefix + name)));
   }
 
   @Override
@@ -223,6 +255,27 @@ final class S3Store implements ObjectStore {
     credentials.close();
   }
 
+  private <T> T send(final String verb, final String name, final Request<T> request) {
+    final long startNs = System.nanoTime();
+    for (long pauseMs = MIN_BACK_OFF_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_BACK_OFF_MS)) {
+      try {
+        final T result = request.send();
+        hasAnswered = true;
+        return result;
+      } catch (final SdkException | IOException | UncheckedIOException e) {
+        final ArchiveException failure = failure(verb, name, e);
+        if (failure.kind() != Kind.UNAVAILABLE
+            || !hasAnswered
+            || System.nanoTime() - startNs >= PATIENCE_NS
+            || Thread.currentThread().isInterrupted()) {
+          throw failure;
+        }
+        LOG.warn("{}; trying again in {} ms", failure.getMessage(), pauseMs);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
+      }
+    }
+  }
+
   private static int status(final Exception e) {
     return e instanceof S3Exception s3 ? s3.statusCode() : 0;
   }
@@ -233,22 +286,33 @@ final class S3Store implements ObjectStore {
         : "";
   }
 
+  /** Returns the first cause of a type, or null. */
+  private static Throwable cause(final Throwable failure, final Class<?> type) {
+    return failure == null || type.isInstance(failure) ? failure : cause(failure.getCause(), type);
+  }
+
   private static String outage(final Exception e) {
-    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-      if (cause instanceof UnknownHostException) {
-        return "the host "
-            + cause.getMessage()
-            + " is unknown: check --s3-endpoint, --s3-region and --s3-path-style";
-      }
+    final Throwable unknownHost = cause(e, UnknownHostException.class);
+    if (unknownHost != null) {
+      return "the host "
+          + unknownHost.getMessage()
+          + " is unknown: check --s3-endpoint, --s3-region and --s3-path-style";
     }
-    return "the store is down or full";
+    return cause(e, CertificateException.class) != null
+        ? CaBundle.REMEDY
+        : "the store is down or full, or the connection to it has failed";
   }
 
   private ArchiveException failure(final String verb, final String name, final Exception e) {
+    if (code(e).equals("NoSuchKey")) {
+      return ArchiveException.missing(locate(name));
+    }
     final int status = status(e);
     final String remedy;
     if (code(e).matches(".*(Quota|Timeout|Expired|Digest|Incomplete|NoSuchUpload).*")) {
       remedy = null;
+    } else if (!hasAnswered && cause(e, CertificateException.class) != null) {
+      remedy = CaBundle.REMEDY;
     } else if (status == NOT_FOUND) {
       remedy =
           "the bucket "
@@ -275,5 +339,65 @@ final class S3Store implements ObjectStore {
             + e.getMessage()
             + ")",
         e);
+  }
+
+  /** Reads an object, and continues at the same position if the connection ends early. */
+  private final class Download extends InputStream {
+    private final String name;
+    private ResponseInputStream<GetObjectResponse> body;
+    private long position;
+
+    /** The length of the object, or -1 while it is unknown. */
+    private long length = -1;
+
+    Download(final String name) {
+      this.name = name;
+    }
+
+    @Override
+    public int read() {
+      final byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(final byte[] bytes, final int offset, final int count) {
+      return position == length ? -1 : send("read", name, () -> receive(bytes, offset, count));
+    }
+
+    @Override
+    public void close() {
+      CloseHelper.quietClose(body);
+      body = null;
+    }
+
+    private int receive(final byte[] bytes, final int offset, final int count) throws IOException {
+      try {
+        if (body == null) {
+          open();
+        }
+        final int received = body.read(bytes, offset, count);
+        // The JDK reports a connection that was closed early as the end of the stream.
+        if (received < 0 && position < length) {
+          throw new EOFException("received only " + position + " of " + length + " bytes");
+        }
+        position += Math.max(0, received);
+        return received;
+      } catch (final IOException | RuntimeException e) {
+        close();
+        throw e;
+      }
+    }
+
+    private void open() throws IOException {
+      final String range = position == 0 ? null : "bytes=" + position + "-";
+      body = client.getObject(r -> r.bucket(bucket).key(prefix + name).range(range));
+      hasAnswered = true;
+      // A store or a proxy may ignore the range, and send the whole object.
+      if (body.response().contentRange() == null) {
+        length = Objects.requireNonNullElse(body.response().contentLength(), -1L);
+        body.skipNBytes(position);
+      }
+    }
   }
 }

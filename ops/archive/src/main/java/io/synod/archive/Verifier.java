@@ -1,7 +1,6 @@
 package io.synod.archive;
 
 import io.synod.archive.ArchiveException.Kind;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -29,7 +28,7 @@ public final class Verifier {
     for (final SnapshotEntry entry : snapshots) {
       final long before = done;
       try {
-        archive.copy(entry, OutputStream.nullOutputStream(), n -> progress.accept(before + n));
+        archive.verify(entry, n -> progress.accept(before + n));
       } catch (final ArchiveException e) {
         if (e.kind() != Kind.MISSING || entry.instance() >= archive.startInstance()) {
           report(e);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs archivers against real nodes. */
@@ -242,6 +243,25 @@ class ArchiverTest {
       isFull.set(false);
       cluster.awaitArchived(this::store);
       assertEquals("0", verify(Archive.open(store())));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UNAVAILABLE", "FATAL"})
+  void shouldShowALagIfItHasNeverReachedItsStore(final ArchiveException.Kind kind) {
+    final ObjectStore store =
+        new DirectoryStore(temp.resolve("archive")) {
+          @Override
+          public List<String> page(final String folder, final String after) {
+            throw new ArchiveException(kind, "no store", null);
+          }
+        };
+    try (ArchivedCluster cluster = new ArchivedCluster(temp, 1)) {
+      cluster.commit(20);
+      final CompletableFuture<Void> end = cluster.archiver(() -> store).end();
+
+      cluster.await(() -> cluster.nodes.node(1).metric("synod_archive_lag_instances", 0) >= 20);
+      cluster.await(() -> end.isDone() == (kind == ArchiveException.Kind.FATAL));
     }
   }
 

@@ -3,13 +3,11 @@ package io.synod.net.tls;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -28,14 +26,7 @@ final class PeerVerifier extends X509ExtendedTrustManager {
       throws GeneralSecurityException, IOException {
     this.clusterId = clusterId;
     this.revocations = revocations;
-    final KeyStore store = KeyStore.getInstance("JKS");
-    store.load(null, null);
-    for (final X509Certificate authority : authorities) {
-      store.setCertificateEntry("authority-" + store.size(), authority);
-    }
-    final TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
-    pkix = (X509TrustManager) factory.getTrustManagers()[0];
+    pkix = Pem.trustManager(authorities);
   }
 
   /** Verifies the chain of a node that accepts connections, or of a party that opens them. */

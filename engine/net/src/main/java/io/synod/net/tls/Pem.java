@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -21,6 +22,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Reads certificates and private keys from PEM files. Every method throws an
@@ -54,6 +57,19 @@ public final class Pem {
     } catch (final CertificateException e) {
       throw new IllegalArgumentException(remedy, e);
     }
+  }
+
+  /** Returns the JDK's validator of certificate chains for these authorities. */
+  public static X509TrustManager trustManager(final List<X509Certificate> authorities)
+      throws GeneralSecurityException, IOException {
+    final KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    for (final X509Certificate authority : authorities) {
+      store.setCertificateEntry("authority-" + store.size(), authority);
+    }
+    final TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+    factory.init(store);
+    return (X509TrustManager) factory.getTrustManagers()[0];
   }
 
   /** Returns the private key that belongs to a certificate's public key. */

@@ -186,9 +186,21 @@ public final class ExportClient implements AutoCloseable {
             : "no node sends a snapshot: " + String.join("; ", failures.values()));
   }
 
-  /** Tells every member, from now on, how far the archive is complete and durable. */
+  /**
+   * Tells every member, from now on, how far the archive is complete and durable. The instance is 0
+   * if that is not known yet.
+   */
   public void report(final long archivedThrough, final int unacknowledgedGaps) {
     watch.report(archivedThrough, unacknowledgedGaps);
+  }
+
+  /** Waits a moment for the members to answer, so that {@link #close} sends them the report. */
+  public void awaitMembers() {
+    try {
+      awaitSurvey();
+    } catch (final IOException ignored) {
+      // There is nobody to report to.
+    }
   }
 
   @Override

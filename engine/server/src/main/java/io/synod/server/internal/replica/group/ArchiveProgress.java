@@ -44,8 +44,14 @@ public final class ArchiveProgress {
     count = oldestNs == NONE ? 0 : 1;
   }
 
-  /** Any thread may call this and the getters. The last report counts. */
-  public void report(final long archivedThrough, final long gaps) {
+  /**
+   * Records a report. Any thread may call this and the getters. The last report counts, except that
+   * 0 replaces no earlier one: an archiver reports it until it has reached its store.
+   */
+  public synchronized void report(final long archivedThrough, final long gaps) {
+    if (archivedThrough == 0 && this.archivedThrough != NONE) {
+      return;
+    }
     this.gaps = gaps;
     this.archivedThrough = archivedThrough;
   }
