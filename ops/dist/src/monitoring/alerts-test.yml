@@ -293,11 +293,16 @@ tests:
       - {series: 'synod_archive_gaps{job="synod",cluster="a",instance="1"}', values: 0x30}
       - {series: 'synod_archive_lag_seconds{job="synod",cluster="b",instance="2"}', values: 1x30}
       - {series: 'synod_archive_gaps{job="synod",cluster="b",instance="2"}', values: 1x30}
+      - {series: 'synod_archive_room_bytes{job="synod",cluster="a",instance="1"}', values: 900x30}
+      - {series: 'synod_journal_size_bytes{job="synod",cluster="a",instance="1"}', values: 1000x30}
+      - {series: 'synod_archive_room_bytes{job="synod",cluster="b",instance="2"}', values: 1100x30}
+      - {series: 'synod_journal_size_bytes{job="synod",cluster="b",instance="2"}', values: 1000x30}
     promql_expr_test:
       - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="SynodArchiveLagging",cluster="a"}', value: 1}
+          - {labels: '{alertname="SynodArchiveRoomLow",cluster="a"}', value: 1}
           - {labels: '{alertname="SynodArchiveGap",cluster="b"}', value: 1}
 
   - name: One certificate and one authority expire soon

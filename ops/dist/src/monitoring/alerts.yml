@@ -221,6 +221,17 @@ groups:
           description: "Commands have not been archived for {{ $value | humanizeDuration }}."
           runbook_url: file:///opt/synod/doc/operations/alerts.md#synodarchivelagging
 
+      - alert: SynodArchiveRoomLow
+        expr: |
+          synod_archive_room_bytes < synod_journal_size_bytes
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: History will soon be dropped.
+          description: "{{ $labels.instance }} drops the log that is not archived after another {{ $value | humanize1024 }}B."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodarchiveroomlow
+
       - alert: SynodArchiveGap
         expr: |
           max by (job, cluster) (synod_archive_gaps) > 0

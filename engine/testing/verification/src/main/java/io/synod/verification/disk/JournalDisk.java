@@ -462,8 +462,8 @@ final class JournalDisk implements SimulatedDisk {
   }
 
   @Override
-  public boolean isShortOfSpace() {
-    return journal.isShortOfSpace();
+  public long spareBytes() {
+    return journal.spareBytes();
   }
 
   @Override

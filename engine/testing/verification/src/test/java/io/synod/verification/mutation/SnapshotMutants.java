@@ -23,6 +23,12 @@ final class SnapshotMutants {
                   "Math.min(retention.neededAfter(nowNs), readerNeedsAfter)",
                   "retention.neededAfter(nowNs)")
               .caughtBy("compacted the log that a reader needs"),
+          mutant("archive's position ignored", "compaction waits for the archive")
+              .edit("SnapshotManager", "archivedThrough = forArchive;", "")
+              .caughtBy("compacted the log that a reader needs"),
+          mutant("archive fills the disk", "unarchived log is dropped before the disk is full")
+              .edit("LogCompactor", "store.spareBytes() - margin", "store.spareBytes()")
+              .failsTest(COMPACTION_TEST, "shouldKeepTheLogForTheArchiveUntilTheDiskIsNearlyFull"),
           mutant("applied twice after a snapshot", "applying resumes after the snapshot")
               .edit(
                   "ReplicaState",
@@ -131,8 +137,8 @@ final class SnapshotMutants {
           mutant("log deleted without a load", "only a loaded snapshot replaces the log")
               .edit(
                   "LogCompactor",
-                  "Math.min(limit(neededAfter), loadedThrough)",
-                  "limit(neededAfter)")
+                  "Math.min(needed, loadedThrough)",
+                  "needed")
               .caughtBy("that was loaded"),
           mutant("failed load-back counts as a load", "only a loaded snapshot replaces the log")
               .needs(Fault.UNLOADABLE_SNAPSHOT)

@@ -109,6 +109,10 @@ public final class NodeWarnings {
         describeHeap(
             metrics.applyAsLong(Metric.HEAP_RETAINED_BYTES),
             metrics.applyAsLong(Metric.HEAP_MAX_BYTES)));
+    warnings.add(
+        describeArchiveRoom(
+            metrics.applyAsLong(Metric.ARCHIVE_ROOM_BYTES),
+            metrics.applyAsLong(Metric.JOURNAL_SIZE_BYTES)));
     warnings.add(health.readiness().storageFault());
     final String outOfSpaceReason = health.outOfSpaceReason();
     if (!outOfSpaceReason.isEmpty()) {
@@ -149,6 +153,15 @@ public final class NodeWarnings {
     return percent < FULL_HEAP_PERCENT
         ? ""
         : "uses " + percent + "% of its heap even after a collection: raise -Xmx on every node";
+  }
+
+  /** The room is 0 if the journal keeps nothing for the archive. */
+  static String describeArchiveRoom(final long roomBytes, final long journalBytes) {
+    return roomBytes == 0 || roomBytes >= journalBytes
+        ? ""
+        : "has used half of its room for log that is not archived, and drops that log after another "
+            + (roomBytes >> 20)
+            + " MiB: repair the archiver or its store, or enlarge the disk";
   }
 
   private static String exceedsSetting(final String name, final long value) {

@@ -251,6 +251,9 @@ public enum Metric {
   ARCHIVE_INSTANCE(GAUGE, "Last archived instance. It is absent until an archiver reports."),
   ARCHIVE_LAG_INSTANCES(GAUGE, "Chosen instances that are not archived."),
   ARCHIVE_LAG_NANOSECONDS(GAUGE, "Age of the oldest value that is not archived, or 0."),
+  ARCHIVE_ROOM_BYTES(
+      GAUGE,
+      "Space that is left for log that is not archived. It is absent unless compaction waits for the archive."),
   ARCHIVE_GAPS(GAUGE, "Gaps in the archive that no operator has acknowledged."),
 
   // Event feed

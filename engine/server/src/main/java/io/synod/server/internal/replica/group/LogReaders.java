@@ -134,18 +134,23 @@ public final class LogReaders {
   }
 
   /**
-   * Returns the lowest instance after which a cursor or the archive needs the log, or {@link
-   * Long#MAX_VALUE}. A reader that has already lost its next value holds nothing back.
+   * Returns the lowest instance after which a cursor needs the log, or {@link Long#MAX_VALUE}. A
+   * reader that has already lost its next value holds nothing back.
    */
-  long neededAfter(final long archivedThrough) {
-    // An archiver that is uploading a snapshot reports the instance before it.
-    final boolean isUploading =
-        archivedThrough >= 0 && archivedThrough + 1 == replica.prefix().exportableAfter();
-    long lowest = retained(isUploading ? archivedThrough + 1 : archivedThrough);
+  long neededAfter() {
+    long lowest = Long.MAX_VALUE;
     for (final Cursor cursor : cursors) {
       lowest = Math.min(lowest, retained(cursor.position));
     }
     return lowest;
+  }
+
+  /** Returns the same for the archive. */
+  long neededByArchive(final long archivedThrough) {
+    // An archiver that is uploading a snapshot reports the instance before it.
+    final boolean isUploading =
+        archivedThrough >= 0 && archivedThrough + 1 == replica.prefix().exportableAfter();
+    return retained(isUploading ? archivedThrough + 1 : archivedThrough);
   }
 
   private long retained(final long position) {

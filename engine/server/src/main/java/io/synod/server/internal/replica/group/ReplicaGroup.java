@@ -249,7 +249,8 @@ public final class ReplicaGroup implements AutoCloseable {
     compareStates(nowNs);
     answerStateHashes();
     archive.doSlowWork(replica.status().chosenThrough());
-    snapshots.retainAfter(logReaders.neededAfter(archive.archivedThrough()));
+    snapshots.retainAfter(
+        logReaders.neededAfter(), logReaders.neededByArchive(archive.archivedThrough()));
     snapshots.doSlowWork(nowNs);
     logReaders.doSlowWork();
     transfer.doSlowWork(nowNs);

@@ -444,11 +444,11 @@ public final class Journal implements LogStore, AutoCloseable {
   }
 
   @Override
-  public boolean isShortOfSpace() {
+  public long spareBytes() {
     final DiskQuota quota = settings.quota();
-    return !outOfSpaceReason().isEmpty()
-        || maxBytes() > freeBytes() - quota.reserveBytes()
-        || (quota.maxBytes() > 0 && maxBytes() > quota.maxBytes() / 2);
+    final long onDisk = outOfSpaceReason().isEmpty() ? freeBytes() - quota.reserveBytes() : 0;
+    final long inQuota = quota.maxBytes() > 0 ? quota.maxBytes() - maxBytes() : Long.MAX_VALUE;
+    return Math.max(0, Math.min(onDisk, inQuota));
   }
 
   /** Returns the number of segments that the journal retains, including the active one. */

@@ -17,9 +17,14 @@ public interface LogSpace {
   /** An upper bound of the store's size in bytes. */
   long maxBytes();
 
+  /** The number of bytes by which the store may still grow. */
+  default long spareBytes() {
+    return outOfSpaceReason().isEmpty() ? Long.MAX_VALUE : 0;
+  }
+
   /** Whether the store has used more than half of the space that is available to it. */
   default boolean isShortOfSpace() {
-    return !outOfSpaceReason().isEmpty();
+    return !outOfSpaceReason().isEmpty() || maxBytes() > spareBytes();
   }
 
   /**

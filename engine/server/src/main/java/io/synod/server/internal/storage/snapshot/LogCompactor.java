@@ -3,6 +3,7 @@ package io.synod.server.internal.storage.snapshot;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.storage.journal.LogSpace;
 
 /**
@@ -18,6 +19,9 @@ final class LogCompactor {
   /** The journal may grow by this much, plus twice the snapshot's length, for a peer's sake. */
   static final long MIN_RETAINED_BYTES = 1L << 30;
 
+  /** The log of a lagging archive leaves this fraction of its own length free. */
+  private static final int ARCHIVE_MARGIN_DIVISOR = 8;
+
   private final LogSpace store;
   private final Replica replica;
   private final Worker worker;
@@ -26,7 +30,8 @@ final class LogCompactor {
   private final int kept;
 
   private long coveredThrough;
-  private long maxRetainedBytes;
+  private long snapshotBytes;
+  private long archiveRoom = Metrics.ABSENT;
 
   /** The journal's size when it last held nothing back for a peer. */
   private long bytesBeforeRetention;
@@ -68,7 +73,7 @@ final class LogCompactor {
    */
   void onNewest(final long coveredThrough, final long length) {
     this.coveredThrough = coveredThrough;
-    maxRetainedBytes = MIN_RETAINED_BYTES + 2 * length;
+    snapshotBytes = length;
     bytesAtNewest = store.maxBytes();
     snapshotsWhileOutOfSpace++;
   }
@@ -98,6 +103,14 @@ final class LogCompactor {
     return loadedThrough < coveredThrough;
   }
 
+  /**
+   * Returns by how many bytes the journal may grow before it drops log that is not archived, or
+   * {@link Metrics#ABSENT} if it keeps nothing for the archive.
+   */
+  long archiveRoom() {
+    return archiveRoom;
+  }
+
   /** Returns the growth of the journal since the newest snapshot, in bytes. */
   long bytesSinceNewest() {
     return store.maxBytes() - bytesAtNewest;
@@ -106,16 +119,23 @@ final class LogCompactor {
   /**
    * Truncates the log if that is due.
    *
-   * @param neededAfter the instance after which a peer needs the log, or {@link LogRetention#NONE}.
+   * @param neededAfter the instance after which a peer or a reader needs the log, or {@link
+   *     LogRetention#NONE}.
+   * @param archivedThrough the same for the archive.
    * @param loadedThrough see {@link LoadCheck#loadedThrough}. Not even a full disk overrides it.
    */
-  void doSlowWork(final long neededAfter, final long loadedThrough, final long nowNs) {
+  void doSlowWork(
+      final long neededAfter,
+      final long archivedThrough,
+      final long loadedThrough,
+      final long nowNs) {
     if (replica.status().hasCapacity()) {
       spaceCheckNs = nowNs;
       snapshotsWhileOutOfSpace = 0;
     }
     isOutOfSpace = nowNs - spaceCheckNs >= timeoutNs;
-    final long through = Math.min(limit(neededAfter), loadedThrough);
+    final long needed = Math.min(limit(neededAfter), limitForArchive(archivedThrough));
+    final long through = Math.min(needed, loadedThrough);
     final boolean isWaiting = through == triedThrough && nowNs - triedNs < timeoutNs;
     if (isDeleting || isWaiting || (pendingDeletion == null && !truncate(through))) {
       return;
@@ -139,9 +159,23 @@ final class LogCompactor {
       return coveredThrough;
     }
     final boolean isAffordable =
-        store.maxBytes() - bytesBeforeRetention <= maxRetainedBytes
+        store.maxBytes() - bytesBeforeRetention <= MIN_RETAINED_BYTES + 2 * snapshotBytes
             && store.outOfSpaceReason().isEmpty();
     return isAffordable ? neededAfter : coveredThrough;
+  }
+
+  /**
+   * No snapshot can replace history, so the journal keeps it until the disk is nearly full. It
+   * leaves room for two snapshots and a margin, because all nodes fill up at the same time.
+   */
+  private long limitForArchive(final long archivedThrough) {
+    if (archivedThrough >= coveredThrough) {
+      archiveRoom = Metrics.ABSENT;
+      return coveredThrough;
+    }
+    final long margin = 2 * snapshotBytes + store.maxBytes() / ARCHIVE_MARGIN_DIVISOR;
+    archiveRoom = Math.max(0, store.spareBytes() - margin);
+    return archiveRoom > 0 ? archivedThrough : coveredThrough;
   }
 
   /**

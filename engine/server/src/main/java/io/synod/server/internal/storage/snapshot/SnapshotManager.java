@@ -105,6 +105,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private String fetchProblem = "";
   private volatile long newest;
   private long readerNeedsAfter = LogRetention.NONE;
+  private long archivedThrough = LogRetention.NONE;
   private int count;
   private long newestNs;
   private long taken;
@@ -263,10 +264,14 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   }
 
   /**
-   * Holds back compaction for a reader that is not a member, within the same bound as for a peer.
+   * Holds back compaction after two instances, each of which may be {@link Long#MAX_VALUE}.
+   *
+   * @param forReaders counts within the same bound as the request of a peer.
+   * @param forArchive counts for as long as the disk has room.
    */
-  public void retainAfter(final long instance) {
-    readerNeedsAfter = instance;
+  public void retainAfter(final long forReaders, final long forArchive) {
+    readerNeedsAfter = forReaders;
+    archivedThrough = forArchive;
   }
 
   /** Offers the newest snapshot to a node that has asked for compacted instances. */
@@ -308,7 +313,10 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     requestRetention();
     loadCheck.doSlowWork(nowNs);
     compactor.doSlowWork(
-        Math.min(retention.neededAfter(nowNs), readerNeedsAfter), loadCheck.loadedThrough(), nowNs);
+        Math.min(retention.neededAfter(nowNs), readerNeedsAfter),
+        archivedThrough,
+        loadCheck.loadedThrough(),
+        nowNs);
     if (!isLearner && isCopyDue()) {
       wantsCopy = true;
     }
@@ -322,6 +330,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     metrics.register(Metric.JOURNAL_SIZE_BYTES, store::maxBytes);
     metrics.register(
         Metric.JOURNAL_IS_HELD_BACK, () -> compactor.isHeldBack(loadCheck.loadedThrough()) ? 1 : 0);
+    metrics.register(Metric.ARCHIVE_ROOM_BYTES, compactor::archiveRoom);
     metrics.register(Metric.SNAPSHOT_LOADED_INSTANCE, loadCheck::loadedThrough);
     metrics.register(Metric.SNAPSHOT_UNLOADABLE, () -> isUnloadable ? 1 : 0);
     metrics.register(Metric.SNAPSHOT_INSTANCE, () -> newest);

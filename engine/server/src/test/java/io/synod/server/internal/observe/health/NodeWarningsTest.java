@@ -12,4 +12,11 @@ class NodeWarningsTest {
     assertEquals("", NodeWarnings.describeHeap(8L << 30, 10L << 30));
     assertTrue(NodeWarnings.describeHeap(9L << 30, 10L << 30).startsWith("uses 90% of its heap"));
   }
+
+  @Test
+  void shouldWarnOnceHalfOfTheRoomForUnarchivedLogIsUsed() {
+    assertEquals("", NodeWarnings.describeArchiveRoom(0, 1L << 30));
+    assertEquals("", NodeWarnings.describeArchiveRoom(2L << 30, 1L << 30));
+    assertTrue(NodeWarnings.describeArchiveRoom(1L << 30, 2L << 30).contains("another 1024 MiB"));
+  }
 }

@@ -11,6 +11,8 @@ import io.synod.paxos.Quorums;
 import io.synod.paxos.Replica;
 import io.synod.paxos.Role;
 import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.Journal;
@@ -74,6 +76,7 @@ class CompactionTest {
   private boolean isAsked;
   private boolean isSegmentLate;
   private long extraJournalBytes;
+  private long spareBytes = Long.MAX_VALUE;
   private long nowNs;
 
   @AfterEach
@@ -229,10 +232,10 @@ class CompactionTest {
   }
 
   @Test
-  void shouldLimitTheLogThatItKeepsForAnArchiver() {
+  void shouldLimitTheLogThatItKeepsForAReader() {
     start(SERVERS, 0, 1, 0);
     followThrough(100);
-    snapshots.retainAfter(40);
+    snapshots.retainAfter(40, Long.MAX_VALUE);
     take();
     pass(RETRY_NS);
     work(ofFiles);
@@ -245,10 +248,32 @@ class CompactionTest {
   }
 
   @Test
+  void shouldKeepTheLogForTheArchiveUntilTheDiskIsNearlyFull() {
+    start(SERVERS, 0, 1, 0);
+    final Metrics metrics = new Metrics();
+    snapshots.registerMetrics(metrics);
+    followThrough(100);
+    snapshots.retainAfter(Long.MAX_VALUE, 40);
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+
+    extraJournalBytes = 80L << 30;
+    spareBytes = 20L << 30;
+    pass(RETRY_NS);
+    assertEquals(40, replica.prefix().compactedThrough());
+    assertEquals(9, metrics.values().get(Metric.ARCHIVE_ROOM_BYTES.key()) >> 30);
+
+    spareBytes = 9L << 30;
+    pass(RETRY_NS);
+    assertEquals(100, replica.prefix().compactedThrough());
+  }
+
+  @Test
   void shouldNotKeepTheLogForAnArchiverIfTheJournalIsOutOfSpace() {
     start(SERVERS, 0, 1, 6);
     final long last = fill();
-    snapshots.retainAfter(1);
+    snapshots.retainAfter(1, 1);
     take();
     pass(RETRY_NS);
 
@@ -484,6 +509,11 @@ class CompactionTest {
     @Override
     public long maxBytes() {
       return journal.maxBytes() + extraJournalBytes;
+    }
+
+    @Override
+    public long spareBytes() {
+      return Math.min(spareBytes, LogSpace.super.spareBytes());
     }
 
     @Override
