@@ -29,6 +29,9 @@ final class SnapshotMutants {
           mutant("archive fills the disk", "unarchived log is dropped before the disk is full")
               .edit("LogCompactor", "store.spareBytes() - margin", "store.spareBytes()")
               .failsTest(COMPACTION_TEST, "shouldKeepTheLogForTheArchiveUntilTheDiskIsNearlyFull"),
+          mutant("events not synced", "the events that a snapshot covers are on disk")
+              .edit("SnapshotManager", "applier.events().sync();", "")
+              .failsTest(COMPACTION_TEST, "shouldSyncTheEventsBeforeASavedOrAFetchedSnapshotCounts"),
           mutant("applied twice after a snapshot", "applying resumes after the snapshot")
               .edit(
                   "ReplicaState",

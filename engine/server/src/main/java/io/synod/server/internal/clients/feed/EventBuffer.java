@@ -4,6 +4,8 @@ import io.synod.codec.frame.EventMessage;
 import io.synod.server.internal.replica.rsm.EventSink;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
@@ -41,6 +43,7 @@ final class EventBuffer implements EventSink {
               ByteBuffer.allocateDirect(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH)));
   private final EventMessage message = new EventMessage();
   private final LongPredicate lacks;
+  private final Consumer<BooleanSupplier> syncer;
 
   /**
    * Starts with the long wait, because all nodes may be starting and would drop the same events.
@@ -58,9 +61,11 @@ final class EventBuffer implements EventSink {
    * Creates an empty buffer.
    *
    * @param lacks tells whether the feed has yet to store the events through a given number.
+   * @param syncer syncs the feed once a condition holds, which says that it has read far enough.
    */
-  EventBuffer(final LongPredicate lacks) {
+  EventBuffer(final LongPredicate lacks, final Consumer<BooleanSupplier> syncer) {
     this.lacks = lacks;
+    this.syncer = syncer;
   }
 
   @Override
@@ -97,6 +102,12 @@ final class EventBuffer implements EventSink {
         reportedThrough = through;
       }
     }
+  }
+
+  @Override
+  public void sync() {
+    final long end = ring.producerPosition();
+    syncer.accept(() -> ring.consumerPosition() >= end);
   }
 
   @Override

@@ -14,11 +14,14 @@ import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -47,12 +50,14 @@ public final class EventFeed implements AutoCloseable {
   /** The interval at which a full disk is checked for free space. */
   private static final long SPACE_CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final long SYNC_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final int SPINS = 10;
   private static final int YIELDS = 10;
   private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
   private static final long MAX_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
   private final ErrorLogger logger;
+  private final Disk disk;
   private final EventMessage message = new EventMessage();
   private final EventBuffer buffer;
   private final Listener listener;
@@ -67,6 +72,7 @@ public final class EventFeed implements AutoCloseable {
   private volatile FeedServer server;
   private volatile FeedMembers members;
   private volatile boolean isRunning = true;
+  private volatile boolean hasEnded;
   private volatile String problem = "";
   private boolean isWaitingForSpace;
   private long outOfSpaceNs;
@@ -81,7 +87,7 @@ public final class EventFeed implements AutoCloseable {
       final Listener listener,
       final FeedAdmission admission,
       final ErrorLogger logger) {
-    this(settings, listener, admission, FreeSpaceProbe.SYSTEM, logger);
+    this(settings, listener, admission, FreeSpaceProbe.SYSTEM, Disk.SYSTEM, logger);
   }
 
   EventFeed(
@@ -89,7 +95,9 @@ public final class EventFeed implements AutoCloseable {
       final Listener listener,
       final FeedAdmission admission,
       final FreeSpaceProbe freeSpace,
+      final Disk disk,
       final ErrorLogger logger) {
+    this.disk = disk;
     this.logger = logger;
     this.listener = listener;
     this.admission = admission;
@@ -98,7 +106,7 @@ public final class EventFeed implements AutoCloseable {
             List.of(),
             new FeedAccess((node, id) -> listener.connect(node, Service.FEED), "", true));
     requests = new EventRequests(sources);
-    buffer = new EventBuffer(this::lacks);
+    buffer = new EventBuffer(this::lacks, this::sync);
     members = settings.members();
     storage =
         new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
@@ -196,6 +204,21 @@ public final class EventFeed implements AutoCloseable {
     return order == null || !problem.isEmpty() || (through > 0 && through >= order.next());
   }
 
+  /** A feed that stores nothing must not hold up snapshots, or the journal would fill the disk. */
+  private void sync(final BooleanSupplier isStored) {
+    if (order == null) {
+      return;
+    }
+    while (!isStored.getAsBoolean() && problem.isEmpty() && !hasEnded) {
+      LockSupport.parkNanos(SYNC_POLL_NS);
+    }
+    try {
+      queue.sync(disk);
+    } catch (final IOException e) {
+      logger.onError("could not sync its event feed, so a crash of its host may lose events", e);
+    }
+  }
+
   private void run() {
     final IdleStrategy idle = new BackoffIdleStrategy(SPINS, YIELDS, MIN_PARK_NS, MAX_PARK_NS);
     try {
@@ -210,6 +233,7 @@ public final class EventFeed implements AutoCloseable {
           "the event feed stores no more events until the node is restarted: " + e.getMessage();
       logger.onError(problem, e);
     }
+    hasEnded = true;
     buffer.longestWait(0);
   }
 

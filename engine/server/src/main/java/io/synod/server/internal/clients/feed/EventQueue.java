@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
@@ -268,6 +269,22 @@ final class EventQueue implements AutoCloseable {
       cycles.put(event.number(), cycle);
     }
     next = event.number() + 1;
+  }
+
+  /**
+   * Syncs every file, including those of an earlier process. Any thread may call this, even after
+   * {@link #close}.
+   */
+  void sync(final Disk disk) throws IOException {
+    for (final int each : cycles.values()) {
+      try {
+        disk.sync(EventFile.path(settings.directory(), each));
+      } catch (final NoSuchFileException ignored) {
+        // The file was the oldest, and has been deleted meanwhile.
+      }
+    }
+    disk.sync(settings.directory());
+    disk.sync(settings.directory().toAbsolutePath().getParent());
   }
 
   /** Reads stored events, on one thread at a time. Reading on from the last event needs no seek. */

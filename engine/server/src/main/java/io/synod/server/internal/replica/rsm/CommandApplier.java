@@ -48,6 +48,7 @@ public final class CommandApplier {
 
   private final StateMachine stateMachine;
   private final ReplySink replies;
+  private final EventSink events;
   private final SystemState systemState = new SystemState();
   private final SessionTable sessions = systemState.sessions();
   private final StateMachineInvoker invoker;
@@ -93,6 +94,7 @@ public final class CommandApplier {
       final int maxReplyLength) {
     this.stateMachine = stateMachine;
     this.replies = replies;
+    this.events = events;
     invoker =
         new StateMachineInvoker(
             stateMachine, replies, pushes, events, systemState, gate, maxReplyLength);
@@ -103,6 +105,10 @@ public final class CommandApplier {
   /** Returns the gate through which all callbacks of this state machine pass. */
   public CallbackGate gate() {
     return gate;
+  }
+
+  public EventSink events() {
+    return events;
   }
 
   /** Sets the listener for session events. By default they are ignored. */

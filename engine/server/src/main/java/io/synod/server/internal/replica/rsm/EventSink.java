@@ -20,6 +20,12 @@ public interface EventSink {
   void onEvent(long number, long clusterTimeNs, DirectBuffer buffer, int offset, int length);
 
   /**
+   * Blocks until the events that the sink has received so far are on disk, or until it is clear
+   * that they cannot be stored. Any thread but the node's may call this method.
+   */
+  default void sync() {}
+
+  /**
    * Returns true if this node has yet to store some of the published events, other than those that
    * the sink has just received. Events that no node retains do not count. Only the node's thread
    * may call this method.

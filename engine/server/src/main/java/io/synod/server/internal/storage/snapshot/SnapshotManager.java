@@ -563,8 +563,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   private void admitOwn(final long instance, final boolean isLoaded) {
     try {
-      directory.pin(isLoaded ? instance : loadCheck.loadedThrough());
-      directory.admit(directory.outgoing(), instance);
+      admit(directory.outgoing(), instance, isLoaded);
       final Stored stored = stored();
       worker.complete(
           () -> {
@@ -577,6 +576,13 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       // Report every failure, or the save would stay in progress forever.
       worker.complete(() -> onFailed(e, false));
     }
+  }
+
+  /** A restart does not publish the events of the newest snapshot again, so they are synced. */
+  private SnapshotMetadata admit(final Path file, final long instance, final boolean isLoaded) {
+    applier.events().sync();
+    directory.pin(isLoaded ? instance : loadCheck.loadedThrough());
+    return directory.admit(file, instance);
   }
 
   private void onSaved(final Stored stored) {
@@ -818,8 +824,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
     @Override
     public void admit(final Path file, final long instance) {
-      directory.pin(loadCheck.loadedThrough());
-      final SnapshotMetadata head = directory.admit(file, instance);
+      final SnapshotMetadata head = SnapshotManager.this.admit(file, instance, false);
       final Stored stored = stored();
       worker.complete(
           () -> {

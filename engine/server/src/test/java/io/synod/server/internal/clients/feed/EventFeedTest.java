@@ -7,7 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.server.internal.clients.listener.TestPort;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,15 +104,57 @@ class EventFeedTest {
     final AtomicLong free = new AtomicLong();
     try (EventFeed feed =
         new EventFeed(
-            settings(), port.listener, admission, ignored -> free.get(), errorLog(this::log))) {
+            settings(),
+            port.listener,
+            admission,
+            ignored -> free.get(),
+            Disk.SYSTEM,
+            errorLog(this::log))) {
       publish(feed.events(), 1, 10);
-      await(() -> feed.problem().contains("not enough free disk space"));
+      // This must return, although the events are not stored.
+      feed.events().sync();
+      assertTrue(feed.problem().contains("not enough free disk space"));
       free.set(Long.MAX_VALUE);
       await(() -> feed.problem().isEmpty());
       publish(feed.events(), 11, 20);
     }
     assertEquals(1, logged.size(), logged::toString);
     assertEquals(LongStream.rangeClosed(1, 20).boxed().toList(), tail());
+  }
+
+  /** The copies stand for what a crash of the host leaves: each file as of its last sync. */
+  @Test
+  void shouldSyncEveryEventThatItHasReceived(@TempDir final Path survivors) throws IOException {
+    final Disk copier =
+        new Disk() {
+          @Override
+          public void sync(final Path file, final FileChannel channel) {}
+
+          @Override
+          public void sync(final Path path) throws IOException {
+            if (Files.isRegularFile(path)) {
+              Files.copy(path, survivors.resolve(path.getFileName()));
+            }
+          }
+        };
+    try (EventFeed feed =
+        new EventFeed(
+            settings(),
+            port.listener,
+            admission,
+            FreeSpaceProbe.SYSTEM,
+            copier,
+            errorLog(this::log))) {
+      publish(feed.events(), 1, MANY / 2);
+      feed.events().sync();
+    }
+
+    Files.copy(directory.resolve("salt"), survivors.resolve("salt"));
+    directory = survivors;
+    try (EventQueue recovered = new EventQueue(settings(), FreeSpaceProbe.SYSTEM, logged::add)) {
+      assertTrue(recovered.isInDoubt());
+      assertEquals(MANY / 2 + 1, recovered.next());
+    }
   }
 
   private FeedSettings settings() {

@@ -14,6 +14,8 @@ import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.LogSpace;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +71,8 @@ class CompactionTest {
   private final List<String> errors = new ArrayList<>();
   private final Map<Integer, Long> retained = new HashMap<>();
   private final Map<Integer, Long> reportedLoads = new HashMap<>();
+  private final List<Long> newestAtSyncs = new ArrayList<>();
+  private SnapshotDirectory directory;
   private Journal journal;
   private LongFunction<Truncation> truncations;
   private Replica replica;
@@ -300,6 +305,16 @@ class CompactionTest {
   }
 
   @Test
+  void shouldSyncTheEventsBeforeASavedOrAFetchedSnapshotCounts() throws IOException {
+    start(SERVERS, 0, 1, 0);
+    followThrough(10);
+    take();
+    give(100);
+
+    assertEquals(List.of(0L, 10L), newestAtSyncs);
+  }
+
+  @Test
   void shouldKeepTheLogUntilAPeerHasLoadedASnapshot() {
     start(SERVERS, INTERVAL, 1, 0);
     final long saved = takeInTurn();
@@ -351,7 +366,7 @@ class CompactionTest {
                 .build());
     truncations = journal::truncate;
     replica = SnapshotManagerTest.replica(configuration, journal);
-    final SnapshotDirectory directory = new SnapshotDirectory(temp.resolve("own"), CLUSTER, kept);
+    directory = new SnapshotDirectory(temp.resolve("own"), CLUSTER, kept);
     directory.findNewest(errors::add);
     snapshots =
         new SnapshotManager(
@@ -359,7 +374,8 @@ class CompactionTest {
                 CLUSTER, configuration, 1, intervalBytes, 0, 1 << 20, 1 << 20, RETRY_NS, 0, ""),
             directory,
             machine,
-            new CommandApplier(machine, new SnapshotManagerTest.NoReplies(), 1),
+            new CommandApplier(
+                machine, new SnapshotManagerTest.NoReplies(), PushSink.NONE, new Feed(), 1),
             replica,
             new Space(),
             id -> false,
@@ -485,6 +501,21 @@ class CompactionTest {
     public boolean retainLog(final int to, final long after) {
       retained.put(to, after);
       return true;
+    }
+  }
+
+  private final class Feed implements EventSink {
+    @Override
+    public void onEvent(
+        final long number,
+        final long clusterTimeNs,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {}
+
+    @Override
+    public void sync() {
+      newestAtSyncs.add(directory.newestInstance());
     }
   }
 
