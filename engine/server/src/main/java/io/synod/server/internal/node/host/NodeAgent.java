@@ -39,6 +39,7 @@ import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.group.TransferCoordinator;
 import io.synod.server.internal.replica.membership.ConfigurationDiff;
 import io.synod.server.internal.replica.membership.MembershipWatch;
+import io.synod.server.internal.storage.datadir.Ballast;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.SafetyStop;
@@ -162,8 +163,7 @@ public final class NodeAgent implements Agent {
       thread = Thread.currentThread();
       final long startNs = System.nanoTime();
       safetyStop.check();
-      journal = journals.apply(PackageSettings.journal(config), this::onRecovering);
-      safetyStop.reserve();
+      openJournal();
       countersFile = openCounters();
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
@@ -487,6 +487,15 @@ public final class NodeAgent implements Agent {
       onFailure(e);
       throw e;
     }
+  }
+
+  private void openJournal() {
+    final JournalSettings settings = PackageSettings.journal(config);
+    final Ballast ballast = new Ballast(settings.directory(), settings.maxValueLength());
+    ballast.release();
+    journal = journals.apply(settings, this::onRecovering);
+    safetyStop.reserve();
+    ballast.restore(config.diskReserveBytes());
   }
 
   private CountersFile openCounters() {

@@ -425,7 +425,7 @@ public final class Journal implements LogStore, AutoCloseable {
     COMPACTED_CHOSEN.check(through <= state.chosenThrough, through, state.chosenThrough);
     final List<Path> files = state.isFaultyAbove(through) ? List.of() : retained.truncate(through);
     if (isNextWanted) {
-      preallocator.want(appender.segment().segment() + 1, segments());
+      wantNext();
     }
     final TruncationMark mark = retained.mark(state.promised);
     return new Truncation(
@@ -584,6 +584,9 @@ public final class Journal implements LogStore, AutoCloseable {
     final SegmentAppender first = preallocator.first(segment, segments);
     appender = new RecordAppender(settings, state, directory.manifest(), host.workers());
     begin(first);
+    if (preallocator.outOfSpaceReason() != null) {
+      wantNext();
+    }
     sync();
     persistPromise();
     directory.opened(settings.durability(), segment);
@@ -614,6 +617,11 @@ public final class Journal implements LogStore, AutoCloseable {
     isNextWanted = false;
   }
 
+  private void wantNext() {
+    isNextWanted = true;
+    preallocator.want(appender.segment().segment() + 1, segments());
+  }
+
   /** Appends a record without an instance or body. All its information is in the header. */
   private void appendMarker(final int templateId) {
     awaitSpace();
@@ -639,8 +647,7 @@ public final class Journal implements LogStore, AutoCloseable {
         state.repaired(instance);
       }
       if (!isNextWanted && at > lengths.nextWantedAfter()) {
-        isNextWanted = true;
-        preallocator.want(appender.segment().segment() + 1, segments());
+        wantNext();
       }
       return position;
     } catch (final IOException | RuntimeException | InternalError ex) {

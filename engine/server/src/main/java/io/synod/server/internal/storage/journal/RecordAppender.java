@@ -64,7 +64,7 @@ final class RecordAppender implements AutoCloseable {
   boolean isFull(final int bodyLength) {
     return !isFresh
         && appender.tail() + FRAME_LENGTH + RecordView.HEADER_LENGTH + bodyLength
-            > settings.segmentLengthBytes();
+            > appender.length();
   }
 
   /** Switches to an empty segment and appends its header record. */

@@ -40,6 +40,7 @@ final class SegmentAppender implements AutoCloseable {
   private final PointerBytesStore inPlace = BytesStore.nativePointer();
   private final BlockIndex index;
   private final long segment;
+  private final int length;
   private final Path work;
   private final Path file;
   private final FileChannel channel;
@@ -70,7 +71,8 @@ final class SegmentAppender implements AutoCloseable {
       final Worker.Factory workers)
       throws IOException {
     this.segment = segment;
-    index = new BlockIndex(lengths.segmentLength());
+    length = lengths.segmentLength();
+    index = new BlockIndex(length);
     work = blank.getParent();
     file = directory.resolve(blank.getFileName());
     // Open the channel before the first write. A descriptor that is opened later may not be told
@@ -115,6 +117,11 @@ final class SegmentAppender implements AutoCloseable {
     return segment;
   }
 
+  /** Returns the length in bytes at which this segment is full. */
+  int length() {
+    return length;
+  }
+
   Path file() {
     return file;
   }
@@ -140,15 +147,15 @@ final class SegmentAppender implements AutoCloseable {
    * @param ahead how many further bytes should be pretouched.
    * @throws IOException if the file cannot be written.
    */
-  int claim(final int length, final long ahead) throws IOException {
-    claimed = length;
+  int claim(final int recordLength, final long ahead) throws IOException {
+    claimed = recordLength;
     offset = SegmentScanner.align(tail) + Integer.BYTES;
-    pretoucher.ensure(offset + length + SegmentLengths.FRAME_SLACK, ahead);
-    if (length > MAX_IN_PLACE_LENGTH) {
+    pretoucher.ensure(offset + claimed + SegmentLengths.FRAME_SLACK, ahead);
+    if (claimed > MAX_IN_PLACE_LENGTH) {
       context = appender.writingDocument();
       final Bytes<?> bytes = context.wire().bytes();
       checkOffset((int) bytes.writePosition());
-      bytes.writeSkip(length);
+      bytes.writeSkip(claimed);
     }
     return offset;
   }

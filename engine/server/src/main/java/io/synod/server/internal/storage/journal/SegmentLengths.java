@@ -60,16 +60,27 @@ record SegmentLengths(int segmentLength, int maxRecord, int allocated, int redo,
     return Math.min(MAX_PROMISE_RESERVE, segmentLength / NEXT_WANTED_DIVISOR);
   }
 
+  /** Returns the lengths of a segment that holds little more than one value and some promises. */
+  SegmentLengths shortest() {
+    final int length = Math.min(segmentLength, minAllocated(maxRecord));
+    return new SegmentLengths(length, maxRecord, allocated(length, maxRecord), redo, piece);
+  }
+
+  private static int minAllocated(final int maxRecord) {
+    return QUEUE_HEADER + maxRecord + MAX_PROMISE_RESERVE + RecordView.HEADER_LENGTH;
+  }
+
+  private static int allocated(final int segmentLength, final int maxRecord) {
+    final int needed = Math.max(segmentLength, minAllocated(maxRecord));
+    return BitUtil.align(needed + FRAME_SLACK, PAGE_LENGTH);
+  }
+
   static SegmentLengths of(final JournalSettings settings) {
     final int maxRecord = RecordView.HEADER_LENGTH + settings.maxValueLength();
-    final int needed =
-        Math.max(
-            settings.segmentLengthBytes(),
-            QUEUE_HEADER + maxRecord + MAX_PROMISE_RESERVE + RecordView.HEADER_LENGTH);
     return new SegmentLengths(
         settings.segmentLengthBytes(),
         maxRecord,
-        BitUtil.align(needed + FRAME_SLACK, PAGE_LENGTH),
+        allocated(settings.segmentLengthBytes(), maxRecord),
         BitUtil.align(
             Math.max(MIN_REDO, Math.min(MAX_REDO, settings.segmentLengthBytes() / REDO_DIVISOR)),
             PAGE_LENGTH),

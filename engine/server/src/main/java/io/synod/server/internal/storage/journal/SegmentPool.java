@@ -98,9 +98,10 @@ final class SegmentPool {
    * Returns a zeroed, fully allocated file for a segment. The file has the name that the queue
    * expects and a directory of its own, which also holds a file for the queue's metadata.
    *
+   * @param length the number of bytes to allocate.
    * @throws IOException if the disk is full. Nothing is left behind in that case.
    */
-  Path take(final long segment) throws IOException {
+  Path take(final long segment, final int length) throws IOException {
     final String name = SegmentCycle.fileName(segment);
     final Path place = place(segment);
     Directories.delete(place);
@@ -118,7 +119,7 @@ final class SegmentPool {
       } else {
         Files.move(spare, file, StandardCopyOption.ATOMIC_MOVE);
       }
-      Fallocate.allocate(file, allocated);
+      Fallocate.allocate(file, length);
       return file;
     } catch (final IOException ex) {
       Directories.delete(place);

@@ -66,14 +66,26 @@ final class SegmentPreallocator implements AutoCloseable {
   }
 
   /**
-   * Creates the first segment on the caller's thread, and starts the background thread.
+   * Creates the first segment on the caller's thread, and starts the background thread. If the disk
+   * is full, a restarting node gets a short segment, which may use the reserve. It is then in the
+   * same state as a node that was running when the disk filled up.
    *
    * @param earlier the existing segments, oldest first. The unwritten blocks of the last two are
    *     freed: the previous incarnation's active segment, and any that it had preallocated.
    * @throws IOException if there is no space for the segment.
    */
   SegmentAppender first(final long segment, final List<Segment> earlier) throws IOException {
-    final SegmentAppender first = prepare(segment, true);
+    SegmentAppender first;
+    try {
+      checkSpace();
+      first = prepare(segment, lengths, true);
+    } catch (final IOException ex) {
+      if (settings.bootstrap()) {
+        throw ex;
+      }
+      first = prepare(segment, lengths.shortest(), true);
+      outOfSpaceReason = describe(ex);
+    }
     earlier.stream()
         .skip(Math.max(0, earlier.size() - 2))
         .forEach(each -> release(() -> Fallocate.releaseUnwritten(each.file())));
@@ -186,7 +198,8 @@ final class SegmentPreallocator implements AutoCloseable {
       return;
     }
     try {
-      next.set(prepare(segment, false));
+      checkSpace();
+      next.set(prepare(segment, lengths, false));
       outOfSpaceReason = null;
     } catch (final IOException | RuntimeException | Error ex) {
       outOfSpaceReason = describe(ex);
@@ -203,16 +216,17 @@ final class SegmentPreallocator implements AutoCloseable {
         : failure.toString();
   }
 
-  private SegmentAppender prepare(final long segment, final boolean isFirst) throws IOException {
+  private SegmentAppender prepare(
+      final long segment, final SegmentLengths wantedLengths, final boolean isFirst)
+      throws IOException {
     if (segment > SegmentCycle.MAX_SEGMENT) {
       throw new IOException(
           "the journal has used all its segment numbers; " + Remedies.replace(settings.nodeId()));
     }
-    checkSpace();
-    final Path blank = pool.take(segment);
+    final Path blank = pool.take(segment, wantedLengths.allocated());
     try {
       final SegmentAppender made =
-          new SegmentAppender(blank, directory, segment, lengths, isFirst, host.workers());
+          new SegmentAppender(blank, directory, segment, wantedLengths, isFirst, host.workers());
       prepared = segment;
       return made;
     } catch (final IOException | RuntimeException | Error ex) {

@@ -97,6 +97,15 @@ class UnusualHostTest {
     assertTrue(output.contains("stopped for safety") && output.contains("two values"), output);
   }
 
+  @Test
+  @Tag("slow")
+  void shouldRestartOnADiskWithoutAFreeBlock() throws Exception {
+    final String output =
+        run(FullRestart.class, "mkdir volume && mount -t tmpfs -o size=400m small volume");
+
+    assertTrue(output.contains(DONE), output);
+  }
+
   /** Runs a main class, after shell commands in a private mount namespace if there are any. */
   private String run(final Class<?> main, final String mounts, final String... flags)
       throws IOException, InterruptedException {
@@ -124,6 +133,38 @@ class UnusualHostTest {
           NodeInternals.config(restored), snapshot, null, bytes -> {}, settings -> true);
       SynodNode.launchOnCallerThread(restored, new EchoMachine()).close();
       System.out.println(DONE);
+    }
+  }
+
+  /** Restarts a node while another process takes every free block, and then frees the space. */
+  static final class FullRestart {
+    private FullRestart() {}
+
+    public static void main(final String[] arguments) throws IOException {
+      final Path volume = Path.of(arguments[0], "volume");
+      try (TestCluster cluster = TestCluster.ofServers(volume, BASE_PORT, 1)) {
+        for (int round = 0; round < 3; round++) {
+          cluster.stop(1);
+          fill(volume.resolve("filler-" + round));
+          cluster.start(1, false, new EchoMachine());
+          cluster.await("a leader", () -> cluster.metric(1, Metric.IS_LEADER) == 1);
+        }
+        Files.delete(volume.resolve("filler-0"));
+        cluster.await("a full segment", () -> cluster.node(1).notReadyReason().isEmpty());
+        cluster.connect(cluster.clientContext(1));
+        cluster.await("a session", () -> cluster.metric(1, Metric.SESSIONS) == 1);
+      }
+      System.out.println(DONE);
+    }
+
+    private static void fill(final Path file) {
+      try (OutputStream filler = Files.newOutputStream(file)) {
+        while (true) {
+          filler.write(new byte[1 << 20]);
+        }
+      } catch (final IOException ignored) {
+        // The disk is full.
+      }
     }
   }
 

@@ -25,6 +25,6 @@ class SegmentPoolTest {
 
     assertTrue(pool.offer(Files.write(data.resolve("old.cq4"), old)));
 
-    assertArrayEquals(new byte[old.length], Files.readAllBytes(pool.take(7)));
+    assertArrayEquals(new byte[old.length], Files.readAllBytes(pool.take(7, old.length)));
   }
 }

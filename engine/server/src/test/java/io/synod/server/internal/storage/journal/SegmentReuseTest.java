@@ -221,6 +221,38 @@ class SegmentReuseTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(Durability.class)
+  void shouldStartOnAFullDiskAndPromiseUntilSpaceIsFreed(final Durability durability)
+      throws IOException {
+    final Path directory = temp.resolve("d");
+    final TestSettings roomy =
+        settings(directory).withDurability(durability).withSegmentLengthBytes(4 << 20);
+    Held.opened(roomy.withBootstrap(true), new Held()).close();
+    freeBytes = 0;
+    final UnsafeBuffer value = new UnsafeBuffer(new byte[VALUE_LENGTH]);
+    long instance = 1;
+    for (int round = 1; round <= 3; round++) {
+      try (Journal journal = recovered(roomy.withBootstrap(false))) {
+        assertTrue(journal.outOfSpaceReason().contains("the disk is full"));
+        final long ballot = Ballot.of(2 * round, Held.NODE);
+        while (journal.vote(instance, ballot, value, 0, VALUE_LENGTH) != VoteStore.REFUSED) {
+          instance++;
+        }
+        assertTrue(journal.appendedBytes() < 1 << 20, "only a short segment may use the reserve");
+        journal.promise(Ballot.of(2 * round + 1, Held.NODE));
+        if (round == 3) {
+          freeBytes = Long.MAX_VALUE;
+          vote(journal, instance, journal.promised(), "space again");
+        }
+      }
+    }
+    final Held held = new Held();
+    reopen(directory, held).close();
+    assertEquals(Map.of(), held.faulty);
+    assertEquals(instance, held.votes.size());
+  }
+
   /** The segment may be published at the very moment at which the appender polls for it. */
   @Test
   void shouldLoseNoSegmentWhenItIsAskedForAllTheTime() throws IOException {
@@ -308,8 +340,15 @@ class SegmentReuseTest {
 
   private Journal opened(final Path directory, final Durability durability) {
     final Journal journal =
+        recovered(settings(directory).withDurability(durability).withBootstrap(true));
+    journal.promise(BALLOT);
+    return journal;
+  }
+
+  private Journal recovered(final TestSettings settings) {
+    final Journal journal =
         new Journal(
-            settings(directory).withDurability(durability).withBootstrap(true).build(),
+            settings.build(),
             RecoveryProgress.NONE,
             new Host(
                 disk,
@@ -317,7 +356,6 @@ class SegmentReuseTest {
                 path -> probe.freeBytes(path),
                 Host.system(disk).bootId()));
     journal.recover(new Held());
-    journal.promise(BALLOT);
     return journal;
   }
 
