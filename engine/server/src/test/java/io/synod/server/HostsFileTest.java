@@ -9,9 +9,7 @@ import io.synod.server.internal.node.config.HostNames;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.Security;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,29 +23,18 @@ class HostsFileTest {
 
   @Test
   void shouldAcceptUnderscoresAndSeeChangedNames(@TempDir final Path directory) throws Exception {
-    final Path output = directory.resolve("output");
-    final Process process =
-        new ProcessBuilder(
-                ChildJvm.command(
-                    null,
-                    List.of("-Djdk.net.hosts.file=" + directory.resolve("hosts")),
-                    HostsFileTest.class))
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertTrue(process.waitFor(90, TimeUnit.SECONDS));
-      assertEquals(0, process.exitValue(), Files.readString(output));
-    } finally {
-      process.destroyForcibly();
-    }
+    final Path hosts = Files.createFile(directory.resolve("hosts"));
+    final String mount = "mount --bind " + hosts + " /etc/hosts";
+    final String output =
+        ChildJvm.run(
+            ChildJvm.command(mount, List.of(), HostsFileTest.class, hosts.toString()), directory);
+
+    assertTrue(output.contains("done"), output);
   }
 
+  /** Runs with the JVM's default cache of names. */
   public static void main(final String[] args) throws Exception {
-    // As embedding.md advises. The synod command does the same.
-    Security.setProperty("networkaddress.cache.ttl", "1");
-    Security.setProperty("networkaddress.cache.negative.ttl", "1");
-    final Path hosts = Path.of(System.getProperty("jdk.net.hosts.file"));
+    final Path hosts = Path.of(args[0]);
     Files.writeString(hosts, "127.0.0.1 stack_1\n127.0.0.2 stack_2\n");
     final NodeContext context =
         new NodeContext()
@@ -66,6 +53,8 @@ class HostsFileTest {
     Thread.sleep(CACHE_EXPIRY_MS);
     assertEquals("127.0.0.22", resolve("stack_2"));
     assertEquals("127.0.0.3", resolve("stack_3"));
+    assertEquals("127.0.0.22", HostLookup.httpUri(Endpoint.parse("stack_2:9000"), "/").getHost());
+    System.out.println("done");
   }
 
   private static String resolve(final String host) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Resolves host names without blocking the caller. Each name is looked up on its own short-lived
@@ -18,6 +19,9 @@ public final class HostLookup {
   private static final int MAX_REMEMBERED = 1024;
   private static final int MAX_IN_FLIGHT = 64;
 
+  /** A spelling of a name recurs after 2^5 seconds, when the JVM has forgotten it. */
+  private static final int SPELLING_BITS = 5;
+
   /** Shared by all clients of the process, so that a name has at most one thread. */
   private static final Map<String, CompletableFuture<List<InetAddress>>> IN_FLIGHT =
       new ConcurrentHashMap<>();
@@ -26,7 +30,7 @@ public final class HostLookup {
   static final Map<String, List<InetAddress>> LAST_KNOWN = new ConcurrentHashMap<>();
 
   /** Tests replace the system's name service. */
-  static volatile Resolver resolver = host -> List.of(InetAddress.getAllByName(host));
+  static volatile Resolver resolver = HostLookup::currentAddresses;
 
   @FunctionalInterface
   interface Resolver {
@@ -34,6 +38,37 @@ public final class HostLookup {
   }
 
   private HostLookup() {}
+
+  /**
+   * Returns the addresses of a name, at most about a second old. This call blocks.
+   *
+   * <p>By default the JVM caches an answer for 30 s, which is longer than a session's timeout, and
+   * a library must not change that setting. The cache tells upper from lower case, but name
+   * services do not (RFC 4343). The name is therefore spelt differently in each second.
+   */
+  public static List<InetAddress> currentAddresses(final String host) throws UnknownHostException {
+    try {
+      final long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+      return List.of(InetAddress.getAllByName(spelling(host, second)));
+    } catch (final UnknownHostException e) {
+      // Some readers of a hosts file do compare the case.
+      return List.of(InetAddress.getAllByName(host));
+    }
+  }
+
+  /** A name with fewer than five letters has fewer spellings, and keeps each for longer. */
+  static String spelling(final String host, final long second) {
+    final char[] name = host.toCharArray();
+    int bit = SPELLING_BITS;
+    for (int i = 0; i < name.length && bit > 0; i++) {
+      final char lower = (char) (name[i] | ('a' - 'A'));
+      if (lower >= 'a' && lower <= 'z') {
+        bit--;
+        name[i] = (second >>> bit & 1) == 0 ? lower : Character.toUpperCase(lower);
+      }
+    }
+    return new String(name);
+  }
 
   /**
    * Returns the URI of a resource on the HTTP server at an endpoint. {@link URI} rejects some valid

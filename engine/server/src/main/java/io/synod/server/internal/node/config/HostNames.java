@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.config;
 
+import io.synod.net.socket.HostLookup;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -8,8 +9,8 @@ import java.util.List;
 /** Looks up host names. A look-up may block for any time, so a duty cycle must never call it. */
 @FunctionalInterface
 public interface HostNames {
-  /** The JVM's resolver. */
-  HostNames SYSTEM = host -> List.of(InetAddress.getAllByName(host));
+  /** The host's name service. */
+  HostNames SYSTEM = HostLookup::currentAddresses;
 
   /**
    * Looks up a host.
