@@ -35,7 +35,7 @@
     <field name="from" id="1" type="uint16" description="Id of the sender"/>
     <field name="to" id="2" type="uint16" description="Id of the receiver"/>
     <field name="associationId" id="3" type="int32" description="Selects the key at the receiver of a datagram"/>
-    <data name="key" id="4" type="varDataEncoding" description="AES-256 key for datagrams to the sender, or empty if they are not encrypted"/>
+    <data name="key" id="4" type="varDataEncoding" description="The sender's secret, from which the keys for datagrams are derived, or empty if they are not encrypted"/>
   </sbe:message>
 
   <sbe:message name="Describe" id="2" description="Request: asks for a Description">

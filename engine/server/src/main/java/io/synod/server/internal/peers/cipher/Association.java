@@ -1,8 +1,11 @@
 package io.synod.server.internal.peers.cipher;
 
 import java.nio.ByteOrder;
+import java.security.GeneralSecurityException;
 import java.security.Provider;
 import java.util.function.BooleanSupplier;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -38,13 +41,29 @@ final class Association {
   Association(
       final Provider provider,
       final int peerId,
-      final KeyOffer offer,
+      final KeyOffer receiver,
+      final KeyOffer sender,
       final BooleanSupplier isTrusted) {
     this.isTrusted = isTrusted;
     this.peerId = peerId;
-    id = offer.associationId();
+    id = receiver.associationId();
+    final byte[] key = deriveKey(receiver, sender);
     for (int i = 0; i < lanes.length; i++) {
-      lanes[i] = new Lane(new AesGcm(provider, offer.key()));
+      lanes[i] = new Lane(new AesGcm(provider, key));
+    }
+  }
+
+  /**
+   * Combines the secrets of both members (HKDF-Extract of RFC 5869). The key is new if either is,
+   * so it does not recur if a virtual machine is resumed twice and repeats its random numbers.
+   */
+  private static byte[] deriveKey(final KeyOffer receiver, final KeyOffer sender) {
+    try {
+      final Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(receiver.key(), mac.getAlgorithm()));
+      return mac.doFinal(sender.key());
+    } catch (final GeneralSecurityException e) {
+      throw new IllegalStateException("every JVM has HMAC-SHA-256", e);
     }
   }
 

@@ -1,9 +1,10 @@
 package io.synod.server.internal.peers.cipher;
 
 /**
- * What a member sends to a peer over TLS, so that the peer can encrypt datagrams for it.
+ * A member's contribution to the keys for the datagrams between it and a peer. It is sent over TLS.
  *
- * @param associationId selects the key at the receiver of a datagram.
+ * @param associationId selects the key for datagrams to this member.
+ * @param key a random secret, from which the keys of both directions are derived.
  */
 @SuppressWarnings("ArrayRecordComponent") // Offers are neither compared nor printed.
 public record KeyOffer(int associationId, byte[] key) {

@@ -8,16 +8,20 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * The keys of one node, which exist only in memory. This class is thread-safe, and its look-ups
- * neither block nor allocate.
+ * The keys of one node, which exist only in memory. This class is thread-safe. Its look-ups do not
+ * allocate, and take a lock only once for each new key.
  *
- * <p>The receiver of a direction chooses its key, and accepts it before it makes the offer. A
- * sender can therefore switch to a new key at once. The previous keys stay valid for the datagrams
- * that are under way, so a change of keys loses none.
+ * <p>A call and its answer carry one {@link KeyOffer} each, from which both members derive a key
+ * for each direction. The caller uses its key at once. The called member cannot know whether its
+ * answer has arrived, so it waits until the caller has used a new key, as in WireGuard. The
+ * previous keys stay valid for the datagrams that are under way, so a change of keys loses none.
  */
 public final class KeyRing {
-  /** Both members may start an exchange at the same time, and an offer may never arrive. */
+  /** Both members may start an exchange at the same time, and an answer may never arrive. */
   static final int MAX_INBOUND_KEYS = 4;
+
+  /** The two keys of one exchange. */
+  private record Pair(Association inbound, Association outbound) {}
 
   /** The keys that are shared with one peer. */
   public final class Link implements AutoCloseable {
@@ -26,43 +30,44 @@ public final class KeyRing {
     private volatile Association[] inbound = {};
     private volatile Association outbound;
 
+    /** The keys of the last answer, until the peer has used them. */
+    private volatile Pair unconfirmed;
+
     private Link(final int peerId, final int peerSlot) {
       this.peerId = peerId;
       this.peerSlot = peerSlot;
     }
 
-    /**
-     * Creates a key for the datagrams from the peer, which is valid from now on.
-     *
-     * @param isTrusted tells whether the certificate that receives the key is still the peer's.
-     */
-    public KeyOffer offer(final BooleanSupplier isTrusted) {
+    /** Returns this node's part of a new exchange. */
+    public KeyOffer offer() {
       final byte[] key = new byte[KeyOffer.KEY_LENGTH];
       random.nextBytes(key);
-      synchronized (KeyRing.this) {
-        int id = random.nextInt();
-        while (inbound(id) != null) {
-          id = random.nextInt();
-        }
-        final KeyOffer offer = new KeyOffer(id, key);
-        final List<Association> keys = new ArrayList<>(List.of(inbound));
-        if (keys.size() == MAX_INBOUND_KEYS) {
-          // Offers that get lost must not displace the key that the peer still uses.
-          final boolean isOldestInUse =
-              keys.get(0).hasDecrypted
-                  && keys.stream().skip(1).noneMatch(each -> each.hasDecrypted);
-          keys.remove(isOldestInUse ? 1 : 0);
-        }
-        keys.add(new Association(provider, peerId, offer, isTrusted));
-        inbound = keys.toArray(Association[]::new);
-        return offer;
+      int id = random.nextInt();
+      while (inbound(id) != null) {
+        id = random.nextInt();
       }
+      return new KeyOffer(id, key);
     }
 
-    /** Encrypts all further datagrams to the peer with a key that it has just offered. */
-    public void accept(final KeyOffer offer, final BooleanSupplier isTrusted) {
+    /**
+     * Adopts the keys of a call by the peer, and returns the offer for the answer.
+     *
+     * @param isTrusted tells whether the certificate that knows the keys is still the peer's.
+     */
+    public KeyOffer answer(final KeyOffer call, final BooleanSupplier isTrusted) {
+      final KeyOffer own = offer();
       synchronized (KeyRing.this) {
-        outbound = new Association(provider, peerId, offer, isTrusted);
+        unconfirmed = derive(own, call, isTrusted);
+        outbound = outbound == null ? unconfirmed.outbound : outbound;
+      }
+      return own;
+    }
+
+    /** Adopts the keys of this node's call, after the peer has answered it. */
+    public void complete(
+        final KeyOffer own, final KeyOffer answer, final BooleanSupplier isTrusted) {
+      synchronized (KeyRing.this) {
+        outbound = derive(own, answer, isTrusted).outbound;
       }
     }
 
@@ -86,7 +91,12 @@ public final class KeyRing {
             Arrays.stream(inbound)
                 .filter(key -> key.isTrusted.getAsBoolean())
                 .toArray(Association[]::new);
-        outbound = outbound != null && outbound.isTrusted.getAsBoolean() ? outbound : null;
+        if (unconfirmed != null && !unconfirmed.outbound.isTrusted.getAsBoolean()) {
+          unconfirmed = null;
+        }
+        if (outbound != null && !outbound.isTrusted.getAsBoolean()) {
+          outbound = unconfirmed == null ? null : unconfirmed.outbound;
+        }
       }
     }
 
@@ -95,6 +105,41 @@ public final class KeyRing {
     public void close() {
       synchronized (KeyRing.this) {
         links = Arrays.stream(links).filter(link -> link != this).toArray(Link[]::new);
+      }
+    }
+
+    /** Returns the keys of an exchange. The inbound one is valid from now on. */
+    private Pair derive(final KeyOffer own, final KeyOffer other, final BooleanSupplier isTrusted) {
+      final Pair pair =
+          new Pair(
+              new Association(provider, peerId, own, other, isTrusted),
+              new Association(provider, peerId, other, own, isTrusted));
+      final List<Association> keys = new ArrayList<>(List.of(inbound));
+      if (keys.size() == MAX_INBOUND_KEYS) {
+        // Answers that get lost must not displace the key that the peer still uses.
+        final boolean isOldestInUse =
+            keys.get(0).hasDecrypted && keys.stream().skip(1).noneMatch(each -> each.hasDecrypted);
+        keys.remove(isOldestInUse ? 1 : 0);
+      }
+      keys.add(pair.inbound);
+      inbound = keys.toArray(Association[]::new);
+      return pair;
+    }
+
+    private Association currentOutbound() {
+      final Pair pair = unconfirmed;
+      if (pair != null && pair.inbound.hasDecrypted) {
+        confirm(pair);
+      }
+      return outbound;
+    }
+
+    private void confirm(final Pair pair) {
+      synchronized (KeyRing.this) {
+        if (pair.equals(unconfirmed)) {
+          outbound = pair.outbound;
+          unconfirmed = null;
+        }
       }
     }
   }
@@ -130,7 +175,7 @@ public final class KeyRing {
   Association outbound(final int peerId) {
     for (final Link link : links) {
       if (link.peerId == peerId) {
-        return link.outbound;
+        return link.currentOutbound();
       }
     }
     return null;

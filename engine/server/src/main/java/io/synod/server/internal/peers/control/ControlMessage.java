@@ -10,7 +10,7 @@ public sealed interface ControlMessage {
    * Opens a control connection, and answers that request. Both sides then leave the connection open
    * and silent, so that its end tells the caller that the other process has died.
    *
-   * @param offer the key for datagrams to the sender of this message, or null without TLS.
+   * @param offer the sender's contribution to the keys for datagrams, or null without TLS.
    */
   record Link(int from, int to, KeyOffer offer) implements ControlMessage {}
 

@@ -7,6 +7,7 @@ import io.synod.net.tls.Identity;
 import io.synod.paxos.Member;
 import io.synod.server.internal.node.config.HostNames;
 import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.peers.cipher.KeyOffer;
 import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.peers.control.ControlClient;
 import io.synod.server.internal.peers.control.ControlMessage;
@@ -127,13 +128,14 @@ final class ControlConnection implements AutoCloseable {
   ControlMessage answer(final Link request, final Identity caller) {
     try {
       verify(caller);
-      adopt(request, caller);
+      check(request);
     } catch (final ProtocolException e) {
       return new Refusal("node " + settings.nodeId() + " refuses the link: " + e.getMessage());
     }
+    final KeyOffer offer = keys == null ? null : keys.answer(request.offer(), trustIn(caller));
     failures = 0;
     worker.wake();
-    return ownLink(caller);
+    return new Link(settings.nodeId(), peer.id(), offer);
   }
 
   /** Keeps the socket of an answered call open and silent, and closes that of the previous call. */
@@ -196,10 +198,7 @@ final class ControlConnection implements AutoCloseable {
       unused = next;
       next.awaitOpen(ControlClient.TIMEOUT_MS);
       verify(stream.peer());
-      if (!(ControlClient.exchange(next, ownLink(stream.peer())) instanceof Link answer)) {
-        throw new ProtocolException("it does not know node " + settings.nodeId() + " as a member");
-      }
-      adopt(answer, stream.peer());
+      exchangeKeys(next, stream.peer());
       enableKeepAlives(stream.channel());
       unused = connection;
       connection = next;
@@ -228,8 +227,15 @@ final class ControlConnection implements AutoCloseable {
     }
   }
 
-  private Link ownLink(final Identity shown) {
-    return new Link(settings.nodeId(), peer.id(), keys == null ? null : keys.offer(trustIn(shown)));
+  private void exchangeKeys(final BlockingStream stream, final Identity shown) throws IOException {
+    final Link own = new Link(settings.nodeId(), peer.id(), keys == null ? null : keys.offer());
+    if (!(ControlClient.exchange(stream, own) instanceof Link answer)) {
+      throw new ProtocolException("it does not know node " + settings.nodeId() + " as a member");
+    }
+    check(answer);
+    if (keys != null) {
+      keys.complete(own.offer(), answer.offer(), trustIn(shown));
+    }
   }
 
   private BooleanSupplier trustIn(final Identity shown) {
@@ -248,7 +254,7 @@ final class ControlConnection implements AutoCloseable {
     }
   }
 
-  private synchronized void adopt(final Link link, final Identity shown) throws ProtocolException {
+  private void check(final Link link) throws ProtocolException {
     if (link.from() != peer.id() || link.to() != settings.nodeId()) {
       throw new ProtocolException(
           "node " + link.from() + " expects node " + link.to() + ": check the addresses and DNS");
@@ -256,9 +262,6 @@ final class ControlConnection implements AutoCloseable {
     if ((keys == null) != (link.offer() == null)) {
       throw new ProtocolException(
           "only one of the two nodes encrypts datagrams: use the same network.encrypted on all nodes");
-    }
-    if (keys != null) {
-      keys.accept(link.offer(), trustIn(shown));
     }
   }
 

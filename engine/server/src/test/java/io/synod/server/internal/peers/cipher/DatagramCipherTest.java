@@ -6,6 +6,7 @@ import static io.synod.server.internal.peers.cipher.DatagramCipher.FORGED;
 import static io.synod.server.internal.peers.cipher.DatagramCipher.REPLAYED;
 import static io.synod.server.internal.peers.cipher.DatagramCipher.UNKNOWN_KEY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,8 +39,8 @@ class DatagramCipherTest {
 
   @BeforeEach
   void exchangeKeys() {
-    toSecond.accept(toFirst.offer(() -> true), () -> true);
-    toFirst.accept(toSecond.offer(() -> true), () -> true);
+    final KeyOffer call = toSecond.offer();
+    toSecond.complete(call, toFirst.answer(call, () -> true), () -> true);
   }
 
   /** Test case 15 of McGrew and Viega, "The Galois/Counter Mode of Operation". */
@@ -151,21 +152,49 @@ class DatagramCipherTest {
   }
 
   @Test
-  void shouldKeepTheKeyInUseWhileOffersAreLostAndForgetItLater() {
+  void shouldKeepTheKeyInUseWhileAnswersAreLostAndForgetItLater() {
     assertEquals(1, decrypt(second, encrypt(DATA_LANE)));
     for (int i = 0; i < 2 * KeyRing.MAX_INBOUND_KEYS; i++) {
-      toFirst.offer(() -> true);
+      toFirst.answer(toSecond.offer(), () -> true);
     }
     assertEquals(1, decrypt(second, encrypt(DATA_LANE)));
 
     final byte[] old = encrypt(DATA_LANE);
     for (int i = 0; i < KeyRing.MAX_INBOUND_KEYS; i++) {
       final byte[] underWay = encrypt(DATA_LANE);
-      toSecond.accept(toFirst.offer(() -> true), () -> true);
+      exchangeKeys();
       assertEquals(1, decrypt(second, encrypt(DATA_LANE)));
       assertEquals(1, decrypt(second, underWay));
     }
     assertEquals(UNKNOWN_KEY, decrypt(second, old));
+  }
+
+  /** Node 2 is a virtual machine that is resumed twice, and makes the same offer both times. */
+  @Test
+  void shouldNotRepeatAKeyIfThePeerRepeatsItsOffer() {
+    final KeyOffer repeated = toFirst.offer();
+    final Set<ByteBuffer> datagrams = new HashSet<>();
+    for (int i = 0; i < 2; i++) {
+      toSecond.complete(toSecond.offer(), repeated, () -> true);
+      assertTrue(datagrams.add(ByteBuffer.wrap(encrypt(DATA_LANE))));
+
+      toFirst.complete(repeated, toSecond.answer(repeated, () -> true), () -> true);
+      assertEquals(2, decrypt(first, reply()));
+      assertTrue(datagrams.add(ByteBuffer.wrap(encrypt(DATA_LANE))));
+    }
+  }
+
+  @Test
+  void shouldUseTheKeyOfAnAnswerOnlyAfterTheCallerHasIt() {
+    final int former = ByteBuffer.wrap(reply()).getInt();
+    final KeyOffer call = toSecond.offer();
+    final KeyOffer answer = toFirst.answer(call, () -> true);
+    assertEquals(2, decrypt(first, reply()));
+
+    toSecond.complete(call, answer, () -> true);
+    assertEquals(1, decrypt(second, encrypt(DATA_LANE)));
+    assertNotEquals(former, ByteBuffer.wrap(reply()).getInt());
+    assertEquals(2, decrypt(first, reply()));
   }
 
   @Test
@@ -177,7 +206,15 @@ class DatagramCipherTest {
   }
 
   private byte[] encrypt(final int lane) {
-    final ByteBuffer encrypted = first.encrypt(2, lane, ByteBuffer.wrap(TEXT));
+    return bytesOf(first.encrypt(2, lane, ByteBuffer.wrap(TEXT)));
+  }
+
+  /** Returns a datagram from node 2 to node 1. */
+  private byte[] reply() {
+    return bytesOf(second.encrypt(1, DATA_LANE, ByteBuffer.wrap(TEXT)));
+  }
+
+  private static byte[] bytesOf(final ByteBuffer encrypted) {
     final byte[] bytes = new byte[encrypted.remaining()];
     encrypted.get(bytes);
     return bytes;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.synod.server.internal.node.config.NetworkTap;
 import io.synod.server.internal.peers.cipher.AesGcm;
 import io.synod.server.internal.peers.cipher.DatagramCipher;
+import io.synod.server.internal.peers.cipher.KeyOffer;
 import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.peers.wire.PeerStream;
 import io.synod.test.FuzzTarget;
@@ -29,7 +30,9 @@ public final class DatagramFuzzTarget implements FuzzTarget {
   public DatagramFuzzTarget() {
     final KeyRing first = new KeyRing(AesGcm.chooseProvider(warning -> {}));
     final KeyRing second = new KeyRing(AesGcm.chooseProvider(warning -> {}));
-    first.open(2, 1).accept(second.open(1, 0).offer(() -> true), () -> true);
+    final KeyRing.Link link = first.open(2, 1);
+    final KeyOffer call = link.offer();
+    link.complete(call, second.open(1, 0).answer(call, () -> true), () -> true);
     sender = new DatagramCipher(first);
     receiver =
         new DatagramFilter(

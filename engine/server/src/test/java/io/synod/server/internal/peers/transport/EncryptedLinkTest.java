@@ -59,6 +59,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @Tag("essential")
 class EncryptedLinkTest {
+  private static final KeyOffer OFFER = new KeyOffer(1, new byte[KeyOffer.KEY_LENGTH]);
   private static final long BALLOT = TestCluster.BALLOT;
   private static final String SECRET = "an order that nobody else may read";
 
@@ -316,14 +317,14 @@ class EncryptedLinkTest {
 
   /** Asks node 2 for the keys of node 1. */
   private KeyOffer askForKey(final TlsContext caller) throws IOException {
-    final Link request = new Link(1, 2, new KeyOffer(1, new byte[KeyOffer.KEY_LENGTH]));
+    final Link request = new Link(1, 2, OFFER);
     return ((Link) TestService.ask(new Endpoint("127.0.0.1", insidePort), caller, request)).offer();
   }
 
   /** Obtains a key. The supplier encrypts a datagram with it, and has node 2 decrypt that. */
   private IntSupplier senderOf(final TlsContext caller) throws IOException {
     final KeyRing ring = new KeyRing(AesGcm.chooseProvider(warning -> {}));
-    ring.open(2, 1).accept(askForKey(caller), () -> true);
+    ring.open(2, 1).complete(OFFER, askForKey(caller), () -> true);
     final DatagramCipher sender = new DatagramCipher(ring);
     final DatagramCipher receiver = new DatagramCipher(cluster.node(2).runtime().keys());
     return () ->
