@@ -2,6 +2,7 @@
 
 #include "session/messageHeader.h"
 
+#include <stdio.h>
 #include <unistd.h>
 
 #define MAGIC "SYND"
@@ -146,7 +147,10 @@ static ssize_t read_welcome(struct conn *conn)
     in->end = 0;
     if (check_welcome(conn, in->data) < 0)
         return conn->error.code;
-    if (conn->cluster->tls && !(conn->tls = synod_tls_open(conn->cluster->tls, conn->fd)))
+    char protocol[PROTOCOL_SIZE];
+    snprintf(protocol, sizeof protocol, "synod/%d/%d/%d/%" PRId64, VERSION, (int)conn->service,
+             (int)load_le(in->data + 6, 2), conn->cluster->id);
+    if (conn->cluster->tls && !(conn->tls = synod_tls_open(conn->cluster->tls, conn->fd, protocol)))
         return synod_fail(&conn->error, E_BROKEN, "cannot be reached without memory for TLS");
     conn->state = CONN_OPEN;
     return length;

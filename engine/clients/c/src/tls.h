@@ -4,6 +4,9 @@
 
 #include "socket.h"
 
+/* Holds the name of an application protocol, with its terminating zero. */
+#define PROTOCOL_SIZE 48
+
 struct tls_context;
 struct tls;
 
@@ -11,8 +14,11 @@ int synod_tls_load(struct tls_context **context, const char *certificate_file, c
                    const char *ca_file, synod_error_t *error);
 void synod_tls_unload(struct tls_context *context);
 
-/* Returns NULL if there is no memory. The caller keeps the socket. */
-struct tls *synod_tls_open(struct tls_context *context, int fd);
+/*
+ * Returns NULL if there is no memory. The caller keeps the socket. The node must confirm its
+ * greeting by selecting `protocol` with ALPN.
+ */
+struct tls *synod_tls_open(struct tls_context *context, int fd, const char *protocol);
 void synod_tls_close(struct tls *tls);
 
 /*

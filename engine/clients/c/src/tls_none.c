@@ -15,7 +15,7 @@ int synod_tls_load(struct tls_context **context, const char *certificate_file, c
 
 // clang-format off
 void synod_tls_unload(struct tls_context *context) {}
-struct tls *synod_tls_open(struct tls_context *context, int fd) { return NULL; }
+struct tls *synod_tls_open(struct tls_context *context, int fd, const char *protocol) { return NULL; }
 void synod_tls_close(struct tls *tls) {}
 ssize_t synod_tls_read(struct tls *tls, char *data, size_t size, synod_error_t *error) { return 0; }
 size_t synod_tls_write(struct tls *tls, const char *data, size_t length) { return 0; }

@@ -125,12 +125,15 @@ void synod_tls_unload(struct tls_context *context)
     OPENSSL_free(context);
 }
 
-struct tls *synod_tls_open(struct tls_context *context, int fd)
+struct tls *synod_tls_open(struct tls_context *context, int fd, const char *protocol)
 {
     refresh(context, &(synod_error_t){0});
+    char protocols[1 + PROTOCOL_SIZE];
+    int length = snprintf(protocols, sizeof protocols, "%c%s", (int)strlen(protocol), protocol);
     struct tls *tls = OPENSSL_zalloc(sizeof *tls);
     BIO *inner;
     if (!tls || !(tls->ssl = SSL_new(context->ssl)) ||
+        SSL_set_alpn_protos(tls->ssl, (unsigned char *)protocols, (unsigned)length) != 0 ||
         !BIO_new_bio_pair(&inner, CIPHERTEXT_LENGTH, &tls->network, CIPHERTEXT_LENGTH)) {
         synod_tls_close(tls);
         return NULL;
@@ -221,6 +224,13 @@ static int explain(const struct tls *tls, synod_error_t *error)
     return error->code;
 }
 
+static int fail_unconfirmed(synod_error_t *error)
+{
+    return synod_fail(error, SYNOD_E_REFUSED,
+                      "does not confirm its greeting in TLS, so it may belong to another cluster; "
+                      "check the proxies on the path");
+}
+
 static int describe_failure(const struct tls *tls, synod_error_t *error)
 {
     long verification = SSL_get_verify_result(tls->ssl);
@@ -231,6 +241,8 @@ static int describe_failure(const struct tls *tls, synod_error_t *error)
                           "has a TLS certificate that this client does not trust (%s); check the "
                           "clock, and that the client's ca.crt is this cluster's",
                           X509_verify_cert_error_string(verification));
+    if (alert == SSL_AD_NO_APPLICATION_PROTOCOL)
+        return fail_unconfirmed(error);
     if ((SSL_get_shutdown(tls->ssl) & SSL_RECEIVED_SHUTDOWN) && alert < 0)
         return synod_fail(error, E_BROKEN, "closed the connection");
     if (!tls->is_accepted && alert == SSL_AD_CERTIFICATE_UNKNOWN)
@@ -294,6 +306,12 @@ static int shake_hands(struct tls *tls, synod_error_t *error)
         return synod_fail(error, SYNOD_E_REFUSED,
                           "has a TLS certificate that is not that of a member of the cluster in "
                           "this client's certificate; use the files and addresses of one cluster");
+    /* OpenSSL accepts no other protocol than the one that we have offered. */
+    const unsigned char *protocol;
+    unsigned length;
+    SSL_get0_alpn_selected(tls->ssl, &protocol, &length);
+    if (length == 0)
+        return fail_unconfirmed(error);
     tls->is_verified = true;
     return 0;
 }

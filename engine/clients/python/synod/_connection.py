@@ -75,10 +75,11 @@ class Connection(asyncio.Protocol):
             welcome += self._incoming.read(wire.GREETING.size - len(welcome))
         self._check_welcome(welcome)
         if dialer.identity:
-            self._tls = dialer.identity.context().wrap_bio(self._incoming, self._outgoing)
+            protocol = f"synod/{wire.VERSION}/{dialer.service}/{self.node_id}/{self.cluster_id}"
+            self._tls = dialer.identity.wrap(self._incoming, self._outgoing, protocol)
             while not self._shake_hands(self._tls):
                 await self._fill()
-            dialer.identity.check_member(self._tls)
+            dialer.identity.check_node(self._tls, protocol)
         if dialer.cluster_id == -1:
             dialer.cluster_id = self.cluster_id
         if self.cluster_id not in (-1, dialer.cluster_id):

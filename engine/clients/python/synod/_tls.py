@@ -10,6 +10,11 @@ from pathlib import Path
 from ._config import Tls
 from ._errors import ConfigError, Failure, Refusal
 
+_UNCONFIRMED = (
+    "does not confirm its greeting in TLS, so it may belong to another cluster; "
+    "check the proxies on the path"
+)
+
 
 class Identity:
     """The client's certificate and the authorities that it trusts."""
@@ -19,16 +24,19 @@ class Identity:
         self._stamps = self._stat()
         self._context, self._cluster = self._load(ssl.PROTOCOL_TLS_CLIENT), self._read_cluster()
 
-    def context(self) -> ssl.SSLContext:
-        """Returns a context with the latest files that were valid together."""
+    def wrap(self, incoming: ssl.MemoryBIO, outgoing: ssl.MemoryBIO, alpn: str) -> ssl.SSLObject:
+        """Begins a handshake with the latest files that were valid together."""
         with contextlib.suppress(ConfigError):
             if (stamps := self._stat()) != self._stamps:
                 loaded = self._load(ssl.PROTOCOL_TLS_CLIENT), self._read_cluster(), stamps
                 self._context, self._cluster, self._stamps = loaded
-        return self._context
+        self._context.set_alpn_protocols([alpn])
+        return self._context.wrap_bio(incoming, outgoing)
 
-    def check_member(self, tls: ssl.SSLObject) -> None:
-        """Raises Refusal unless the peer is a member. Otherwise any client could pose as a node."""
+    def check_node(self, tls: ssl.SSLObject, alpn: str) -> None:
+        """Raises Refusal unless the peer is a member, and has confirmed its greeting."""
+        if tls.selected_alpn_protocol() != alpn:
+            raise Refusal(_UNCONFIRMED)
         names = (tls.getpeercert() or {}).get("subjectAltName", ())
         uris = [str(name[1]) for name in names if name[0] == "URI"]
         uris = [uri for uri in uris if uri.lower().startswith("synod:")]
@@ -46,6 +54,8 @@ class Identity:
                 f"({error.verify_message}); give both sides the current files, and check the clock"
             )
         reason = error.reason or str(error)
+        if "no application protocol" in str(error):
+            return Refusal(_UNCONFIRMED)
         if "ALERT" in reason and ("CERTIFICATE" in reason or "UNKNOWN_CA" in reason):
             return Refusal(
                 f"rejects the TLS certificate {self._files.certificate} ({reason}): "
@@ -91,7 +101,7 @@ class Identity:
     def _load(self, protocol: "ssl._SSLMethod") -> ssl.SSLContext:
         context = ssl.SSLContext(protocol)
         context.minimum_version = ssl.TLSVersion.TLSv1_3
-        context.check_hostname = False  # check_member replaces it.
+        context.check_hostname = False  # check_node replaces it.
         context.verify_mode = ssl.CERT_REQUIRED
         what = f"the authorities in {self._files.ca}"
         try:

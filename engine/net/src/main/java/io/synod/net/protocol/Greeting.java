@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 /**
  * The first 16 bytes in each direction of a TCP connection to a node. The caller sends a hello, and
  * the node answers with a welcome. Both are sent in the clear, before TLS, and their layout is the
- * same in every version of the protocol.
+ * same in every version of the protocol. TLS then confirms them: see {@link #applicationProtocol}.
  *
  * @param code names a {@link Service} in a hello, and a {@link Status} in a welcome.
  * @param nodeId in a hello, the node that is wanted or {@link #ANY_NODE}. In a welcome, the node
@@ -79,6 +79,15 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
   /** Returns the status of a welcome, or null if this version does not know it. */
   public Status status() {
     return decoded(Status.values());
+  }
+
+  /**
+   * Returns the name that both sides of a connection with this welcome must agree on in the TLS
+   * handshake (ALPN, RFC 7301). A certificate outlasts a restore, so it does not prove the cluster
+   * id, and a proxy could otherwise change that id in the greeting.
+   */
+  public String applicationProtocol(final Service service) {
+    return "synod/" + version + "/" + (service.ordinal() + 1) + "/" + nodeId + "/" + clusterId;
   }
 
   /** Returns true if both greetings name a cluster, and not the same. */

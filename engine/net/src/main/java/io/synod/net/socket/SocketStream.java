@@ -15,8 +15,10 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
 import org.agrona.CloseHelper;
 
 /**
@@ -61,6 +63,7 @@ public final class SocketStream implements ByteStream {
   private Greeting welcome;
 
   private State state;
+  private String applicationProtocol;
   private SocketChannel channel;
   private TlsChannel tls;
   private Identity peer;
@@ -101,12 +104,20 @@ public final class SocketStream implements ByteStream {
     return stream;
   }
 
-  /** Wraps a non-blocking channel on which a node has sent its welcome. TLS may be null. */
+  /**
+   * Wraps a non-blocking channel on which a node has sent its welcome. TLS may be null.
+   *
+   * @param applicationProtocol see {@link Greeting#applicationProtocol}.
+   */
   public static SocketStream accepted(
-      final SocketChannel channel, final TlsContext tls, final Owner owner) {
+      final SocketChannel channel,
+      final String applicationProtocol,
+      final TlsContext tls,
+      final Owner owner) {
     final SocketStream stream =
         new SocketStream(channel.socket().getInetAddress().getHostAddress(), tls, owner);
     stream.channel = channel;
+    stream.applicationProtocol = applicationProtocol;
     stream.state = tls == null ? State.OPEN : State.HANDSHAKE;
     return stream;
   }
@@ -332,17 +343,24 @@ public final class SocketStream implements ByteStream {
           "the node does not use TLS, but this side does; set up TLS on both sides or on neither",
           true);
     } else {
+      applicationProtocol = welcome.applicationProtocol(hello.service());
       state = tlsContext == null ? State.OPEN : State.HANDSHAKE;
     }
   }
 
   private void handshake() throws IOException {
     if (tls == null) {
-      tls =
-          new TlsChannel(
-              channel, hello == null ? tlsContext.newServerEngine() : tlsContext.newClientEngine());
+      final SSLEngine engine =
+          hello == null ? tlsContext.newServerEngine() : tlsContext.newClientEngine();
+      final SSLParameters parameters = engine.getSSLParameters();
+      parameters.setApplicationProtocols(new String[] {applicationProtocol});
+      engine.setSSLParameters(parameters);
+      tls = new TlsChannel(channel, engine);
     }
     if (tls.handshake()) {
+      if (!applicationProtocol.equals(tls.engine().getApplicationProtocol())) {
+        throw new SSLHandshakeException("no application protocol was agreed");
+      }
       peer = TlsContext.peer(tls.engine());
       state = State.OPEN;
     }
@@ -365,6 +383,11 @@ public final class SocketStream implements ByteStream {
 
   private String explain(final SSLException fault) {
     final String text = String.valueOf(fault.getMessage());
+    if (text.matches(".*application.(layer )?protocol.*")) {
+      return "TLS does not confirm the greeting "
+          + applicationProtocol
+          + ", so the other side may belong to another cluster; check the proxies on the path";
+    }
     if (!text.contains("fatal alert") || !text.matches(".*(certificate|unknown_ca).*")) {
       return "TLS failed: " + text;
     }

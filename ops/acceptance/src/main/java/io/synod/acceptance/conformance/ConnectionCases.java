@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** The cases for finding a leader, for noticing its failure, and for TLS. */
 final class ConnectionCases {
@@ -59,6 +60,8 @@ final class ConnectionCases {
     cases.put("tls-node-of-another-cluster", trial -> foreignNode(trial, ID + 1));
     cases.put("tls-node-of-another-authority", trial -> foreignNode(trial, ID));
     cases.put("tls-restored-cluster", ConnectionCases::restored);
+    cases.put("tls-greeting-was-changed", trial -> unconfirmed(trial, name -> name + "0"));
+    cases.put("tls-greeting-is-ignored", trial -> unconfirmed(trial, name -> ""));
     cases.put("tls-client-has-expired", ConnectionCases::expiredClient);
     cases.put("tls-client-is-refused", ConnectionCases::refusedClient);
   }
@@ -241,6 +244,12 @@ final class ConnectionCases {
     cluster.authority = new TemporaryAuthority(trial.newDirectory(), ID + 1);
     cluster.certificate = cluster.authority.issue(Role.MEMBER, "node.example:7000");
     SessionCases.longest(cluster);
+  }
+
+  /** A proxy has given a restored cluster the former id, or leads to another kind of server. */
+  private static void unconfirmed(final CaseRun trial, final UnaryOperator<String> protocol)
+      throws IOException {
+    refused(trial, "greeting", cluster -> cluster.withTls().protocol = protocol);
   }
 
   private static void expiredClient(final CaseRun trial) throws IOException {

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -67,6 +68,9 @@ final class ScriptedCluster {
   Path certificate;
 
   TemporaryAuthority authority;
+
+  /** Returns the application protocol that a node takes instead of the usual one, or "" for none. */
+  UnaryOperator<String> protocol = UnaryOperator.identity();
 
   /** The name that the client must state. */
   String clientName = "";

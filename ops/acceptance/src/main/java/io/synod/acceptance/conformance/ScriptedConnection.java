@@ -197,7 +197,10 @@ final class ScriptedConnection {
     }
     wire.getOutputStream().write(welcome.getBytes(ISO_8859_1));
     if (certificate != null) {
-      wire.startTls(certificate);
+      final String protocol = "synod/1/" + hello.code() + "/" + node.id + "/" + ScriptedCluster.ID;
+      trial.require(
+          wire.startTls(certificate, cluster.protocol.apply(protocol)).equals(List.of(protocol)),
+          "A client must offer " + protocol + " with ALPN, and nothing else.");
     }
   }
 

@@ -11,6 +11,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -88,7 +90,9 @@ final class Wire extends Socket {
         });
   }
 
-  void startTls(final Path certificate) throws IOException {
+  /** Returns the application protocols that the client has offered. The node takes only its own. */
+  List<String> startTls(final Path certificate, final String protocol) throws IOException {
+    final List<String> offered = new ArrayList<>();
     final SSLSocket tls =
         (SSLSocket)
             TlsContext.of(certificate)
@@ -96,8 +100,14 @@ final class Wire extends Socket {
                 .getSocketFactory()
                 .createSocket(this, null, true);
     tls.setNeedClientAuth(true);
+    tls.setHandshakeApplicationProtocolSelector(
+        (socket, names) -> {
+          offered.addAll(names);
+          return protocol.isEmpty() || names.contains(protocol) ? protocol : null;
+        });
     tls.startHandshake();
     top = tls;
+    return offered;
   }
 
   ByteBuffer read(final int length) throws IOException {

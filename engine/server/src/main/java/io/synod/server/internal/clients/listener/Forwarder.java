@@ -213,7 +213,7 @@ final class Forwarder extends SelectorLoop {
 
   private void refuse(final Pipe pipe, final Status status) {
     try {
-      pipe.caller.channel.write(port.welcome(status));
+      pipe.caller.channel.write(port.welcome(status).encode());
     } catch (final IOException ignored) {
       // The caller has gone.
     }

@@ -235,14 +235,21 @@ final class Greeter extends SelectorLoop {
     } else if (!port.handlers.containsKey(service)) {
       refuse(caller, Status.STARTING);
     } else if (hasRoom(caller, service)) {
-      caller.channel.write(port.welcome(port.tls == null ? Status.CLEAR : Status.TLS));
-      caller.stream = SocketStream.accepted(caller.channel, port.tls, caller.ticket);
-      join(caller, service);
-      if (caller.stream.isOpen()) {
-        handOver(caller);
-      }
+      welcome(caller, service);
     } else {
       refuse(caller, Status.BUSY);
+    }
+  }
+
+  private void welcome(final Caller caller, final Service service) throws IOException {
+    final Greeting welcome = port.welcome(port.tls == null ? Status.CLEAR : Status.TLS);
+    caller.channel.write(welcome.encode());
+    caller.stream =
+        SocketStream.accepted(
+            caller.channel, welcome.applicationProtocol(service), port.tls, caller.ticket);
+    join(caller, service);
+    if (caller.stream.isOpen()) {
+      handOver(caller);
     }
   }
 
@@ -333,7 +340,7 @@ final class Greeter extends SelectorLoop {
   }
 
   private void refuse(final Caller caller, final Status status) throws IOException {
-    caller.channel.write(port.welcome(status));
+    caller.channel.write(port.welcome(status).encode());
     linger(caller);
   }
 

@@ -6,7 +6,6 @@ import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.node.runtime.ErrorLogger;
-import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Set;
@@ -75,8 +74,8 @@ final class Port {
     this.logger = logger;
   }
 
-  ByteBuffer welcome(final Greeting.Status status) {
-    return Greeting.welcome(status, nodeId, clusterId).encode();
+  Greeting welcome(final Greeting.Status status) {
+    return Greeting.welcome(status, nodeId, clusterId);
   }
 
   /** Counts a refusal and logs it. The log throttles messages that begin with the same cause. */

@@ -418,7 +418,7 @@ class ListenerTest {
   }
 
   private SSLSocket secure(final Socket socket) throws IOException {
-    return (SSLSocket) client.sslContext().getSocketFactory().createSocket(socket, "a", 1, true);
+    return port.secure(socket, client);
   }
 
   private byte[] clientHello() throws IOException {

@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -221,14 +222,35 @@ class SocketStreamTest {
     }
   }
 
+  /** A proxy has changed the cluster id in both greetings, or the caller does not confirm them. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldRefuseAGreetingThatTlsDoesNotConfirm(final boolean isChanged) throws Exception {
+    listen(true);
+    final Socket plain = port.socket(1);
+    final Greeting welcome = TestPort.greet(plain, Greeting.hello(SESSION, 0, CLUSTER));
+    final Greeting former = Greeting.welcome(welcome.status(), welcome.nodeId(), CLUSTER - 1);
+    final SSLSocket socket = port.secure(plain, client);
+    final SSLParameters parameters = socket.getSSLParameters();
+    parameters.setApplicationProtocols(
+        isChanged ? new String[] {former.applicationProtocol(SESSION)} : new String[0]);
+    socket.setSSLParameters(parameters);
+
+    try {
+      assertEquals(-1, socket.getInputStream().read());
+    } catch (final IOException ignored) {
+      // An alert or a reset ends the connection just as well.
+    }
+    port.awaitWarning("TLS does not confirm the greeting");
+  }
+
   /** The JDK's blocking socket is an independent peer, and it updates its keys on request. */
   @Test
   void shouldFollowAKeyUpdateButEndAFloodOfThem() throws Exception {
     listen(true);
     final Socket plain = port.socket(1);
     TestPort.greet(plain, Greeting.hello(SESSION, 0, CLUSTER));
-    final SSLSocket socket =
-        (SSLSocket) client.sslContext().getSocketFactory().createSocket(plain, "a", 1, true);
+    final SSLSocket socket = port.secure(plain, client);
     socket.startHandshake();
     final BlockingStream served = port.own(new BlockingStream(port.take()));
     socket.startHandshake();

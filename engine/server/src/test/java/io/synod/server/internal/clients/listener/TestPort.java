@@ -25,6 +25,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.agrona.CloseHelper;
 
 /** A listener on a loopback port that gives its connections to the test. */
@@ -39,9 +41,11 @@ public final class TestPort implements ErrorLogger, AutoCloseable {
 
   private final Queue<AutoCloseable> resources = new ConcurrentLinkedQueue<>();
   private final Metrics metrics = new Metrics();
+  private final int nodeId;
 
   public TestPort(final int nodeId, final TlsContext tls, final ListenerLimits limits)
       throws IOException {
+    this.nodeId = nodeId;
     listener = new Listener(new Endpoint("127.0.0.1", 0), tls, limits, 9001, this);
     listener.identify(nodeId, CLUSTER);
     listener.serve(Service.SESSION, stream -> accepted.add(own(stream)));
@@ -127,6 +131,17 @@ public final class TestPort implements ErrorLogger, AutoCloseable {
   static Greeting greet(final Socket socket, final Greeting hello) throws IOException {
     socket.getOutputStream().write(hello.encode().array());
     return Greeting.decode(ByteBuffer.wrap(socket.getInputStream().readNBytes(Greeting.LENGTH)));
+  }
+
+  /** Prepares TLS for a session on a socket that has been greeted. */
+  SSLSocket secure(final Socket greeted, final TlsContext tls) throws IOException {
+    final SSLSocket socket =
+        (SSLSocket) tls.sslContext().getSocketFactory().createSocket(greeted, "a", 1, true);
+    final SSLParameters parameters = socket.getSSLParameters();
+    final Greeting welcome = Greeting.welcome(Greeting.Status.TLS, nodeId, CLUSTER);
+    parameters.setApplicationProtocols(new String[] {welcome.applicationProtocol(Service.SESSION)});
+    socket.setSSLParameters(parameters);
+    return socket;
   }
 
   long metric(final Metric metric) {
