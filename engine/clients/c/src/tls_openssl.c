@@ -56,6 +56,13 @@ static int fail_to_load(synod_error_t *error, const char *what, const char *file
                       what, file, take_reason());
 }
 
+/* Only the owner may have access, except that the group may read a file of root. */
+static bool is_private(const char *file)
+{
+    struct stat status;
+    return stat(file, &status) == 0 && (status.st_mode & (status.st_uid == 0 ? 0037 : 0077)) == 0;
+}
+
 static int configure(SSL_CTX *ssl, const char *certificate_file, const char *key_file,
                      const char *ca_file, synod_error_t *error)
 {
@@ -63,6 +70,8 @@ static int configure(SSL_CTX *ssl, const char *certificate_file, const char *key
     SSL_CTX_set_ciphersuites(ssl, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:"
                                   "TLS_CHACHA20_POLY1305_SHA256");
     SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER, NULL);
+    /* An authority in ca.crt is trusted even if it is not a root, as it is by the nodes. */
+    X509_STORE_set_flags(SSL_CTX_get_cert_store(ssl), X509_V_FLAG_PARTIAL_CHAIN);
     SSL_CTX_set_mode(ssl, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     /* Without a password, OpenSSL would ask for that of an encrypted key on the terminal. */
     SSL_CTX_set_default_passwd_cb_userdata(ssl, "");
@@ -71,6 +80,9 @@ static int configure(SSL_CTX *ssl, const char *certificate_file, const char *key
     if (SSL_CTX_use_PrivateKey_file(ssl, key_file, SSL_FILETYPE_PEM) != 1 ||
         SSL_CTX_check_private_key(ssl) != 1)
         return fail_to_load(error, "certificate's key", key_file);
+    if (!is_private(key_file))
+        return synod_fail(error, SYNOD_E_INVALID,
+                          "other users can access the TLS key %s; run `chmod 600` on it", key_file);
     if (SSL_CTX_load_verify_file(ssl, ca_file) != 1)
         return fail_to_load(error, "certificate authorities", ca_file);
     return 0;

@@ -103,13 +103,18 @@ class Identity:
         context.minimum_version = ssl.TLSVersion.TLSv1_3
         context.check_hostname = False  # check_node replaces it.
         context.verify_mode = ssl.CERT_REQUIRED
+        context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # An authority need not be a root.
         what = f"the authorities in {self._files.ca}"
         try:
             context.load_verify_locations(self._files.ca)
             what = f"the certificate {self._files.certificate} with the key {self._files.key}"
             # Without a password, OpenSSL would wait for one on the terminal.
             context.load_cert_chain(self._files.certificate, self._files.key, password=b"")
+            key = os.stat(self._files.key)
         except OSError as error:
             remedy = "copy the files that `synod cert issue` wrote, and check their permissions"
             raise ConfigError(f"TLS cannot load {what}: {error}; {remedy}") from None
+        # Only the owner may have access, except that the group may read a file of root.
+        if os.name == "posix" and key.st_mode & (0o037 if key.st_uid == 0 else 0o077):
+            raise ConfigError(f"other users can access the TLS key; chmod 600 {self._files.key}")
         return context

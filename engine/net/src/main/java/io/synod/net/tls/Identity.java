@@ -67,7 +67,7 @@ public record Identity(long clusterId, Role role, String name, BigInteger serial
               .stream()
                   .filter(name -> name.get(0).equals(URI_NAME))
                   .map(name -> (String) name.get(1))
-                  .filter(uri -> uri.startsWith("synod:"))
+                  .filter(uri -> uri.toLowerCase(Locale.ROOT).startsWith("synod:"))
                   .toList();
       final Matcher uri = URI.matcher(uris.size() == 1 ? uris.get(0) : "");
       if (uri.matches()) {

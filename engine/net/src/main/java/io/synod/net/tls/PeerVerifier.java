@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
+import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -17,8 +20,11 @@ import javax.net.ssl.X509TrustManager;
  * work.
  */
 final class PeerVerifier extends X509ExtendedTrustManager {
+  private static final String NAME_CONSTRAINTS = "2.5.29.30";
+
   private final long clusterId;
   private final Revocations revocations;
+  private final List<X509Certificate> authorities;
   private final X509TrustManager pkix;
 
   PeerVerifier(
@@ -26,6 +32,7 @@ final class PeerVerifier extends X509ExtendedTrustManager {
       throws GeneralSecurityException, IOException {
     this.clusterId = clusterId;
     this.revocations = revocations;
+    this.authorities = authorities;
     pkix = Pem.trustManager(authorities);
   }
 
@@ -56,11 +63,11 @@ final class PeerVerifier extends X509ExtendedTrustManager {
     checkValidity(subject, chain[0]);
     try {
       if (isServer) {
-        pkix.checkServerTrusted(chain, "UNKNOWN");
+        trustFor(chain).checkServerTrusted(chain, "UNKNOWN");
       } else {
-        pkix.checkClientTrusted(chain, "UNKNOWN");
+        trustFor(chain).checkClientTrusted(chain, "UNKNOWN");
       }
-    } catch (final CertificateException e) {
+    } catch (final GeneralSecurityException | IOException e) {
       throw new CertificateException(
           subject
               + " is not valid under the trusted authorities ("
@@ -68,6 +75,37 @@ final class PeerVerifier extends X509ExtendedTrustManager {
               + "): give both sides the cluster's current files",
           e);
     }
+  }
+
+  /**
+   * The JDK ignores the validity period and the name constraints of a trusted authority. OpenSSL
+   * does not, and a node must know what the C and Python clients would refuse.
+   */
+  private X509TrustManager trustFor(final X509Certificate[] chain)
+      throws GeneralSecurityException, IOException {
+    final List<X509Certificate> usable = new ArrayList<>();
+    for (final X509Certificate authority : authorities) {
+      if (isUsable(authority, chain[0])) {
+        usable.add(authority);
+      }
+    }
+    if (usable.isEmpty()) {
+      throw new CertificateException("they have expired, or do not permit its host names");
+    }
+    return usable.size() == authorities.size() ? pkix : Pem.trustManager(usable);
+  }
+
+  private static boolean isUsable(final X509Certificate authority, final X509Certificate issued)
+      throws IOException {
+    final X509CertSelector permitted = new X509CertSelector();
+    final byte[] wrapped = authority.getExtensionValue(NAME_CONSTRAINTS);
+    if (wrapped != null) {
+      permitted.setNameConstraints(
+          Arrays.copyOfRange(wrapped, Pem.headerLength(wrapped), wrapped.length));
+    }
+    return Instant.now().isAfter(authority.getNotBefore().toInstant())
+        && Instant.now().isBefore(authority.getNotAfter().toInstant())
+        && permitted.match(issued);
   }
 
   private static void checkValidity(final String subject, final X509Certificate certificate)

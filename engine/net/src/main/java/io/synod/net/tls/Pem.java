@@ -142,9 +142,14 @@ public final class Pem {
    */
   private static byte[] pkcs8(final byte[] bareKey, final PublicKey publicKey) {
     final byte[] info = publicKey.getEncoded();
-    final int start = info[1] < 0 ? 2 + (info[1] & 0x7F) : 2;
+    final int start = headerLength(info);
     final byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + info[start + 1]);
     return der(SEQUENCE, VERSION_0, algorithm, der(OCTET_STRING, bareKey));
+  }
+
+  /** Returns the number of bytes before the contents of an encoded value of ASN.1. */
+  static int headerLength(final byte[] der) {
+    return der[1] < 0 ? 2 + (der[1] & 0x7F) : 2;
   }
 
   /** Encodes a value of ASN.1 by the distinguished rules. */

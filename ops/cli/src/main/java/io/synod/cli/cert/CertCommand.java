@@ -165,7 +165,7 @@ public final class CertCommand {
               ? role + "-" + name
               : ("node-" + address).replaceAll("[\\[\\]]", "").replace(':', '-');
       checkIsNew(cluster, party);
-      final boolean isNewHost = address != null && cluster.permit(address.host());
+      final boolean isNewHost = address != null && !cluster.hosts().contains(address.host());
       final String settings = address == null ? null : joinSettings(cluster, address);
       out.println(
           describe(
@@ -174,7 +174,11 @@ public final class CertCommand {
                   party, role, address == null ? name : address.toString(), settings, days)));
       if (isNewHost) {
         out.println(
-            "ca.crt now also permits " + address.host() + ": give it to browsers and Prometheus.");
+            "The operators' "
+                + ClusterDirectory.BROWSER_AUTHORITY
+                + " now also permits "
+                + address.host()
+                + ": import it into your browser again.");
       }
       return 0;
     }
@@ -264,7 +268,8 @@ public final class CertCommand {
         out.println(
             "These parties have no directory. Renew those that are still in use: " + absent);
       }
-      out.println("After all parties have them, and browsers and Prometheus have ca.crt, run");
+      out.println(
+          "After all parties have them, Prometheus has ca.crt and browsers have browser-ca.crt, run");
       out.println("synod cert rotate --finish.");
       return 0;
     }

@@ -38,6 +38,9 @@ public final class ClusterDirectory {
   public static final String READ_TOKEN = "read.token";
   public static final String ADMIN_TOKEN = "admin.token";
 
+  /** The authority's certificate for browsers, which every operator gets. */
+  public static final String BROWSER_AUTHORITY = "browser-ca.crt";
+
   private static final String AUTHORITY_KEY = "ca.key";
   private static final String ENDORSEMENT = "endorsement.crt";
   private static final String ISSUED = "issued";
@@ -72,9 +75,8 @@ public final class ClusterDirectory {
   }
 
   /** Creates the authority. The directory {@code ca} must already have the settings. */
-  public static ClusterDirectory create(
-      final Path path, final long clusterId, final List<String> hosts) throws IOException {
-    final CertificateAuthority authority = CertificateAuthority.create(clusterId, hosts);
+  public static ClusterDirectory create(final Path path, final long clusterId) throws IOException {
+    final CertificateAuthority authority = CertificateAuthority.create(clusterId);
     final PrivateDirectory ca = new PrivateDirectory(path.resolve(AUTHORITY));
     ca.write(AUTHORITIES_FILE, text(List.of(authority.certificate())));
     ca.write(AUTHORITY_KEY, Pem.text("PRIVATE KEY", authority.key().getEncoded()));
@@ -162,15 +164,13 @@ public final class ClusterDirectory {
     return certify(party, Identity.of(earlier.get(0)), days);
   }
 
-  /** Lets the authority certify a host, and returns false if it could do so already. */
-  boolean permit(final String host) throws IOException {
-    final CertificateAuthority wider = authority.permitting(host);
-    if (wider.equals(authority)) {
-      return false;
-    }
-    authority = wider;
-    trust(Stream.concat(Stream.of(wider.certificate()), trusted.stream().skip(1)).toList());
-    return true;
+  /** Returns the hosts of all members that have ever had a certificate. */
+  List<String> hosts() throws IOException {
+    return issued().values().stream()
+        .map(certificates -> Identity.of(certificates.get(0)))
+        .filter(identity -> identity.role() == Role.MEMBER)
+        .map(member -> Endpoint.parse(member.name()).host())
+        .toList();
   }
 
   /**
@@ -178,13 +178,7 @@ public final class ClusterDirectory {
    * so two parties accept each other whether none, one or both of them have their new files.
    */
   void beginRotation() throws IOException {
-    final List<String> hosts =
-        issued().values().stream()
-            .map(certificates -> Identity.of(certificates.get(0)))
-            .filter(identity -> identity.role() == Role.MEMBER)
-            .map(member -> Endpoint.parse(member.name()).host())
-            .toList();
-    final CertificateAuthority next = CertificateAuthority.create(clusterId(), hosts);
+    final CertificateAuthority next = CertificateAuthority.create(clusterId());
     ca.write(ENDORSEMENT, text(List.of(authority.endorse(next))));
     trust(List.of(next.certificate(), authority.certificate()));
     ca.write(AUTHORITY_KEY, Pem.text("PRIVATE KEY", next.key().getEncoded()));
@@ -241,7 +235,20 @@ public final class ClusterDirectory {
     directory.write(AUTHORITIES_FILE, text(trusted));
     directory.write(KEY_FILE, Pem.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
     directory.write(CERTIFICATE_FILE, text(List.of(certificate)) + endorsement);
+    if (identity.role() == Role.MEMBER || identity.role() == Role.OPERATOR) {
+      updateBrowserAuthority();
+    }
     return certificate;
+  }
+
+  private void updateBrowserAuthority() throws IOException {
+    final String restricted = Pem.text(authority.restrictedTo(hosts()));
+    final SortedMap<String, List<X509Certificate>> issued = issued();
+    for (final String party : parties()) {
+      if (Identity.of(issued.get(party).get(0)).role() == Role.OPERATOR) {
+        root.directory(party).write(BROWSER_AUTHORITY, restricted);
+      }
+    }
   }
 
   private void trust(final List<X509Certificate> authorities) throws IOException {

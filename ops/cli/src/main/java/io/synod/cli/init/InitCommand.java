@@ -10,7 +10,6 @@ import io.synod.cli.cert.PrivateDirectory;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.Identity.Role;
-import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.node.config.ClusterMember;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
@@ -203,9 +202,7 @@ public final class InitCommand implements Callable<Integer> {
     final PrivateDirectory root = PrivateDirectory.beside(directory.toAbsolutePath());
     try {
       files.writeShared(root.directory(ClusterDirectory.AUTHORITY), baseDataDirectory());
-      final List<String> names = members.stream().map(each -> each.endpoint().host()).toList();
-      final ClusterDirectory cluster =
-          ClusterDirectory.create(root.path(), files.clusterId(), names);
+      final ClusterDirectory cluster = ClusterDirectory.create(root.path(), files.clusterId());
       for (final ClusterMember member : members) {
         final String text = files.nodeSettings(member.member().id(), dataDirectoryOf(member));
         cluster.add(
@@ -303,7 +300,7 @@ public final class InitCommand implements Callable<Integer> {
         "Open the console with the token in "
             + operator.resolve(ClusterDirectory.READ_TOKEN)
             + ", in a browser that trusts "
-            + operator.resolve(TlsContext.AUTHORITIES_FILE)
+            + operator.resolve(ClusterDirectory.BROWSER_AUTHORITY)
             + ":");
     out.println(
         "  https://"

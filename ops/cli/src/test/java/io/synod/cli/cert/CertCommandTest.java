@@ -60,7 +60,8 @@ class CertCommandTest {
   @Test
   void shouldAddANodeOnANewHostWithoutTouchingTheOthers() throws Exception {
     final TlsContext running = copy("node-1");
-    Files.copy(root.resolve("operator/ca.crt"), root.resolve("browser.crt"));
+    Files.copy(root.resolve("operator/browser-ca.crt"), root.resolve("browser.crt"));
+    Files.copy(root.resolve("client-app/ca.crt"), root.resolve("client.crt"));
     assertContains("now also permits b.example", cert(0, "issue member b.example:9000"));
 
     final NodeConfig added =
@@ -70,14 +71,16 @@ class CertCommandTest {
     assertEquals("", Handshakes.failure(added.tls(), running));
     assertEquals("", Handshakes.failure(running, added.tls()));
 
-    // OpenSSL enforces the name constraints, as browsers do.
+    // The C and Python clients use OpenSSL, which enforces name constraints as browsers do.
+    assertContains("OK", verify("client.crt", "node-b.example-9000", "-purpose", "sslserver"));
     assertContains("OK", verify("browser.crt", "node-1", "-verify_hostname", "a.example"));
     assertContains("OK", verify("browser.crt", "node-2", "-verify_ip", "fd00::2"));
     assertContains(
         "permitted subtree violation",
         verify("browser.crt", "node-b.example-9000", "-verify_hostname", "b.example"));
     assertContains(
-        "OK", verify("operator/ca.crt", "node-b.example-9000", "-verify_hostname", "b.example"));
+        "OK",
+        verify("operator/browser-ca.crt", "node-b.example-9000", "-verify_hostname", "b.example"));
   }
 
   @Test

@@ -37,7 +37,7 @@ class InitCommandTest {
         List.of(
             "operations/install.md",
             "synod bootstrap --identity",
-            "operator/ca.crt",
+            "operator/browser-ca.crt",
             "https://a.example:9001/")) {
       assertTrue(run.out().contains(step), run.out());
     }

@@ -42,9 +42,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /**
  * Signs the certificates of one cluster. Bouncy Castle encodes them, and the JDK signs them.
  *
- * <p>Operators make their browsers trust the authority, so its certificate permits only the hosts
- * of the nodes (X.509 name constraints). The URI that states an {@link Identity} is not
- * constrained, because browsers reject constraints on URIs, and every peer checks the cluster.
+ * <p>Browsers get a certificate of their own for the authority: see {@link #restrictedTo}.
  */
 public record CertificateAuthority(PrivateKey key, X509Certificate certificate) {
   private static final Duration VALIDITY = Duration.ofDays(3650);
@@ -72,19 +70,18 @@ public record CertificateAuthority(PrivateKey key, X509Certificate certificate) 
       List<GeneralSubtree> permitted,
       ExtendedKeyUsage purposes) {}
 
-  /** Creates an authority that permits these hosts. */
-  public static CertificateAuthority create(final long clusterId, final List<String> hosts) {
-    final List<GeneralSubtree> permitted =
-        Stream.concat(LOOPBACK.stream(), hosts.stream())
-            .map(CertificateAuthority::subtree)
-            .distinct()
-            .toList();
-    return selfSigned(clusterId, backdatedNow(), permitted);
+  public static CertificateAuthority create(final long clusterId) {
+    return create(clusterId, backdatedNow());
   }
 
-  /** Creates an authority that permits every host, and that no browser should therefore trust. */
-  static CertificateAuthority unconstrained(final long clusterId, final Instant start) {
-    return selfSigned(clusterId, start, List.of());
+  static CertificateAuthority create(final long clusterId, final Instant start) {
+    final KeyPair keys = newKeys();
+    final String tag = HexFormat.of().toHexDigits(RANDOM.nextInt());
+    final X500Name name = new X500Name("CN=Synod cluster " + clusterId + " authority " + tag);
+    final Instant expiry = Instant.now().plus(VALIDITY);
+    final Subject own =
+        new Subject(name, keys.getPublic(), start, expiry, List.of(), List.of(), BOTH);
+    return new CertificateAuthority(keys.getPrivate(), sign(own, name, keys));
   }
 
   public static KeyPair newKeys() {
@@ -132,38 +129,22 @@ public record CertificateAuthority(PrivateKey key, X509Certificate certificate) 
   }
 
   /**
-   * Returns this authority with a certificate that also permits a host. The name and the key stay
-   * the same. Java ignores the constraints of a trusted certificate, so nodes and clients accept
-   * the new host at once, and only browsers and Prometheus need the new certificate.
+   * Returns a certificate with this authority's name and key that permits only some hosts (X.509
+   * name constraints). A browser that trusts it cannot be deceived about other sites. Nodes and
+   * clients must not use it, because they would refuse a member on a new host.
    */
-  public CertificateAuthority permitting(final String host) throws IOException {
-    final byte[] extension = certificate.getExtensionValue(Extension.nameConstraints.getId());
-    final List<GeneralSubtree> permitted =
-        new ArrayList<>(
-            List.of(
-                NameConstraints.getInstance(JcaX509ExtensionUtils.parseExtensionValue(extension))
-                    .getPermittedSubtrees()));
-    if (permitted.contains(subtree(host))) {
-      return this;
-    }
-    permitted.add(subtree(host));
-    return new CertificateAuthority(key, sign(asSubject(permitted)));
+  public X509Certificate restrictedTo(final List<String> hosts) {
+    return sign(
+        asSubject(
+            Stream.concat(LOOPBACK.stream(), hosts.stream())
+                .map(CertificateAuthority::subtree)
+                .distinct()
+                .toList()));
   }
 
   /** Certifies a successor, so that parties which trust only this authority accept its parties. */
   public X509Certificate endorse(final CertificateAuthority successor) {
     return sign(successor.asSubject(List.of()));
-  }
-
-  private static CertificateAuthority selfSigned(
-      final long clusterId, final Instant start, final List<GeneralSubtree> permitted) {
-    final KeyPair keys = newKeys();
-    final String tag = HexFormat.of().toHexDigits(RANDOM.nextInt());
-    final X500Name name = new X500Name("CN=Synod cluster " + clusterId + " authority " + tag);
-    final Instant expiry = Instant.now().plus(VALIDITY);
-    final Subject own =
-        new Subject(name, keys.getPublic(), start, expiry, List.of(), permitted, BOTH);
-    return new CertificateAuthority(keys.getPrivate(), sign(own, name, keys));
   }
 
   private static Instant backdatedNow() {

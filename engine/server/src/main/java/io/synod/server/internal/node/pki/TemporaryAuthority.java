@@ -36,7 +36,7 @@ public final class TemporaryAuthority {
   public TemporaryAuthority(final Path root, final long clusterId) {
     this.root = root;
     this.clusterId = clusterId;
-    authority = CertificateAuthority.unconstrained(clusterId, Instant.now().minus(YEAR));
+    authority = CertificateAuthority.create(clusterId, Instant.now().minus(YEAR));
   }
 
   /** Returns the authority's own certificate in PEM. */

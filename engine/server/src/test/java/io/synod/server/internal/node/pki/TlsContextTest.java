@@ -171,6 +171,10 @@ class TlsContextTest {
         issue ed root '-algorithm ED25519' $uri/member/%5B::1%5D:1 keyUsage=digitalSignature
         issue web middle "$ec" $uri/member/b:1 extendedKeyUsage=serverAuth
         issue child ec "$ec" $uri/operator/ann keyUsage=digitalSignature
+        issue narrow root "$ec" basicConstraints=critical,CA:TRUE 'nameConstraints=permitted;DNS:a'
+        issue inside narrow "$ec" $uri/member/a:1,DNS:a keyUsage=digitalSignature
+        issue outside narrow "$ec" $uri/member/b:1,DNS:b keyUsage=digitalSignature
+        for each in inside outside; do cp narrow/tls.crt $each/ca.crt; done
         for each in rsa ec; do openssl pkey -traditional -in $each/tls.key -out key; mv key $each/tls.key; done
         """;
     final Process shell =
@@ -185,6 +189,8 @@ class TlsContextTest {
     assertEquals("", Handshakes.failure(load("rsa"), load("ed")));
     assertEquals("", Handshakes.failure(load("ed"), load("rsa")));
     assertEquals("member [::1]:1", load("ed").own().toString());
+    assertEquals("", load("inside").refusal());
+    assertContains("do not permit its host names", load("outside").refusal());
     assertContains("client authentication", load("web").refusal());
     assertContains("operator ann is not valid", Handshakes.failure(load("child"), load("rsa")));
   }
