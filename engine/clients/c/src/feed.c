@@ -56,6 +56,7 @@ struct synod_feed {
     /* The last poll's time. All timeouts are on the awake clock, which leaves out pauses. */
     int64_t now_ns, awake_ns;
     bool is_polling;
+    bool was_served; /* From then on a refusal may pass, as when a certificate is renewed. */
     int stop_code;
     synod_error_t problem;
 
@@ -122,7 +123,8 @@ static void on_failure(synod_feed_t *feed, struct source *source)
     FOR_EACH_SOURCE (other, feed)
         if (other == feed->live || (node_is_current(node_of(feed, other)) && !other->is_refused))
             return;
-    stop(feed, SYNOD_E_REFUSED);
+    if (!feed->was_served)
+        stop(feed, SYNOD_E_REFUSED);
 }
 
 static void advance(synod_feed_t *feed, int64_t next)
@@ -166,6 +168,7 @@ static void on_page_end(synod_feed_t *feed, struct source *source)
     feed->asked = NULL;
     source->failures = 0;
     source->is_refused = false;
+    feed->was_served = true;
     if (source->conn.wanted_id == 0 && source->conn.node->is_seed)
         feed->gateway = source->conn.node;
     if (feed->has_page_advanced)

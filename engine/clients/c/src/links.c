@@ -133,7 +133,8 @@ void synod_link_fail(synod_client_t *client, struct link *link, bool is_rejectio
     link->is_refused = link->conn.error.code == SYNOD_E_REFUSED;
     close_link(client, link);
     note_problem(client, link, is_rejection || link->is_refused);
-    if (link->is_refused && !client->leader && are_all_refused(client))
+    /* After an admission a refusal may pass, as when a certificate is renewed. */
+    if (link->is_refused && client->admissions == 0 && are_all_refused(client))
         synod_client_stop(client, SYNOD_E_REFUSED);
 }
 

@@ -268,7 +268,7 @@ static bool on_rejected(synod_client_t *client, struct link *link, const struct 
         /* A command that is too long would be resent for ever, and later ones would wait for it. */
         synod_fail(&client->problem, 0, "the session has ended: %.*s", SPAN_ARGS(text));
         synod_client_stop(client, SYNOD_E_SESSION_ENDED);
-    } else if (is_denied && was_admitting && !client->leader) {
+    } else if (is_denied && was_admitting && client->admissions == 0) {
         synod_client_stop(client, SYNOD_E_REFUSED);
     }
     return true;

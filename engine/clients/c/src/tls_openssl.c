@@ -12,8 +12,8 @@
 
 /* Holds the records of a full output buffer, so that they take one system call. */
 #define CIPHERTEXT_LENGTH (68 << 10)
-/* Holds the start of a synod: URI, up to the role. */
-#define IDENTITY_SIZE 64
+/* Holds a client's synod: URI, and the start of a member's. */
+#define IDENTITY_SIZE 128
 
 enum {
     CERTIFICATE,
@@ -88,7 +88,61 @@ static int configure(SSL_CTX *ssl, const char *certificate_file, const char *key
     return 0;
 }
 
-/* Loads the files if they have changed. If they are not valid together, the former ones stay. */
+/* Copies a certificate's synod: URI. Returns false unless it has exactly one. */
+static bool read_identity(const X509 *certificate, char identity[IDENTITY_SIZE])
+{
+    int identities = 0;
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+    for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+        const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
+        if (name->type != GEN_URI)
+            continue;
+        const char *uri = (const char *)ASN1_STRING_get0_data(name->d.uniformResourceIdentifier);
+        int length = ASN1_STRING_length(name->d.uniformResourceIdentifier);
+        if (length >= 6 && OPENSSL_strncasecmp(uri, "synod:", 6) == 0 && identities++ == 0)
+            snprintf(identity, IDENTITY_SIZE, "%.*s", length, uri);
+    }
+    GENERAL_NAMES_free(names);
+    return identities == 1;
+}
+
+static bool is_issued_by_our_authority(SSL_CTX *ssl)
+{
+    STACK_OF(X509) *chain = NULL;
+    SSL_CTX_get0_chain_certs(ssl, &chain);
+    X509_STORE_CTX *store = X509_STORE_CTX_new();
+    bool is_issued = !store ||
+                     !X509_STORE_CTX_init(store, SSL_CTX_get_cert_store(ssl),
+                                          SSL_CTX_get0_certificate(ssl), chain) ||
+                     !X509_STORE_CTX_set_purpose(store, X509_PURPOSE_SSL_CLIENT) ||
+                     X509_verify_cert(store) == 1;
+    X509_STORE_CTX_free(store);
+    ERR_clear_error();
+    return is_issued;
+}
+
+/* Returns why a node would refuse our certificate, or NULL. A node cannot choose its alert. */
+static const char *own_fault(SSL_CTX *ssl)
+{
+    const X509 *certificate = SSL_CTX_get0_certificate(ssl);
+    if (X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0)
+        return "has expired; run `synod cert renew`, or correct the clock";
+    if (X509_cmp_current_time(X509_get0_notBefore(certificate)) > 0)
+        return "is not yet valid; correct the clock";
+    if (!is_issued_by_our_authority(ssl))
+        return "is from an unknown authority; give the client and the nodes the current files";
+    return NULL;
+}
+
+static bool may_replace(SSL_CTX *former, SSL_CTX *next)
+{
+    char before[IDENTITY_SIZE], after[IDENTITY_SIZE];
+    return read_identity(SSL_CTX_get0_certificate(former), before) &&
+           read_identity(SSL_CTX_get0_certificate(next), after) && strcmp(before, after) == 0 &&
+           (!own_fault(next) || own_fault(former));
+}
+
+/* Loads the files if they have changed. The former ones stay if the new ones are worse. */
 static int refresh(struct tls_context *context, synod_error_t *error)
 {
     char **files = context->files;
@@ -108,6 +162,8 @@ static int refresh(struct tls_context *context, synod_error_t *error)
     if (!ssl)
         return synod_fail(error, SYNOD_E_SYSTEM, "cannot set up TLS (%s)", take_reason());
     int result = configure(ssl, files[CERTIFICATE], files[KEY], files[AUTHORITIES], error);
+    if (result == 0 && context->ssl && !may_replace(context->ssl, ssl))
+        result = SYNOD_E_INVALID;
     SSL_CTX_free(result == 0 ? context->ssl : ssl); /* Open connections hold references. */
     if (result == 0) {
         context->ssl = ssl;
@@ -167,24 +223,6 @@ void synod_tls_close(struct tls *tls)
     OPENSSL_free(tls);
 }
 
-/* Copies the start of a certificate's synod: URI. Returns false unless it has exactly one. */
-static bool read_identity(const X509 *certificate, char identity[IDENTITY_SIZE])
-{
-    int identities = 0;
-    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
-    for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
-        const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
-        if (name->type != GEN_URI)
-            continue;
-        const char *uri = (const char *)ASN1_STRING_get0_data(name->d.uniformResourceIdentifier);
-        int length = ASN1_STRING_length(name->d.uniformResourceIdentifier);
-        if (length >= 6 && OPENSSL_strncasecmp(uri, "synod:", 6) == 0 && identities++ == 0)
-            snprintf(identity, IDENTITY_SIZE, "%.*s", length, uri);
-    }
-    GENERAL_NAMES_free(names);
-    return identities == 1;
-}
-
 /* Uses the cluster id in our own certificate, because a restored cluster keeps its certificates. */
 static bool is_peer_a_member(const SSL *ssl)
 {
@@ -199,37 +237,10 @@ static bool is_peer_a_member(const SSL *ssl)
            strncmp(peer + length, "member/", 7) == 0;
 }
 
-static bool is_issued_by_our_authority(SSL_CTX *ssl)
-{
-    STACK_OF(X509) *chain = NULL;
-    SSL_CTX_get0_chain_certs(ssl, &chain);
-    X509_STORE_CTX *store = X509_STORE_CTX_new();
-    bool is_issued = !store ||
-                     !X509_STORE_CTX_init(store, SSL_CTX_get_cert_store(ssl),
-                                          SSL_CTX_get0_certificate(ssl), chain) ||
-                     X509_verify_cert(store) == 1;
-    X509_STORE_CTX_free(store);
-    ERR_clear_error();
-    return is_issued;
-}
-
-/* A node cannot choose its alert, so the client looks for the cause itself. */
-static const char *own_fault(const struct tls_context *context)
-{
-    const X509 *certificate = SSL_CTX_get0_certificate(context->ssl);
-    if (X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0)
-        return "has expired; run `synod cert renew`, or correct the clock";
-    if (X509_cmp_current_time(X509_get0_notBefore(certificate)) > 0)
-        return "is not yet valid; correct the clock";
-    if (!is_issued_by_our_authority(context->ssl))
-        return "is from an unknown authority; give the client and the nodes the current files";
-    return NULL;
-}
-
 /* Replaces the error if our certificate explains why the connection has ended. */
 static int explain(const struct tls *tls, synod_error_t *error)
 {
-    const char *fault = tls->is_verified && !tls->is_accepted ? own_fault(tls->context) : NULL;
+    const char *fault = tls->is_verified && !tls->is_accepted ? own_fault(tls->context->ssl) : NULL;
     if (fault)
         synod_fail(error, SYNOD_E_REFUSED, "rejects this client's TLS certificate, which %s",
                    fault);

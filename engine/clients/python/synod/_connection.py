@@ -322,12 +322,22 @@ class Dialer:
         return self._attempts[address]
 
     def report(self, route: Route, failure: Failure) -> None:
-        """Records the state of a route. Raises ConnectError if every address refuses the client."""
+        """Records the state of a route.
+
+        Raises ConnectError if every address refuses a client that has never been admitted. After
+        an admission a refusal may pass, as when a certificate is renewed.
+        """
         log.debug("%s %s", route, failure)
         if not route.forward_to:
+            was_refused = self._is_refused()
             self._problems[route.address] = failure.with_traceback(None)
-            if all(isinstance(self._problems.get(a), Refusal) for a in self.addresses()):
+            if self._is_refused() and not self.admitted.is_set():
                 raise ConnectError(f"every node refuses the client: {self.problem()}")
+            if self._is_refused() and not was_refused:
+                log.warning("every node refuses the client, which keeps trying: %s", self.problem())
+
+    def _is_refused(self) -> bool:
+        return all(isinstance(self._problems.get(a), Refusal) for a in self.addresses())
 
     def problem(self) -> str:
         """Describes the last known state of every address."""

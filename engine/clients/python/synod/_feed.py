@@ -8,7 +8,15 @@ from collections.abc import AsyncIterator
 from . import _wire as wire
 from ._config import Cluster, Member
 from ._connection import Connection, Dialer, Route
-from ._errors import ClosedError, ConfigError, ConnectError, EventsLostError, Failure, SynodError
+from ._errors import (
+    ClosedError,
+    ConfigError,
+    ConnectError,
+    EventsLostError,
+    Failure,
+    Refusal,
+    SynodError,
+)
 from ._inbox import Inbox
 from ._values import Event
 
@@ -93,9 +101,9 @@ class Feed(Dialer):
             self.learn(fields[0], data)
         elif message is wire.FEED_REFUSAL:
             why = f"refuses the subscriber: {wire.text(data)}"
-            if fields[0] in (_DENIED, _MALFORMED):
+            if fields[0] == _MALFORMED:
                 raise ConnectError(f"{link.route.address} {why}")
-            raise Failure(why)
+            raise Refusal(why) if fields[0] == _DENIED else Failure(why)
         return frame
 
     async def _receive(self, link: Connection) -> tuple[int, Event | None]:

@@ -218,7 +218,7 @@ class Router(Dialer, ABC):
             raise SynodError(f"{link.route.address} reports a defect in this client: {why}")
         elif reason == _NOT_AUTHENTICATED:
             why = f"does not accept the client's certificate or name: {why}"
-            if link is self._target and not self.link:
+            if link is self._target and not self.admitted.is_set():
                 raise ConnectError(f"{link.route.address} {why}")
             raise Refusal(why)
         raise Failure(f"rejects the client for now: {why}")

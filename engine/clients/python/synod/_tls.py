@@ -14,6 +14,7 @@ _UNCONFIRMED = (
     "does not confirm its greeting in TLS, so it may belong to another cluster; "
     "check the proxies on the path"
 )
+_REVOKED = "it is revoked, unless the node's log names another cause; run `synod cert renew`"
 
 
 class Identity:
@@ -22,14 +23,13 @@ class Identity:
     def __init__(self, files: Tls) -> None:
         self._files = files
         self._stamps = self._stat()
-        self._context, self._cluster = self._load(ssl.PROTOCOL_TLS_CLIENT), self._read_cluster()
+        self._context, self._uri = self._load(ssl.PROTOCOL_TLS_CLIENT), self._read_uri()
+        self._checker = self._load(ssl.PROTOCOL_TLS_SERVER)
 
     def wrap(self, incoming: ssl.MemoryBIO, outgoing: ssl.MemoryBIO, alpn: str) -> ssl.SSLObject:
-        """Begins a handshake with the latest files that were valid together."""
+        """Begins a handshake with the latest files that were good."""
         with contextlib.suppress(ConfigError):
-            if (stamps := self._stat()) != self._stamps:
-                loaded = self._load(ssl.PROTOCOL_TLS_CLIENT), self._read_cluster(), stamps
-                self._context, self._cluster, self._stamps = loaded
+            self._refresh()
         self._context.set_alpn_protocols([alpn])
         return self._context.wrap_bio(incoming, outgoing)
 
@@ -40,9 +40,10 @@ class Identity:
         names = (tls.getpeercert() or {}).get("subjectAltName", ())
         uris = [str(name[1]) for name in names if name[0] == "URI"]
         uris = [uri for uri in uris if uri.lower().startswith("synod:")]
-        if len(uris) != 1 or not uris[0].startswith(f"synod://cluster-{self._cluster}/member/"):
+        cluster = self._uri.split("/")[2]  # A restored cluster keeps its certificates.
+        if len(uris) != 1 or not uris[0].startswith(f"synod://{cluster}/member/"):
             raise Refusal(
-                f"has a TLS certificate for {uris}, not for a member of cluster {self._cluster}; "
+                f"has a TLS certificate for {uris}, not for a member of {cluster}; "
                 "use the files and the addresses of one cluster"
             )
 
@@ -59,36 +60,25 @@ class Identity:
         if "ALERT" in reason and ("CERTIFICATE" in reason or "UNKNOWN_CA" in reason):
             return Refusal(
                 f"rejects the TLS certificate {self._files.certificate} ({reason}): "
-                + self._diagnose()
+                + (_own_fault(self._context, self._checker) or _REVOKED)
             )
         return Failure(f"failed in TLS ({reason}); see the node's log")
 
-    def _diagnose(self) -> str:
-        # The standard library verifies only a peer's certificate, so shake hands with ourselves.
-        up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
-        try:
-            context = self._load(ssl.PROTOCOL_TLS_CLIENT)
-            context.verify_mode = ssl.CERT_NONE
-            client = context.wrap_bio(down, up)
-            server = self._load(ssl.PROTOCOL_TLS_SERVER).wrap_bio(up, down, server_side=True)
-            for side in (client, server, client, server):
-                with contextlib.suppress(ssl.SSLWantReadError):
-                    side.do_handshake()
-        except ssl.SSLCertVerificationError as error:
-            if error.verify_code in (9, 10):  # X509_V_ERR_CERT_NOT_YET_VALID and _HAS_EXPIRED
-                return f"{error.verify_message}; run `synod cert renew`, or correct the clock"
-            return f"its authority is unknown ({error.verify_message}); copy the current files"
-        except (ValueError, ssl.SSLError) as error:
-            return str(error)
-        return "it is revoked, unless the node's log names another cause; run `synod cert renew`"
+    def _refresh(self) -> None:
+        """Loads the files if they have changed. The former ones stay if the new ones are worse."""
+        if (stamps := self._stat()) != self._stamps and self._read_uri() == self._uri:
+            loaded = self._load(ssl.PROTOCOL_TLS_CLIENT), self._load(ssl.PROTOCOL_TLS_SERVER)
+            if not _own_fault(*loaded) or _own_fault(self._context, self._checker):
+                (self._context, self._checker), self._stamps = loaded, stamps
 
-    def _read_cluster(self) -> str:
-        """Returns the id in the client's certificate. A restored cluster keeps its certificates."""
+    def _read_uri(self) -> str:
+        """Returns the synod: URI in the client's certificate. Its length precedes it."""
         file = self._files.certificate
         with contextlib.suppress(OSError, ValueError):
             pem = re.search(rb"BEGIN CERTIFICATE-----([^-]*)", Path(file).read_bytes())
-            if pem and (uri := re.search(rb"synod://cluster-(\d+)/", base64.b64decode(pem[1]))):
-                return uri[1].decode()
+            der = base64.b64decode(pem[1]) if pem else b""
+            if uri := re.search(rb"synod://cluster-\d+/", der):
+                return der[uri.start() :][: der[uri.start() - 1]].decode()
         raise ConfigError(f"the certificate {file} names no cluster; run `synod cert issue`")
 
     def _stat(self) -> list[tuple[int, int]]:
@@ -118,3 +108,26 @@ class Identity:
         if os.name == "posix" and key.st_mode & (0o037 if key.st_uid == 0 else 0o077):
             raise ConfigError(f"other users can access the TLS key; chmod 600 {self._files.key}")
         return context
+
+
+def _own_fault(context: ssl.SSLContext, checker: ssl.SSLContext) -> str:
+    """Returns why a node would refuse the certificate in `context`, or an empty string.
+
+    The standard library verifies only a peer's certificate, so this shakes hands with `checker`,
+    which is a server that has the same files.
+    """
+    up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
+    context.verify_mode = ssl.CERT_NONE
+    client, server = context.wrap_bio(down, up), checker.wrap_bio(up, down, server_side=True)
+    context.verify_mode = ssl.CERT_REQUIRED  # A connection copies the mode when it is created.
+    try:
+        for side in (client, server, client, server):
+            with contextlib.suppress(ssl.SSLWantReadError):
+                side.do_handshake()
+    except ssl.SSLCertVerificationError as error:
+        if error.verify_code in (9, 10):  # X509_V_ERR_CERT_NOT_YET_VALID and _HAS_EXPIRED
+            return f"{error.verify_message}; run `synod cert renew`, or correct the clock"
+        return f"its authority is unknown ({error.verify_message}); copy the current files"
+    except ssl.SSLError as error:
+        return str(error)
+    return ""

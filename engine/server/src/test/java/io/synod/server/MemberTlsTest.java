@@ -124,7 +124,8 @@ class MemberTlsTest {
     cluster.stop(3);
 
     change(new MembershipChange().remove(3));
-    cluster.await("a refusal", removed::isPermanentlyRejected);
+    cluster.await("a refusal", connectAs(3)::isPermanentlyRejected);
+    cluster.await("the end of the open connection", () -> !removed.isConnected());
 
     change(new MembershipChange().addObserver(cluster.endpoint(4)));
     cluster.await("a session", connectAs(4)::isConnected);

@@ -124,9 +124,9 @@ class SessionTlsTest {
     // Every change of the configuration ends a leadership.
     admissions++;
 
-    cluster.await("a refusal", bob::isPermanentlyRejected);
-    assertFalse(bob.isConnected());
+    cluster.await("a refusal", () -> bob.connectionProblem().contains("revoked"));
     assertRefused(context("bob"), "certificate");
+    assertFalse(bob.isConnected() || bob.isPermanentlyRejected());
   }
 
   @Test

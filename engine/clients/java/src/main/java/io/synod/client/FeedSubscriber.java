@@ -53,6 +53,10 @@ public final class FeedSubscriber implements AutoCloseable {
   private long heardNs;
   private long requestedNs;
   private int refusals;
+
+  /** After a node has served this subscriber, a refusal may pass, as by a renewed certificate. */
+  private boolean wasServed;
+
   private long liveEvents;
   private int liveFrames;
   private long polledNs;
@@ -99,8 +103,8 @@ public final class FeedSubscriber implements AutoCloseable {
    * Delivers the events that have arrived to the listener.
    *
    * @return the amount of work done; 0 means that the caller may idle.
-   * @throws IllegalStateException if no node stores events or admits this subscriber, or if events
-   *     are lost and the listener does not override {@link FeedListener#onLost}.
+   * @throws IllegalStateException if all nodes refuse this subscriber before any has served it, or
+   *     if events are lost and the listener does not override {@link FeedListener#onLost}.
    */
   public int poll() {
     final long nowNs = System.nanoTime();
@@ -194,7 +198,8 @@ public final class FeedSubscriber implements AutoCloseable {
     problem = answer.problem();
     requestedNs = nowNs;
     refusals = answer.isRefused() ? refusals + 1 : 0;
-    if (refusals >= nodes.size()) {
+    wasServed |= answer.isOfFeed();
+    if (refusals >= nodes.size() && !wasServed) {
       throw new IllegalStateException("no node serves the event feed of this cluster: " + problem);
     }
     final boolean isBehind = hasAdvanced && nowNs - heardNs >= SILENCE_NS;

@@ -233,8 +233,8 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
-   * Returns true if waiting will not help, because the cluster id, the protocol version or the
-   * identity is wrong, or the session has ended. {@link #connectionProblem} gives the reason.
+   * Returns true if waiting will not help, because the session has ended, or because the nodes
+   * refuse a client that they have never admitted. {@link #connectionProblem} gives the reason.
    */
   public boolean isPermanentlyRejected() {
     return core.isPermanentlyRejected();

@@ -22,8 +22,8 @@ import javax.net.ssl.TrustManager;
  *
  * <p>The files are read again when an engine is created, at most once a second, so a renewal needs
  * no restart. Files that are not valid never replace those in use, because a renewal may have
- * written only one of them yet. An expired certificate is loaded with a {@link #warning}: it is for
- * the peers to refuse it.
+ * written only one of them yet. Nor do files that peers would refuse, while those in use are still
+ * good. At the start, such files are loaded with a {@link #warning}.
  */
 public final class TlsContext {
   /** The name of the certificate in a party's directory. Kubernetes uses the same three names. */
@@ -145,10 +145,7 @@ public final class TlsContext {
           !chain.equals(loaded.chain) || !authorities.equals(loaded.authorities);
       if (isChanged) {
         final Loaded next = load(chain, authorities);
-        if (!next.own.uri().equals(own().uri())) {
-          throw new IllegalArgumentException(
-              certificateFile + " now names " + next.own.uri() + ", which needs a restart");
-        }
+        checkSuccessor(next);
         loaded = next;
       } else {
         // A key that a restart would refuse is reported now.
@@ -159,6 +156,29 @@ public final class TlsContext {
     } catch (final IllegalArgumentException e) {
       reloadProblem = "keeps its former TLS files, because " + e.getMessage();
       return false;
+    }
+  }
+
+  private void checkSuccessor(final Loaded next) {
+    if (!next.own.uri().equals(own().uri())) {
+      throw new IllegalArgumentException(
+          certificateFile + " now names " + next.own.uri() + ", which needs a restart");
+    }
+    if (!refusal().isEmpty()) {
+      return;
+    }
+    final String refusal = refusal(next, next.verifier);
+    if (!refusal.isEmpty()) {
+      throw new IllegalArgumentException(refusal);
+    }
+    // The other nodes and the clients may not have the new authorities yet. A client needs no such
+    // check, and may have missed a step of a rotation because it made no connection meanwhile.
+    if (next.own.role() == Identity.Role.MEMBER && !refusal(next, loaded.verifier).isEmpty()) {
+      throw new IllegalArgumentException(
+          certificateFile
+              + " is from an authority that was not trusted before: first add it to every party's "
+              + AUTHORITIES_FILE
+              + ", or restart the node");
     }
   }
 
@@ -175,11 +195,15 @@ public final class TlsContext {
   /** Returns why peers that trust the same authorities refuse this party, or an empty string. */
   public String refusal() {
     final Loaded current = loaded;
-    final X509Certificate[] chain = current.chain.toArray(X509Certificate[]::new);
+    return refusal(current, current.verifier);
+  }
+
+  private String refusal(final Loaded files, final PeerVerifier verifier) {
+    final X509Certificate[] chain = files.chain.toArray(X509Certificate[]::new);
     try {
-      current.verifier.verify(chain, false);
-      if (current.own.role() == Identity.Role.MEMBER) {
-        current.verifier.verify(chain, true);
+      verifier.verify(chain, false);
+      if (files.own.role() == Identity.Role.MEMBER) {
+        verifier.verify(chain, true);
       }
       return "";
     } catch (final CertificateException e) {

@@ -1,10 +1,15 @@
 package io.synod.acceptance.conformance;
 
 import io.synod.net.tls.Identity.Role;
+import io.synod.net.tls.Pem;
 import io.synod.net.tls.TlsContext;
+import io.synod.server.internal.node.pki.CertificateAuthority;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -16,6 +21,9 @@ import java.util.function.UnaryOperator;
 /** The cases for finding a leader, for noticing its failure, and for TLS. */
 final class ConnectionCases {
   private static final long ID = ScriptedCluster.ID;
+
+  /** A client looks at its files again for a connection that comes this much later. */
+  private static final long RELOAD_MS = 1_100;
 
   private ConnectionCases() {}
 
@@ -64,6 +72,12 @@ final class ConnectionCases {
     cases.put("tls-greeting-is-ignored", trial -> unconfirmed(trial, name -> ""));
     cases.put("tls-client-has-expired", ConnectionCases::expiredClient);
     cases.put("tls-client-is-refused", ConnectionCases::refusedClient);
+    cases.put("tls-key-is-not-private", ConnectionCases::openKey);
+    cases.put("tls-authority-is-not-a-root", trial -> subordinate(trial, "node.example"));
+    cases.put("tls-authority-forbids-the-host", trial -> subordinate(trial, "other.example"));
+    cases.put("tls-refusal-passes", ConnectionCases::passingRefusal);
+    cases.put("tls-refusal-passes-on-the-feed", ConnectionCases::passingRefusalOfTheFeed);
+    cases.put("tls-renewal", ConnectionCases::renewal);
   }
 
   /** The old leader still answers keep-alives, so only a standby connection reveals the new one. */
@@ -263,6 +277,91 @@ final class ConnectionCases {
     final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
     trust(cluster.certificate, new TemporaryAuthority(trial.newDirectory(), ID).certificate());
     expectRefusal(cluster, "certificate");
+  }
+
+  private static void openKey(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
+    Files.setPosixFilePermissions(
+        cluster.directory("").resolve(TlsContext.KEY_FILE),
+        PosixFilePermissions.fromString("rw-r--r--"));
+    trial.require(cluster.connect().await("error").contains("chmod"), "The key must be refused.");
+  }
+
+  /**
+   * The client's ca.crt has the node's authority in another form: as an intermediate one whose root
+   * is missing, or with name constraints.
+   */
+  private static void subordinate(final CaseRun trial, final String host) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
+    final TemporaryAuthority nodes = new TemporaryAuthority(trial.newDirectory(), ID);
+    cluster.certificate = nodes.issue(Role.MEMBER, "node.example:7000");
+    trust(cluster.certificate, cluster.authority.certificate());
+    final boolean isPermitted = host.equals("node.example");
+    final X509Certificate issuer =
+        isPermitted
+            ? CertificateAuthority.create(ID).endorse(nodes.issuer())
+            : nodes.issuer().restrictedTo(List.of(host));
+    trust(cluster.directory(""), cluster.authority.certificate() + Pem.text(issuer));
+    if (isPermitted) {
+      cluster.connect().roundTrip();
+    } else {
+      expectRefusal(cluster, "certificate");
+    }
+  }
+
+  private static void passingRefusal(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
+    final TestedClient client = cluster.connect();
+    client.roundTrip();
+    refuseForAWhile(cluster);
+    client.roundTrip();
+  }
+
+  private static void passingRefusalOfTheFeed(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
+    final TestedClient client = cluster.subscribe("1");
+    cluster.await("A subscriber must follow a node.", each -> each.isFollowing);
+    cluster.publish(1);
+    client.awaitStream(1);
+    refuseForAWhile(cluster);
+    cluster.publish(1);
+    client.awaitStream(2);
+  }
+
+  /** First the client refuses the node's certificate, and then the node refuses the client's. */
+  private static void refuseForAWhile(final ScriptedCluster cluster) {
+    final Path good = cluster.certificate;
+    final Path suspicious = cluster.authority.issue(Role.MEMBER, "suspicious:1");
+    trust(suspicious, new TemporaryAuthority(cluster.trial.newDirectory(), ID).certificate());
+    for (final Path faulty :
+        List.of(cluster.authority.issue(Role.MEMBER, "old:1", Duration.ofDays(-1)), suspicious)) {
+      cluster.certificate = faulty;
+      final int before = cluster.connections.size();
+      cluster.open(each -> true).forEach(each -> each.wire.reset());
+      cluster.trial.await(
+          "A client that was admitted must keep trying after a refusal.",
+          () -> cluster.connections.size() > before + 2);
+    }
+    cluster.certificate = good;
+  }
+
+  private static void renewal(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1).withTls();
+    final TestedClient client = cluster.connect();
+    client.roundTrip();
+
+    // The client must keep its good files.
+    cluster.authority.issue(Role.CLIENT, "ann", Duration.ofDays(-1));
+    trial.pause(RELOAD_MS);
+    cluster.open(each -> true).forEach(each -> each.wire.reset());
+    client.roundTrip();
+
+    // Only the new files work now.
+    final TemporaryAuthority next = new TemporaryAuthority(cluster.directory("").getParent(), ID);
+    next.issue(Role.CLIENT, "ann");
+    cluster.certificate = next.issue(Role.MEMBER, "next:1");
+    cluster.open(each -> true).forEach(each -> each.wire.reset());
+    client.roundTrip();
   }
 
   private static void trust(final Path directory, final String authorities) {

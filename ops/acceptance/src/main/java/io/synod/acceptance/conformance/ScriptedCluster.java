@@ -69,7 +69,9 @@ final class ScriptedCluster {
 
   TemporaryAuthority authority;
 
-  /** Returns the application protocol that a node takes instead of the usual one, or "" for none. */
+  /**
+   * Returns the application protocol that a node takes instead of the usual one, or "" for none.
+   */
   UnaryOperator<String> protocol = UnaryOperator.identity();
 
   /** The name that the client must state. */

@@ -31,7 +31,8 @@ final class SnapshotMutants {
               .failsTest(COMPACTION_TEST, "shouldKeepTheLogForTheArchiveUntilTheDiskIsNearlyFull"),
           mutant("events not synced", "the events that a snapshot covers are on disk")
               .edit("SnapshotManager", "applier.events().sync();", "")
-              .failsTest(COMPACTION_TEST, "shouldSyncTheEventsBeforeASavedOrAFetchedSnapshotCounts"),
+              .failsTest(
+                  COMPACTION_TEST, "shouldSyncTheEventsBeforeASavedOrAFetchedSnapshotCounts"),
           mutant("applied twice after a snapshot", "applying resumes after the snapshot")
               .edit(
                   "ReplicaState",
@@ -138,10 +139,7 @@ final class SnapshotMutants {
           mutant("snapshot without the sessions' times", "a session ends only by its silence")
               .edit("SessionTable", ".lastActiveNs(session.lastActiveNs())", ".lastActiveNs(0)"),
           mutant("log deleted without a load", "only a loaded snapshot replaces the log")
-              .edit(
-                  "LogCompactor",
-                  "Math.min(needed, loadedThrough)",
-                  "needed")
+              .edit("LogCompactor", "Math.min(needed, loadedThrough)", "needed")
               .caughtBy("that was loaded"),
           mutant("failed load-back counts as a load", "only a loaded snapshot replaces the log")
               .needs(Fault.UNLOADABLE_SNAPSHOT)

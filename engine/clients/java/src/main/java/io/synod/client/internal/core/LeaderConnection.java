@@ -140,7 +140,10 @@ final class LeaderConnection {
     return problem;
   }
 
-  /** Returns true if no leader is connected and the last rejection cannot be retried. */
+  /**
+   * Returns true if the session has ended, or if the nodes refuse a client that they have never
+   * admitted. After an admission, a refusal may pass, as when a certificate is renewed.
+   */
   boolean isPermanentlyRejected() {
     return isPermanentlyRejected;
   }
@@ -377,11 +380,11 @@ final class LeaderConnection {
     }
   }
 
-  private void noteRejection(final String reason, final boolean isPermanent) {
+  private void noteRejection(final String reason, final boolean isRefusal) {
     if (leader == null) {
       problem = reason;
       rejectedNs = nowNs;
-      isPermanentlyRejected = isPermanent;
+      isPermanentlyRejected = isRefusal && connectionCount == 0;
     }
   }
 
@@ -464,6 +467,9 @@ final class LeaderConnection {
       if (link == leader) {
         listener.onRejected(code, latestEpoch, text);
       }
+      // Before Connect, a denial may be due to this node's configuration alone.
+      link.isRefused = code == RejectCode.NOT_AUTHENTICATED;
+      final boolean isRefusal = link.isRefused && (link.awaitsAdmission || areAllRefused());
       close(link, reason);
       if (code == RejectCode.FENCED) {
         listener.onFenced(latestEpoch);
@@ -471,7 +477,7 @@ final class LeaderConnection {
         // A command that is too long would be resent for ever, and later ones would wait for it.
         listener.onSessionEnded(text);
       } else if (!isClosed) {
-        noteRejection(reason, code == RejectCode.NOT_AUTHENTICATED);
+        noteRejection(reason, isRefusal || (link.isRefused && isPermanentlyRejected));
       }
     }
 

@@ -16,6 +16,7 @@ final class CertificateWatch {
   private Identity own;
   private long reloadedNs = System.nanoTime() - RELOAD_INTERVAL_NS;
   private volatile String warning = "";
+  private volatile boolean isRefused;
 
   CertificateWatch(final TlsContext tls, final ErrorLogger logger) {
     this.tls = tls;
@@ -26,6 +27,11 @@ final class CertificateWatch {
   /** Any thread may call this. */
   String warning() {
     return warning;
+  }
+
+  /** Returns true if peers refuse the certificate in use. Any thread may call this. */
+  boolean isRefused() {
+    return isRefused;
   }
 
   void onTick(final long nowNs) {
@@ -47,5 +53,6 @@ final class CertificateWatch {
       logger.onWarning(latest);
     }
     warning = latest;
+    isRefused = !tls.refusal().isEmpty();
   }
 }

@@ -108,6 +108,11 @@ public final class Listener implements AutoCloseable {
     return port.certificates == null ? "" : port.certificates.warning();
   }
 
+  /** Returns true if peers refuse this node's certificate, so that nobody can connect. */
+  public boolean isCertificateRefused() {
+    return port.certificates != null && port.certificates.isRefused();
+  }
+
   public void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.CONNECTIONS, this::connections);
     metrics.register(Metric.CONNECTIONS_UNFINISHED, greeter::unfinished);

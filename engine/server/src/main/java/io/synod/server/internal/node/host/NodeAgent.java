@@ -377,6 +377,7 @@ public final class NodeAgent implements Agent {
     progressNs = nowNs;
     group.doSlowWork(nowNs);
     group.health().onStorageFault(storage.fault());
+    group.health().isCertificateRefused(listener.isCertificateRefused());
     // A removal that only a peer has reported may be false, so the next start asks again.
     if (!isRemoved
         && group.membership().isReleased()

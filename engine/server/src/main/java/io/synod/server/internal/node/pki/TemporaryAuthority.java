@@ -39,6 +39,10 @@ public final class TemporaryAuthority {
     authority = CertificateAuthority.create(clusterId, Instant.now().minus(YEAR));
   }
 
+  public CertificateAuthority issuer() {
+    return authority;
+  }
+
   /** Returns the authority's own certificate in PEM. */
   public String certificate() {
     return Pem.text(authority.certificate());

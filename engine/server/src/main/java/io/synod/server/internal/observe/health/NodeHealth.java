@@ -39,6 +39,7 @@ public final class NodeHealth {
   private boolean isRecovering;
   private boolean isCorrupt;
   private boolean isUnloadable;
+  private boolean isCertificateRefused;
   private boolean hasCapacity = true;
 
   /**
@@ -98,6 +99,11 @@ public final class NodeHealth {
   /** Sets whether the state machine has failed to load its own snapshot. */
   public void isUnloadable(final boolean value) {
     isUnloadable = value;
+  }
+
+  /** Sets whether new connections fail because of this node's own certificate. */
+  public void isCertificateRefused(final boolean value) {
+    isCertificateRefused = value;
   }
 
   /** Returns what the node tells the members that probe it. */
@@ -249,6 +255,9 @@ public final class NodeHealth {
       }
       if (!readiness.storageFault().isEmpty()) {
         return Readiness.State.STORAGE_FAULT;
+      }
+      if (isCertificateRefused) {
+        return Readiness.State.CERTIFICATE_REFUSED;
       }
       if (isUnloadable) {
         return Readiness.State.UNLOADABLE;

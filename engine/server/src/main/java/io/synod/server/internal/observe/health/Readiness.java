@@ -42,6 +42,7 @@ public final class Readiness {
     FOREIGN_DISK("does not vote, because the cluster knows it with another data directory"),
     OUT_OF_SPACE("cannot extend its journal: its warnings say why"),
     STORAGE_FAULT("cannot use its storage"),
+    CERTIFICATE_REFUSED("has a certificate that clients and peers refuse: its warnings say why"),
     UNLOADABLE("only votes, because it could not load its own snapshot: its log says why"),
     LOADING("is loading a snapshot"),
     SNAPSHOT_STUCK(

@@ -125,6 +125,28 @@ class TlsContextTest {
   }
 
   @Test
+  void shouldKeepAGoodCertificateInsteadOfOneThatPeersRefuse() throws IOException {
+    final Path own = authority.issue(MEMBER, "a:1");
+    final TlsContext context = TlsContext.of(own);
+
+    authority.issue(MEMBER, "a:1", Duration.ofDays(-1));
+    assertFalse(context.reload());
+    assertContains("keeps its former TLS files", context.warning(Instant.now()));
+
+    final TemporaryAuthority next = new TemporaryAuthority(directory, 7);
+    next.issue(MEMBER, "a:1");
+    assertFalse(context.reload());
+    assertContains("was not trusted before", context.warning(Instant.now()));
+    assertEquals("", Handshakes.failure(node, context));
+
+    final String both = authority.certificate() + next.certificate();
+    TemporaryAuthority.write(authority.issue(MEMBER, "a:1"), "ca.crt", both);
+    assertTrue(context.reload());
+    next.issue(MEMBER, "a:1");
+    assertTrue(context.reload());
+  }
+
+  @Test
   void shouldWarnBeforeTheAuthorityExpires() {
     final TlsContext lasting = TlsContext.of(authority.issue(CLIENT, "ann", Duration.ofDays(6000)));
 

@@ -228,8 +228,10 @@ class EncryptedLinkTest {
     exchange(1, 2);
 
     for (final TlsContext tls : contexts.values()) {
-      authority.issue(Role.MEMBER, tls.own().name(), Duration.ofDays(-1));
-      assertTrue(tls.reload());
+      // A certificate that has expired already would not be loaded.
+      do {
+        authority.issue(Role.MEMBER, tls.own().name(), Duration.ofSeconds(2));
+      } while (!tls.reload());
     }
 
     awaitWarning(1, "keeps its present keys for node 2");
