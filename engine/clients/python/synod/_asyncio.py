@@ -169,7 +169,7 @@ class AsyncSubscriber:
     """Iterates over the events from the number `start`, or from the next one if that is 0.
 
     It starts to connect at once. `await` and `async with` wait until it is admitted, and raise
-    ConnectError. The iteration raises EventsLostError, and ConnectError if the nodes refuse it.
+    ConnectError. The iteration raises EventsLostError.
     """
 
     def __init__(self, cluster: Cluster, start: int = 0) -> None:

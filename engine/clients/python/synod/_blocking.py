@@ -228,7 +228,7 @@ class Subscriber:
     """Iterates over the events from the number `start`, or from the next one if that is 0.
 
     It returns when it is admitted, and raises ConfigError or ConnectError otherwise. The iteration
-    raises EventsLostError, and ConnectError if the nodes refuse the subscriber.
+    raises EventsLostError.
     """
 
     def __init__(self, cluster: Cluster, start: int = 0) -> None:

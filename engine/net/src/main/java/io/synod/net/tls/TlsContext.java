@@ -171,15 +171,6 @@ public final class TlsContext {
     if (!refusal.isEmpty()) {
       throw new IllegalArgumentException(refusal);
     }
-    // The other nodes and the clients may not have the new authorities yet. A client needs no such
-    // check, and may have missed a step of a rotation because it made no connection meanwhile.
-    if (next.own.role() == Identity.Role.MEMBER && !refusal(next, loaded.verifier).isEmpty()) {
-      throw new IllegalArgumentException(
-          certificateFile
-              + " is from an authority that was not trusted before: first add it to every party's "
-              + AUTHORITIES_FILE
-              + ", or restart the node");
-    }
   }
 
   /** Returns when this party's certificate, or one of its intermediate authorities, expires. */

@@ -123,8 +123,7 @@ public final class FeedCommand implements Callable<Integer> {
             break;
           }
         } else if (!isWaitReported
-            && printer.printed == 0
-            && (from != null || !feed.connectionProblem().isEmpty())
+            && ((from != null && printer.printed == 0) || !feed.connectionProblem().isEmpty())
             && System.nanoTime() - startNs > TIMEOUT_NS) {
           isWaitReported = true;
           err.println(

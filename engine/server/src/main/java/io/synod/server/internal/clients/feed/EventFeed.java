@@ -17,6 +17,7 @@ import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -215,7 +216,7 @@ public final class EventFeed implements AutoCloseable {
     try {
       queue.sync(disk);
     } catch (final IOException e) {
-      logger.onError("could not sync its event feed, so a crash of its host may lose events", e);
+      throw new UncheckedIOException("the event feed cannot be synced: " + e.getMessage(), e);
     }
   }
 

@@ -163,7 +163,11 @@ public final class NodeAgent implements Agent {
       thread = Thread.currentThread();
       final long startNs = System.nanoTime();
       safetyStop.check();
-      openJournal();
+      final JournalSettings journalSettings = PackageSettings.journal(config);
+      final Ballast ballast = new Ballast(config.dataDirectory(), journalSettings.maxValueLength());
+      ballast.release();
+      journal = journals.apply(journalSettings, this::onRecovering);
+      safetyStop.reserve();
       countersFile = openCounters();
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
@@ -191,6 +195,7 @@ public final class NodeAgent implements Agent {
               logger);
       group.start(System.nanoTime());
       journal.prepareSeal();
+      ballast.restore(config.diskReserveBytes());
       startStorageCheck();
       registerMetrics();
       nowNs = System.nanoTime();
@@ -488,15 +493,6 @@ public final class NodeAgent implements Agent {
       onFailure(e);
       throw e;
     }
-  }
-
-  private void openJournal() {
-    final JournalSettings settings = PackageSettings.journal(config);
-    final Ballast ballast = new Ballast(settings.directory(), settings.maxValueLength());
-    ballast.release();
-    journal = journals.apply(settings, this::onRecovering);
-    safetyStop.reserve();
-    ballast.restore(config.diskReserveBytes());
   }
 
   private CountersFile openCounters() {

@@ -55,7 +55,7 @@ final class Association {
 
   /**
    * Combines the secrets of both members (HKDF-Extract of RFC 5869). The key is new if either is,
-   * so it does not recur if a virtual machine is resumed twice and repeats its random numbers.
+   * so a virtual machine that is resumed twice cannot make a later exchange repeat a key.
    */
   private static byte[] deriveKey(final KeyOffer receiver, final KeyOffer sender) {
     try {

@@ -68,6 +68,7 @@ public final class KeyRing {
         final KeyOffer own, final KeyOffer answer, final BooleanSupplier isTrusted) {
       synchronized (KeyRing.this) {
         outbound = derive(own, answer, isTrusted).outbound;
+        unconfirmed = null;
       }
     }
 

@@ -249,8 +249,7 @@ public final class ReplicaGroup implements AutoCloseable {
     compareStates(nowNs);
     answerStateHashes();
     archive.doSlowWork(replica.status().chosenThrough());
-    snapshots.retainAfter(
-        logReaders.neededAfter(), logReaders.neededByArchive(archive.archivedThrough()));
+    snapshots.retainAfter(logReaders.neededAfter(), logReaders.neededByArchive(archivedThrough()));
     snapshots.doSlowWork(nowNs);
     logReaders.doSlowWork();
     transfer.doSlowWork(nowNs);
@@ -425,6 +424,11 @@ public final class ReplicaGroup implements AutoCloseable {
       crashes.onReply(from, originNs);
     }
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
+  }
+
+  /** An archiver never reads from a witness, which therefore keeps no log for it. */
+  private long archivedThrough() {
+    return isLearner ? archive.archivedThrough() : ArchiveProgress.NONE;
   }
 
   private boolean isLatestConfirmed() {

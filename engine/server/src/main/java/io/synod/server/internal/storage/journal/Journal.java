@@ -584,13 +584,13 @@ public final class Journal implements LogStore, AutoCloseable {
     final SegmentAppender first = preallocator.first(segment, segments);
     appender = new RecordAppender(settings, state, directory.manifest(), host.workers());
     begin(first);
-    if (preallocator.outOfSpaceReason() != null) {
-      wantNext();
-    }
     sync();
     persistPromise();
     directory.opened(settings.durability(), segment);
     queueView.add(segments.get(newestSegment));
+    if (preallocator.outOfSpaceReason() != null) {
+      wantNext();
+    }
   }
 
   private void beginAfterTruncation(final Recovery recovery) {

@@ -134,7 +134,9 @@ final class LogCompactor {
       snapshotsWhileOutOfSpace = 0;
     }
     isOutOfSpace = nowNs - spaceCheckNs >= timeoutNs;
-    final long needed = Math.min(limit(neededAfter), limitForArchive(archivedThrough));
+    // Even a tight disk gives the archive as much time as it gives a peer.
+    final long needed =
+        Math.min(limit(Math.min(neededAfter, archivedThrough)), limitForArchive(archivedThrough));
     final long through = Math.min(needed, loadedThrough);
     final boolean isWaiting = through == triedThrough && nowNs - triedNs < timeoutNs;
     if (isDeleting || isWaiting || (pendingDeletion == null && !truncate(through))) {
@@ -174,8 +176,10 @@ final class LogCompactor {
       return coveredThrough;
     }
     final long margin = 2 * snapshotBytes + store.maxBytes() / ARCHIVE_MARGIN_DIVISOR;
-    archiveRoom = Math.max(0, store.spareBytes() - margin);
-    return archiveRoom > 0 ? archivedThrough : coveredThrough;
+    final long room = store.spareBytes() - margin;
+    // The status treats 0 as absent.
+    archiveRoom = Math.max(1, room);
+    return room > 0 ? archivedThrough : coveredThrough;
   }
 
   /**

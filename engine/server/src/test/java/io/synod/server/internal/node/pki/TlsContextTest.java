@@ -133,16 +133,12 @@ class TlsContextTest {
     assertFalse(context.reload());
     assertContains("keeps its former TLS files", context.warning(Instant.now()));
 
-    final TemporaryAuthority next = new TemporaryAuthority(directory, 7);
-    next.issue(MEMBER, "a:1");
+    new TemporaryAuthority(directory, 7).issue(MEMBER, "a:1");
+    TemporaryAuthority.write(own, "ca.crt", authority.certificate());
     assertFalse(context.reload());
-    assertContains("was not trusted before", context.warning(Instant.now()));
     assertEquals("", Handshakes.failure(node, context));
 
-    final String both = authority.certificate() + next.certificate();
-    TemporaryAuthority.write(authority.issue(MEMBER, "a:1"), "ca.crt", both);
-    assertTrue(context.reload());
-    next.issue(MEMBER, "a:1");
+    authority.issue(MEMBER, "a:1");
     assertTrue(context.reload());
   }
 
