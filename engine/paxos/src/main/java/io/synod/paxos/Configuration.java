@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,8 +23,7 @@ import java.util.stream.Stream;
  *     index.
  * @param removed the members of the previous configuration that this one has removed. They keep
  *     their slots, and serve the log until this configuration has chosen a value.
- * @param retired the hash codes of the lower-case addresses that former members had and no member
- *     has, the newest last. A member's certificate names its address, and outlasts its membership.
+ * @param introductions those of this change and of earlier ones, the newest last.
  * @param quorums the quorum sizes, which count only the acceptors.
  * @param agreed the settings on which all members must agree.
  * @param highestId the highest id that any member has ever had.
@@ -37,7 +35,7 @@ public record Configuration(
     long instance,
     List<Member> members,
     List<Member> removed,
-    List<Integer> retired,
+    List<Introduction> introductions,
     Quorums quorums,
     AgreedSettings agreed,
     int highestId,
@@ -45,8 +43,8 @@ public record Configuration(
   /** The maximum number of members in a cluster, including those that were just removed. */
   public static final int MAX_MEMBERS = 32;
 
-  /** The number of retired addresses that a configuration remembers. */
-  public static final int MAX_RETIRED = 128;
+  /** The maximum encoded length in bytes. Without introductions, the longest takes 17 KiB. */
+  public static final int MAX_LENGTH = 19 * 1024;
 
   /**
    * Validates the configuration and copies the lists.
@@ -57,8 +55,7 @@ public record Configuration(
   public Configuration {
     members = List.copyOf(members);
     removed = List.copyOf(removed);
-    retired =
-        List.copyOf(retired.subList(Math.max(0, retired.size() - MAX_RETIRED), retired.size()));
+    introductions = List.copyOf(introductions);
     if (number < 1 || number > Ballot.MAX_CONFIGURATION) {
       throw new IllegalArgumentException(
           "the configuration number must be at least 1 and at most "
@@ -100,13 +97,19 @@ public record Configuration(
    */
   public Configuration withAgreedSettings(final AgreedSettings value) {
     return new Configuration(
-        number, instance, members, removed, retired, quorums, value, highestId, requestId);
+        number, instance, members, removed, introductions, quorums, value, highestId, requestId);
+  }
+
+  /** Returns this configuration with other introductions. */
+  public Configuration withIntroductions(final List<Introduction> value) {
+    return new Configuration(
+        number, instance, members, removed, value, quorums, agreed, highestId, requestId);
   }
 
   /** Returns this first configuration for a cluster that starts from the identified backup. */
   public Configuration restoredFrom(final long backupId) {
     return new Configuration(
-        number, instance, members, removed, retired, quorums, agreed, highestId, backupId);
+        number, instance, members, removed, introductions, quorums, agreed, highestId, backupId);
   }
 
   /**
@@ -139,10 +142,7 @@ public record Configuration(
         at,
         sorted,
         members.stream().filter(member -> indexOf(sorted, member.id()) < 0).toList(),
-        Stream.concat(retired.stream(), hashes(members))
-            .distinct()
-            .filter(hash -> hashes(sorted).noneMatch(hash::equals))
-            .toList(),
+        introductions,
         nextQuorums,
         nextSettings,
         sorted.stream().mapToInt(Member::id).reduce(highestId, Math::max),
@@ -162,11 +162,6 @@ public record Configuration(
    */
   public boolean hasRemoved(final int id) {
     return id <= highestId && indexOf(id) < 0;
-  }
-
-  /** Returns true if a former member had an address, and no member has it now. */
-  public boolean hasRetired(final String address) {
-    return retired.contains(hash(address));
   }
 
   /** Returns the index of a node in {@link #members()}, or -1 if the node is not a member. */
@@ -195,14 +190,6 @@ public record Configuration(
       }
     }
     return -1;
-  }
-
-  private static Stream<Integer> hashes(final List<Member> members) {
-    return members.stream().map(member -> hash(member.address()));
-  }
-
-  private static int hash(final String address) {
-    return address.toLowerCase(Locale.ROOT).hashCode();
   }
 
   private void checkSuccessor(final Member next) {

@@ -1,6 +1,7 @@
 package io.synod.paxos;
 
 import io.synod.codec.log.ChangeDecoder;
+import io.synod.codec.log.ChangeDecoder.IntroductionsDecoder;
 import io.synod.codec.log.ChangeEncoder;
 import io.synod.codec.log.MessageHeaderDecoder;
 import io.synod.codec.log.MessageHeaderEncoder;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -76,9 +78,11 @@ public final class ConfigurationCodec {
     }
     final ChangeEncoder.RevokedEncoder revoked = change.revokedCount(agreed.revoked().size());
     agreed.revoked().forEach(certificate -> revoked.next().certificate(certificate));
-    final ChangeEncoder.RetiredEncoder retired =
-        change.retiredCount(configuration.retired().size());
-    configuration.retired().forEach(hash -> retired.next().addressHash(hash));
+    final ChangeEncoder.IntroductionsEncoder introductions =
+        change.introductionsCount(configuration.introductions().size());
+    for (final Introduction each : configuration.introductions()) {
+      introductions.next().number(each.number()).address(each.address()).signature(each.signature());
+    }
     return Arrays.copyOf(buffer.byteArray(), change.limit());
   }
 
@@ -112,8 +116,7 @@ public final class ConfigurationCodec {
     final ChangeDecoder.NodesDecoder nodes = change.nodes();
     require(nodes.actingBlockLength() >= ChangeDecoder.NodesDecoder.sbeBlockLength());
     for (final ChangeDecoder.NodesDecoder node : nodes) {
-      final int addressOffset = change.limit() + ChangeDecoder.NodesDecoder.addressHeaderLength();
-      require(addressOffset <= length && addressOffset + node.addressLength() <= length);
+      requireText(change, node::addressLength);
       (node.removed() == 0 ? members : removed)
           .add(
               new Member(
@@ -131,7 +134,7 @@ public final class ConfigurationCodec {
         change.instance(),
         members,
         removed,
-        readRetired(change),
+        readIntroductions(change),
         new Quorums(acceptors, change.phase1(), change.phase2()),
         new AgreedSettings(
             new LeaseSettings(change.leaseNs(), change.leaseDriftPercent()),
@@ -156,15 +159,28 @@ public final class ConfigurationCodec {
     return revoked;
   }
 
-  private static List<Integer> readRetired(final ChangeDecoder change) {
+  private static List<Introduction> readIntroductions(final ChangeDecoder change) {
     final int length = change.buffer().capacity();
-    require(change.limit() + ChangeDecoder.RetiredDecoder.sbeHeaderSize() <= length);
-    final ChangeDecoder.RetiredDecoder entries = change.retired();
-    require(entries.actingBlockLength() >= ChangeDecoder.RetiredDecoder.sbeBlockLength());
-    require(change.limit() + (long) entries.count() * entries.actingBlockLength() <= length);
-    final List<Integer> retired = new ArrayList<>();
-    entries.forEach(entry -> retired.add(entry.addressHash()));
-    return retired;
+    require(change.limit() + IntroductionsDecoder.sbeHeaderSize() <= length);
+    final IntroductionsDecoder entries = change.introductions();
+    require(entries.actingBlockLength() >= IntroductionsDecoder.sbeBlockLength());
+    final List<Introduction> introductions = new ArrayList<>();
+    for (final IntroductionsDecoder entry : entries) {
+      requireText(change, entry::addressLength);
+      final String address = entry.address();
+      requireText(change, entry::signatureLength);
+      introductions.add(new Introduction(entry.number(), address, entry.signature()));
+    }
+    return introductions;
+  }
+
+  /** Checks that the next field, which is text of the supplied length, is complete. */
+  private static void requireText(final ChangeDecoder change, final IntSupplier length) {
+    final int room =
+        change.buffer().capacity()
+            - change.limit()
+            - ChangeDecoder.NodesDecoder.addressHeaderLength();
+    require(room >= 0 && length.getAsInt() <= room);
   }
 
   /** Checks a length explicitly, because Agrona's bounds checks can be disabled. */

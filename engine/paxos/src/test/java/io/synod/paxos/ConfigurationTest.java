@@ -109,21 +109,4 @@ class ConfigurationTest {
   private static void refused(final int number, final List<Member> members, final Quorums quorums) {
     assertThrows(IllegalArgumentException.class, () -> new Configuration(number, members, quorums));
   }
-
-  @Test
-  void shouldRetireAnAddressUntilAMemberHasItAgain() {
-    final Member first = Member.server(1).withAddress("a:1");
-    Configuration each = new Configuration(1, List.of(first), Quorums.majority(1));
-    for (int port = 2; port <= Configuration.MAX_RETIRED + 2; port++) {
-      each =
-          each.next(
-              port, List.of(first.withAddress("a:" + port)), each.quorums(), each.agreed(), 0);
-    }
-    assertFalse(each.hasRetired("a:1"));
-    assertTrue(each.hasRetired("A:2"));
-
-    each = each.next(999, List.of(first.withAddress("a:9")), each.quorums(), each.agreed(), 0);
-    assertFalse(each.hasRetired("a:9"));
-    assertTrue(each.hasRetired("a:3"));
-  }
 }

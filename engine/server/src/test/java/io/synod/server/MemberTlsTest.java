@@ -11,6 +11,7 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.paxos.Configuration;
+import io.synod.paxos.Introduction;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
@@ -18,6 +19,7 @@ import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.server.internal.node.startup.CertificateSigner;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.peers.cipher.KeyOffer;
 import io.synod.server.internal.peers.control.ControlMessage;
@@ -27,6 +29,7 @@ import io.synod.server.internal.peers.control.ControlMessage.Link;
 import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
 import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.peers.control.TestService;
+import io.synod.server.internal.replica.membership.Introductions;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.file.Files;
@@ -45,6 +48,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real nodes with TLS and without an HTTP server find their way into and out of a cluster. */
 @Tag("slow")
@@ -152,16 +157,24 @@ class MemberTlsTest {
     }
   }
 
-  @Test
-  void shouldNotBelieveTheConfigurationOfARemovedNode() {
+  /** Place 3 is a removed member's, and no member has ever had place 4. */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void shouldNotBelieveTheConfigurationOfAStranger(final int place) throws IOException {
     final NodeConfig config = cluster.runner(1).config();
     removeNode3();
     cluster.stop(2);
     final Configuration first = config.configuration();
+    final String address = cluster.endpoint(place);
+    final TlsContext tls = TlsContext.of(certificate(place));
+    final String signature =
+        new CertificateSigner(tls, CLUSTER_ID, config.fingerprint())
+            .sign(Introductions.statement(3, address));
     final Configuration claimed =
         first
             .next(1_000, first.members(), first.quorums(), first.agreed(), 0)
-            .next(2_000, first.members(), first.quorums(), first.agreed(), 0);
+            .next(2_000, first.members(), first.quorums(), first.agreed(), 0)
+            .withIntroductions(List.of(new Introduction(3, address, signature)));
     final AtomicInteger lies = new AtomicInteger();
     final ControlServer.Handler liar =
         (request, caller) -> {
@@ -176,18 +189,28 @@ class MemberTlsTest {
               true);
         };
 
-    try (TestService removed =
-        new TestService(
-            Endpoint.parse(cluster.endpoint(3)), CLUSTER_ID, TlsContext.of(certificate(3)), liar)) {
-      cluster.await(
-          "questions to " + removed.endpoint(),
-          () -> {
-            assertEquals(2, cluster.runner(1).knownMembership().number());
-            return lies.get() > 3;
-          });
+    try (TestService stranger = new TestService(Endpoint.parse(address), CLUSTER_ID, tls, liar)) {
+      while (lies.get() <= 3) {
+        ask(place, new Describe(place, stranger.endpoint().toString(), claimed.number()));
+        assertEquals(2, cluster.runner(1).knownMembership().number());
+      }
     }
-    assertTrue(cluster.runner(1).isRetired(TlsContext.of(certificate(3)).own()));
-    assertFalse(cluster.runner(1).isRetired(TlsContext.of(certificate(2)).own()));
+    assertTrue(cluster.runner(1).isUnlisted(tls.own()));
+    assertFalse(cluster.runner(1).isUnlisted(TlsContext.of(certificate(2)).own()));
+  }
+
+  @Test
+  void shouldElectWithAVoterAtAnAddressThatWasRemovedAndAddedAgain() {
+    replace(3, 4, 4);
+    cluster.await("node 2 has followed", () -> cluster.metric(2, Metric.CONFIGURATION) == 3);
+    cluster.stop(2);
+    replace(1, 5, 3);
+    cluster.stop(4);
+
+    cluster.launch(2, settings(2, cluster.settings(2)).build(), new EchoMachine());
+
+    cluster.await("node 2 has caught up", () -> cluster.metric(2, Metric.CONFIGURATION) == 5);
+    cluster.awaitLeader();
   }
 
   @Test
@@ -240,12 +263,20 @@ class MemberTlsTest {
     }
   }
 
+  private void replace(final int old, final int id, final int place) {
+    change(new MembershipChange().addObserver(cluster.endpoint(place)));
+    cluster.launch(id, settings(place, cluster.joinSettings(id, place, 1)).build(), new EchoMachine());
+    change(new MembershipChange().promote(id).remove(old));
+    cluster.awaitResult("the old node ends", cluster.runner(old).terminationFuture());
+    cluster.stop(old);
+  }
+
   private void removeNode3() {
     cluster.stop(3);
     change(new MembershipChange().remove(3));
     cluster.await(
         "node 1 has released it",
-        () -> cluster.runner(1).isRetired(TlsContext.of(certificate(3)).own()));
+        () -> cluster.runner(1).isUnlisted(TlsContext.of(certificate(3)).own()));
   }
 
   private void change(final MembershipChange change) {

@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -119,15 +121,19 @@ public final class Pem {
     return block;
   }
 
+  /** Returns the signature algorithm that suits a public or private key. */
+  static Signature signature(final Key key) throws NoSuchAlgorithmException {
+    return Signature.getInstance(
+        switch (key.getAlgorithm()) {
+          case "RSA" -> "SHA256withRSA";
+          case "EC" -> "SHA256withECDSA";
+          default -> key.getAlgorithm();
+        });
+  }
+
   private static boolean isPair(final PrivateKey key, final PublicKey publicKey)
       throws GeneralSecurityException {
-    final Signature signature =
-        Signature.getInstance(
-            switch (key.getAlgorithm()) {
-              case "RSA" -> "SHA256withRSA";
-              case "EC" -> "SHA256withECDSA";
-              default -> key.getAlgorithm();
-            });
+    final Signature signature = signature(key);
     signature.initSign(key);
     signature.update(publicKey.getEncoded());
     final byte[] signed = signature.sign();

@@ -1,15 +1,23 @@
 package io.synod.net.tls;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -51,6 +59,7 @@ public final class TlsContext {
 
   private record Loaded(
       Identity own,
+      PrivateKey key,
       List<X509Certificate> chain,
       List<X509Certificate> authorities,
       Instant expiry,
@@ -99,6 +108,60 @@ public final class TlsContext {
 
   public Revocations revocations() {
     return revocations;
+  }
+
+  /**
+   * Signs a statement with this party's key.
+   *
+   * @return the signature and the party's certificates, each in Base64, separated by dots.
+   */
+  public String sign(final String statement) {
+    final Loaded current = loaded;
+    try {
+      final Signature signature = Pem.signature(current.key);
+      signature.initSign(current.key);
+      signature.update(statement.getBytes(StandardCharsets.UTF_8));
+      final StringJoiner parts = new StringJoiner(".");
+      parts.add(Base64.getEncoder().encodeToString(signature.sign()));
+      for (final X509Certificate certificate : current.chain) {
+        parts.add(Base64.getEncoder().encodeToString(certificate.getEncoded()));
+      }
+      return parts.toString();
+    } catch (final GeneralSecurityException e) {
+      throw new IllegalStateException("the key has signed before, when it was loaded", e);
+    }
+  }
+
+  /**
+   * Verifies a result of {@link #sign}.
+   *
+   * @return the member that has signed the statement, or nothing if the signature is malformed or
+   *     wrong, or a handshake would refuse its certificate now.
+   */
+  public Optional<Identity> signerOf(final String statement, final String signed) {
+    final String[] parts = signed.split("\\.", -1);
+    if (parts.length < 2) {
+      return Optional.empty();
+    }
+    try {
+      final X509Certificate[] chain = new X509Certificate[parts.length - 1];
+      for (int i = 0; i < chain.length; i++) {
+        chain[i] =
+            (X509Certificate)
+                CertificateFactory.getInstance("X.509")
+                    .generateCertificate(
+                        new ByteArrayInputStream(Base64.getDecoder().decode(parts[i + 1])));
+      }
+      loaded.verifier.verify(chain, true);
+      final Signature signature = Pem.signature(chain[0].getPublicKey());
+      signature.initVerify(chain[0].getPublicKey());
+      signature.update(statement.getBytes(StandardCharsets.UTF_8));
+      return signature.verify(Base64.getDecoder().decode(parts[0]))
+          ? Optional.of(Identity.of(chain[0]))
+          : Optional.empty();
+    } catch (final GeneralSecurityException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
   }
 
   /** Returns an engine that connects to a member of this cluster. */
@@ -254,11 +317,8 @@ public final class TlsContext {
       // A JKS store takes the key at once, whereas PKCS #12 first derives a key from the password.
       final KeyStore store = KeyStore.getInstance("JKS");
       store.load(null, null);
-      store.setKeyEntry(
-          "own",
-          Pem.privateKey(keyFile, chain.get(0).getPublicKey()),
-          NO_PASSWORD,
-          chain.toArray(X509Certificate[]::new));
+      final PrivateKey key = Pem.privateKey(keyFile, chain.get(0).getPublicKey());
+      store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
       final KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
       keys.init(store, NO_PASSWORD);
       final PeerVerifier verifier = new PeerVerifier(own.clusterId(), authorities, revocations);
@@ -267,6 +327,7 @@ public final class TlsContext {
       context.getServerSessionContext().setSessionTimeout(NO_RESUMPTION_SECONDS);
       return new Loaded(
           own,
+          key,
           chain,
           authorities,
           firstToExpire(chain).getNotAfter().toInstant(),

@@ -121,8 +121,8 @@ final class AdminAccess {
       return refuse(
           request, FORBIDDEN_403, "the certificate is revoked: " + party + " needs a new one");
     }
-    if (party != null && node != null && node.isRetired(party)) {
-      return refuse(request, FORBIDDEN_403, "the member was removed: " + remedy(access));
+    if (party != null && node != null && node.isUnlisted(party)) {
+      return refuse(request, FORBIDDEN_403, "the cluster lists no such member: " + remedy(access));
     }
     final Identity.Role role = party == null ? null : party.role();
     final String authorization = request.getHeaders().get(HttpHeader.AUTHORIZATION);

@@ -196,7 +196,7 @@ class TlsTest {
     server.serve(
         new AdminServerTest() {
           @Override
-          public boolean isRetired(final Identity party) {
+          public boolean isUnlisted(final Identity party) {
             return party.name().equals("old:9000");
           }
         });

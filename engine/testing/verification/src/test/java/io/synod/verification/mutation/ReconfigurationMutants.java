@@ -162,9 +162,19 @@ final class ReconfigurationMutants {
                   "(true || Configuration")
               .caughtBy("still needs it"),
           mutant("caller is not asked in turn", "members find a node that has missed a change")
-              .edit("MembershipWatch", "caller.set(from);", "")
+              .edit("MembershipWatch", "callers.put(name, from);", "")
               .needs(Fault.ABSENT_MEMBER)
               .caughtBy("no progress"),
+          mutant("new address not introduced", "a node that missed a change trusts its members")
+              .edit("Introductions", "if (signer != null", "if (false")
+              .needs(Fault.ABSENT_MEMBER)
+              .caughtBy("no progress"),
+          mutant("stranger introduces itself", "only a trusted member introduces an address")
+              .edit("Introductions", ".filter(trusted::contains)", "")
+              .caughtBy("trusts the stranger"),
+          mutant("old introduction accepted", "an introduction does not outlast a known removal")
+              .edit("Introductions", "each.number() > view.confirmed().number()", "true")
+              .caughtBy("trusts the stranger"),
           mutant("only leaderless nodes ask", "members with a leader look for a silent member")
               .edit("MembershipWatch", "intervals == 0 && latest.number() > 1", "false")
               .needs(Fault.ABSENT_MEMBER)
@@ -280,9 +290,6 @@ final class ReconfigurationMutants {
               .failsTest(
                   "server.internal.storage.journal.SealFileTest",
                   "shouldNotVouchForASealThatCouldNotBeSynced"),
-          mutant("address retired for ever", "an address is believed again when a member has it")
-              .edit("Configuration", "hashes(sorted).noneMatch(hash::equals)", "true")
-              .failsTest("paxos.ConfigurationTest", "shouldRetireAnAddressUntilAMemberHasItAgain"),
           mutant("seal not synced", "a seal is on disk before the node takes its new roles")
               .edit(
                   "SlottedFile",

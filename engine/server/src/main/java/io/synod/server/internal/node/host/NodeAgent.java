@@ -21,6 +21,7 @@ import io.synod.server.internal.node.runtime.AutoIdleStrategy;
 import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.node.startup.CertificateSigner;
 import io.synod.server.internal.node.startup.MemberService;
 import io.synod.server.internal.node.startup.PackageSettings;
 import io.synod.server.internal.observe.metrics.ApplicationMetrics;
@@ -524,6 +525,7 @@ public final class NodeAgent implements Agent {
         config.wallClock(),
         new Random(journal.incarnation() * 31 + config.nodeId()),
         peers,
+        config.tls() == null ? null : new CertificateSigner(config.tls(), config.clusterId(), config.fingerprint()),
         tcpClients,
         journal,
         snapshots,

@@ -476,9 +476,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   @Override
-  public boolean isRetired(final Identity party) {
+  public boolean isUnlisted(final Identity party) {
     // A removed node still reports its own status until it ends.
-    return MemberService.isRetired(party, watch().view(), config)
+    return MemberService.isUnlisted(party, watch().view(), config)
         && !party.name().equals(config.tls().own().name());
   }
 

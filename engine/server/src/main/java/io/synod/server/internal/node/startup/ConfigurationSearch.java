@@ -4,7 +4,6 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Member;
 import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.config.Remedies;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.peers.control.ControlMessage.Describe;
@@ -87,11 +86,8 @@ public final class ConfigurationSearch implements AutoCloseable {
             membership.view().confirmed().number());
     for (final Discovery.Answer answer : discovery.ask(nodes, request, TIMEOUT_MS)) {
       final Description found = answer.description();
-      if (MemberService.isRetired(answer.sender(), membership.view(), config)) {
-        reportRetired(answer);
-      } else if (found != null && Discovery.isOfCluster(found, config)) {
-        strangers.remove(answer.node());
-        membership.onDiscovered(found.latest(), found.isSettled());
+      if (found != null && Discovery.isOfCluster(found, config)) {
+        onDescribed(answer, found);
       } else if (answer.message() instanceof Unlisted unlisted
           && unlisted.fingerprint() == config.fingerprint()) {
         if (unlisted.isRemoved() && isMember(answer.sender())) {
@@ -109,15 +105,21 @@ public final class ConfigurationSearch implements AutoCloseable {
     }
   }
 
-  private void reportRetired(final Discovery.Answer answer) {
-    if (answer.description() != null
-        && answer.description().latest().number() > group.membership().view().latest().number()
+  private void onDescribed(final Discovery.Answer answer, final Description found) {
+    final MembershipWatch membership = group.membership();
+    final String sender = answer.sender() == null ? null : answer.sender().name();
+    if (membership.onDiscovered(sender, found.latest(), found.isSettled())) {
+      strangers.remove(answer.node());
+    } else if (found.latest().number() > membership.view().latest().number()
         && strangers.add(answer.node())) {
       logger.onWarning(
-          "ignores the newer configuration of the node at "
-              + answer.node()
-              + ", because a member with that address was removed; if it was added again and this node finds no other member, "
-              + Remedies.replace(config.nodeId()));
+          "ignores the newer configuration of "
+              + sender
+              + ", because no member that this node knows has vouched for that address with a"
+              + " certificate that is still valid. If it is not a member, revoke its certificate."
+              + " If it is, restart this node with address.overrides=ID="
+              + sender
+              + ", where ID is a member that is gone");
     }
   }
 

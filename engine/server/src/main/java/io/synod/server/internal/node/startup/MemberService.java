@@ -46,12 +46,11 @@ public final class MemberService implements ControlServer.Handler {
             || identity.name().equalsIgnoreCase(config.located(member).address()));
   }
 
-  /** Returns true if a certificate belongs to a former member. The identity may be null. */
-  public static boolean isRetired(
+  /** Returns true if a certificate is a member's, but names no node that the view lists. */
+  public static boolean isUnlisted(
       final Identity identity, final MembershipWatch.View view, final NodeConfig config) {
-    return identity != null
-        && identity.role() == Identity.Role.MEMBER
-        && view.hasRetired(identity.name(), member -> names(identity, member, config));
+    return identity.role() == Identity.Role.MEMBER
+        && view.listed().stream().noneMatch(member -> names(identity, member, config));
   }
 
   @Override
@@ -75,9 +74,10 @@ public final class MemberService implements ControlServer.Handler {
     final boolean isMember = caller == null || caller.role() == Identity.Role.MEMBER;
     if (isMember && request.callerId() != 0 && !request.address().isEmpty()) {
       membership.onAsked(
+          caller == null ? request.address() : caller.name(),
           Member.server(request.callerId()).withAddress(request.address()), request.number());
     }
-    if (caller != null && isMember && !view.lists(member -> names(caller, member, config))) {
+    if (caller != null && isUnlisted(caller, view, config)) {
       return new Unlisted(config.fingerprint(), view.hasReleased(request.callerId()));
     }
     return describe(view);

@@ -125,8 +125,8 @@ public interface AdminSource {
   /** Returns the latest configuration that the node knows, at once and without any status. */
   Membership knownMembership();
 
-  /** Returns true if a verified certificate belongs to a former member. */
-  default boolean isRetired(final Identity party) {
+  /** Returns true if a verified certificate is a member's, but names no current member. */
+  default boolean isUnlisted(final Identity party) {
     return false;
   }
 

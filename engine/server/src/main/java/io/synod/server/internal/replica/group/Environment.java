@@ -6,6 +6,7 @@ import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.observe.latency.CommitTracer;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.peers.wire.PeerNetwork;
+import io.synod.server.internal.replica.membership.Introductions;
 import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
@@ -19,6 +20,7 @@ import org.agrona.concurrent.NanoClock;
  *
  * @param clock monotonic time.
  * @param random randomises the election timeouts.
+ * @param signer signs with the node's certificate, or is null without TLS.
  * @param snapshots already searched for its newest intact snapshot.
  * @param workers creates the background workers, which the group closes.
  * @param events receives the events that the state machine publishes.
@@ -28,6 +30,7 @@ public record Environment(
     EpochNanoClock wallClock,
     RandomGenerator random,
     PeerNetwork peers,
+    Introductions.Signer signer,
     ClientTransport clients,
     LogStore store,
     SnapshotDirectory snapshots,

@@ -28,6 +28,7 @@ import io.synod.server.internal.peers.wire.PeerNetwork;
 import io.synod.server.internal.replica.membership.CapabilityCheck;
 import io.synod.server.internal.replica.membership.ChangeCoordinator;
 import io.synod.server.internal.replica.membership.ChangeRequest;
+import io.synod.server.internal.replica.membership.Introductions;
 import io.synod.server.internal.replica.membership.MemberSurvey;
 import io.synod.server.internal.replica.membership.MembershipWatch;
 import io.synod.server.internal.replica.membership.PeerSelection;
@@ -172,12 +173,13 @@ public final class ReplicaGroup implements AutoCloseable {
         new ApplicationCheck(config.application(), members, nodeId, encoder, logger::onWarning);
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
+    final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes =
         new ChangeCoordinator(
-            config.replica(), config.preferredLeaders(), config.locator(), replica, survey);
+            config.replica(), config.preferredLeaders(), config.locator(), introductions, replica, survey);
     transfer = createTransferCoordinator(survey);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
-    membership = new MembershipWatch(nodeId, replica, metrics, logger);
+    membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
     frontend.start(applier, proposer, queries, clusterClock);
     replicaMetrics = new ReplicaMetrics(metrics, replica.status());
     peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());

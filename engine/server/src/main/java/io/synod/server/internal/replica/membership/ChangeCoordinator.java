@@ -4,6 +4,7 @@ import static io.synod.server.internal.replica.membership.Rejections.invalid;
 import static io.synod.server.internal.replica.membership.Rejections.notReady;
 
 import io.synod.paxos.Configuration;
+import io.synod.paxos.Introduction;
 import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaSettings;
@@ -55,6 +56,7 @@ public final class ChangeCoordinator {
   private final long electionTimeoutNs;
   private final List<Integer> preferred;
   private final UnaryOperator<Member> locator;
+  private final Introductions introductions;
   private final Replica replica;
   private final MemberSurvey survey;
   private final Queue<Pending> submitted = new ConcurrentLinkedQueue<>();
@@ -70,6 +72,7 @@ public final class ChangeCoordinator {
 
   // The request that is draining or proposed, and the state of that stage.
   private Pending running;
+  private List<Introduction> signed;
   private long stageSinceNs;
   private long drainRound;
   private long drainProbeIntervalNs;
@@ -102,6 +105,7 @@ public final class ChangeCoordinator {
       final ReplicaSettings settings,
       final List<Integer> preferred,
       final UnaryOperator<Member> locator,
+      final Introductions introductions,
       final Replica replica,
       final MemberSurvey survey) {
     nodeId = settings.nodeId();
@@ -109,6 +113,7 @@ public final class ChangeCoordinator {
     electionTimeoutNs = settings.electionTimeoutNs();
     this.preferred = preferred;
     this.locator = locator;
+    this.introductions = introductions;
     this.replica = replica;
     this.survey = survey;
   }
@@ -221,6 +226,7 @@ public final class ChangeCoordinator {
       if (isBackingOff) {
         return false;
       }
+      signed = introductions.sign(check.current(), check.plan().next());
       running = pending;
       stageSinceNs = nowNs;
       drainProbeIntervalNs = 0;
@@ -284,7 +290,7 @@ public final class ChangeCoordinator {
       final ChangeCheck check =
           new ChangeCheck(
               planned.current(),
-              planned.plan(),
+              planned.plan().withIntroductions(signed),
               survey.reports(drainRound, stageSinceNs, nowNs),
               locator,
               true);

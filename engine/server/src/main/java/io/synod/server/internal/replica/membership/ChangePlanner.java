@@ -7,7 +7,7 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
-import io.synod.paxos.ConfigurationCodec;
+import io.synod.paxos.Introduction;
 import io.synod.paxos.Member;
 import io.synod.paxos.Predecessor;
 import io.synod.paxos.Quorums;
@@ -50,7 +50,11 @@ final class ChangePlanner {
    * @param mustCatchUp the members that are promoted or take the place of another.
    * @param isLastStep false if the request needs another change after this one.
    */
-  record Plan(Configuration next, Set<Integer> mustCatchUp, boolean isLastStep) {}
+  record Plan(Configuration next, Set<Integer> mustCatchUp, boolean isLastStep) {
+    Plan withIntroductions(final List<Introduction> value) {
+      return new Plan(next == null ? null : next.withIntroductions(value), mustCatchUp, isLastStep);
+    }
+  }
 
   private ChangePlanner(final Configuration current, final Reports reports) {
     this.current = current;
@@ -323,13 +327,6 @@ final class ChangePlanner {
     if (hasNewAddress) {
       checkPorts(next);
       checkAddressesAreFree(next);
-    }
-    final int length = ConfigurationCodec.encode(next).length;
-    if (length > current.agreed().maxValueLength()) {
-      throw invalid(
-          "the configuration takes %d bytes, but a value of the log may take only %d: raise"
-              + " max.command.length first",
-          length, current.agreed().maxValueLength());
     }
     return new Plan(next, mustCatchUp, isLastStep);
   }

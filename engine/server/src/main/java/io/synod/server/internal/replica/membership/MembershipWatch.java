@@ -11,9 +11,10 @@ import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.collections.IntHashSet;
 
@@ -66,20 +67,9 @@ public final class MembershipWatch {
           && (isConfirmedSettled() || Configuration.indexOf(confirmed.removed(), id) < 0);
     }
 
-    /** Returns true if a member matches, or a removed node that the cluster may still need. */
-    public boolean lists(final Predicate<Member> matcher) {
-      return latest.peers().stream()
-          .anyMatch(peer -> !hasReleased(peer.id()) && matcher.test(peer));
-    }
-
-    /**
-     * Returns true if the node at an address has left the cluster, and must no longer be believed.
-     * A node that this view does not know at all may be a newer member.
-     *
-     * @param isAtAddress tests whether a member has that address now.
-     */
-    public boolean hasRetired(final String address, final Predicate<Member> isAtAddress) {
-      return confirmed.hasRetired(address) && !lists(isAtAddress);
+    /** Returns the members, and the removed nodes that the cluster may still need. */
+    public List<Member> listed() {
+      return latest.peers().stream().filter(peer -> !hasReleased(peer.id())).toList();
     }
 
     /** Returns the revoked certificates. A peer's claim can add to them, but not undo one. */
@@ -99,10 +89,13 @@ public final class MembershipWatch {
 
   private final int nodeId;
   private final Replica replica;
+  private final Introductions introductions;
   private final ErrorLogger logger;
   private final AtomicReference<Discovered> discovered = new AtomicReference<>();
 
-  private final AtomicReference<Member> caller = new AtomicReference<>();
+  /** The nodes that claim to be ahead, by name, so that no caller can crowd out another. */
+  private final Map<String, Member> callers = new ConcurrentHashMap<>();
+
   private final IntHashSet heardIds = new IntHashSet();
   private volatile List<Integer> heard = List.of();
   private volatile View view;
@@ -118,10 +111,11 @@ public final class MembershipWatch {
   private long catchUpTarget;
 
   public MembershipWatch(
-      final int nodeId, final Replica replica, final Metrics metrics, final ErrorLogger logger) {
+      final int nodeId, final Replica replica, final Introductions introductions, final Metrics metrics, final ErrorLogger logger) {
     this.logger = logger;
     this.nodeId = nodeId;
     this.replica = replica;
+    this.introductions = introductions;
     metrics.register(Metric.CONFIGURATION, () -> replica.status().configuration().number());
     metrics.register(Metric.MEMBERS, () -> replica.status().configuration().members().size());
     metrics.register(Metric.VOTERS, () -> replica.status().configuration().quorums().acceptors());
@@ -145,11 +139,22 @@ public final class MembershipWatch {
     return heard;
   }
 
-  /** Submits a chosen configuration of this cluster. Any thread may call this. */
-  public void onDiscovered(final Configuration configuration, final boolean isSettled) {
+  /**
+   * Submits the configuration with which another node of this cluster has answered. Any thread may
+   * call this.
+   *
+   * @param sender the address in that node's certificate, or null without TLS.
+   * @return false if the configuration is ignored, because the sender is not trusted.
+   */
+  public boolean onDiscovered(
+      final String sender, final Configuration configuration, final boolean isSettled) {
+    if (sender != null && !introductions.isTrusted(view, sender, configuration.introductions())) {
+      return false;
+    }
     discovered.accumulateAndGet(
         new Discovered(configuration, isSettled),
         (old, found) -> old != null && NEWEST_LAST.compare(old, found) > 0 ? old : found);
+    return true;
   }
 
   /**
@@ -164,12 +169,13 @@ public final class MembershipWatch {
    * Notes that another node has asked for this node's view. The caller's claim only supplies an
    * address to ask in turn. Any thread may call this.
    *
-   * @param from the caller's id and address.
+   * @param name the address in the caller's certificate, or the stated one without TLS.
+   * @param from the caller's stated id and address.
    * @param number the number of the caller's confirmed configuration.
    */
-  public void onAsked(final Member from, final int number) {
-    if (number > view.latest().number()) {
-      caller.set(from);
+  public void onAsked(final String name, final Member from, final int number) {
+    if (number > view.latest().number() && callers.size() < Configuration.MAX_MEMBERS) {
+      callers.put(name, from);
     }
   }
 
@@ -187,12 +193,13 @@ public final class MembershipWatch {
    */
   public List<Member> nextToAsk(final List<Member> silent) {
     final Configuration latest = view.latest();
-    if (isLost) {
-      return Stream.concat(latest.peers().stream(), Stream.ofNullable(caller.getAndSet(null)))
-          .toList();
-    }
+    final List<Member> asked =
+        isLost ? Stream.concat(latest.peers().stream(), callers.values().stream()).toList() : null;
     // A claim is not kept for later, because a member that is really ahead repeats it.
-    caller.set(null);
+    callers.clear();
+    if (asked != null) {
+      return asked;
+    }
     intervals = (intervals + 1) % INTERVALS_WITH_LEADER;
     return intervals == 0 && latest.number() > 1 ? silent : List.of();
   }

@@ -16,8 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SealFile {
   public static final String FILE_NAME = "seal";
 
-  /** The distance between slots in bytes. The longest configuration takes about 18 KiB. */
-  public static final int SLOT_LENGTH = 20 * 1024;
+  /** The distance between slots in bytes, which has room for the longest configuration. */
+  public static final int SLOT_LENGTH = Configuration.MAX_LENGTH + 1024;
 
   private final SlottedFile file;
   private Configuration newest;

@@ -169,7 +169,7 @@ final class TestSettings {
             .map(member -> member.withAddress(String.valueOf(address(member.id()))))
             .toList(),
         configuration.removed(),
-        configuration.retired(),
+        configuration.introductions(),
         configuration.quorums(),
         configuration.agreed(),
         configuration.highestId(),

@@ -134,8 +134,6 @@ class ChangePlannerTest {
             .mapToObj(i -> new Edit.Add("n" + i + ":1", true))
             .toArray(Edit[]::new));
     rejected(INVALID, "at most 32 members", new Edit.Remove(9), new Edit.Add("d:1", true));
-    current = current.withAgreedSettings(AgreedSettings.DEFAULT.withLengths(100, 500));
-    rejected(INVALID, "raise max.command.length", new Edit.Demote(3));
   }
 
   @Test

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
+import io.synod.paxos.ConfigurationCodec;
+import io.synod.paxos.Introduction;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.server.internal.storage.datadir.JournalException;
@@ -113,18 +115,24 @@ class SealFileTest {
                         .withSlot(slot)
                         .withAddress("a".repeat(Member.MAX_ADDRESS_LENGTH)))
             .toList();
-    final Configuration longest =
+    final Configuration largest =
         new Configuration(
             2,
             2,
             members,
             List.of(),
-            IntStream.range(0, Configuration.MAX_RETIRED).boxed().toList(),
+            List.of(),
             Quorums.majority(members.size()),
             AgreedSettings.DEFAULT.withRevoked(
                 LongStream.range(0, AgreedSettings.MAX_REVOKED).boxed().toList()),
             members.size(),
             0);
+    final Introduction empty = new Introduction(2, "", "");
+    final int room =
+        Configuration.MAX_LENGTH
+            - ConfigurationCodec.encode(largest.withIntroductions(List.of(empty))).length;
+    final Configuration longest =
+        largest.withIntroductions(List.of(new Introduction(2, "", "s".repeat(room))));
     try (Journal journal = bootstrap(data())) {
       choose(journal, 1, 2);
       journal.seal(longest);

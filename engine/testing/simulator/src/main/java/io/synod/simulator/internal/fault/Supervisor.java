@@ -1,7 +1,9 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.Configuration;
+import io.synod.paxos.Introduction;
 import io.synod.paxos.Member;
+import io.synod.server.internal.replica.membership.Introductions;
 import io.synod.server.internal.replica.membership.MembershipWatch;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
@@ -9,13 +11,16 @@ import io.synod.simulator.internal.client.SimulatedClients;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
+import io.synod.simulator.internal.node.SimulatedSigner;
 import io.synod.simulator.internal.plan.ChangeFeature;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Does for the simulated nodes what their hosts do in production. It starts a node that has been
@@ -203,6 +208,37 @@ public final class Supervisor {
             ask(node, watchOf(cluster.node(asked.id())), asked.id());
           }
         }
+        if (plan.membersUseTls()) {
+          answerAsStrangers(node);
+        }
+      }
+    }
+  }
+
+  /**
+   * Answers a node with the certificate of an address that was never listed, and of each one whose
+   * removal the node knows. They show all real introductions, and one that they sign themselves.
+   */
+  private void answerAsStrangers(final SimulatedNode node) {
+    final Set<String> strangers = new TreeSet<>(Set.of("stranger:1"));
+    final int known = watchOf(node).view().confirmed().number();
+    for (final Configuration each : cluster.history().from(1)) {
+      final List<String> addresses = each.peers().stream().map(Member::address).toList();
+      if (each.number() < known) {
+        strangers.addAll(addresses);
+      } else {
+        addresses.forEach(strangers::remove);
+      }
+    }
+    final Configuration latest = cluster.configuration();
+    final int number = latest.number() + 1;
+    for (final String address : strangers) {
+      final List<Introduction> shown = new ArrayList<>(latest.introductions());
+      final String statement = Introductions.statement(number, address);
+      shown.add(
+          new Introduction(number, address, new SimulatedSigner(() -> address).sign(statement)));
+      if (watchOf(node).onDiscovered(address, latest.withIntroductions(shown), false)) {
+        throw new SimulationFailure("node " + node.id() + " trusts the stranger " + address);
       }
     }
   }
@@ -210,14 +246,10 @@ public final class Supervisor {
   private void ask(final SimulatedNode node, final MembershipWatch asked, final int askedId) {
     final Configuration known = watchOf(node).view().latest();
     final MembershipWatch.View answer = asked.view();
-    asked.onAsked(listed(node), watchOf(node).view().confirmed().number());
-    final String address = cluster.node(askedId).address();
-    if (plan.membersUseTls()
-        && watchOf(node).view().hasRetired(address, member -> member.address().equals(address))) {
-      return;
-    }
-    if (!plan.membersUseTls() || answer.lists(member -> member.id() == node.id())) {
-      watchOf(node).onDiscovered(answer.confirmed(), answer.isConfirmedSettled());
+    asked.onAsked(node.address(), listed(node), watchOf(node).view().confirmed().number());
+    final String sender = plan.membersUseTls() ? cluster.node(askedId).address() : null;
+    if (sender == null || Configuration.indexOf(answer.listed(), node.id()) >= 0) {
+      watchOf(node).onDiscovered(sender, answer.confirmed(), answer.isConfirmedSettled());
     } else if (answer.hasReleased(node.id())) {
       watchOf(node).onReleased();
     }

@@ -97,6 +97,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
                 node::wallNs,
                 random.split(),
                 node.peers(),
+                plan.membersUseTls() ? new SimulatedSigner(node::address) : null,
                 clients.start(id),
                 disk,
                 snapshots,

@@ -493,7 +493,7 @@ public record SimulationPlan(
     return oneIn(3, "gathered arrivals");
   }
 
-  /** In every second run, members tell a caller that they do not list only about its removal. */
+  /** In every second run, members know each other by their certificates. */
   public boolean membersUseTls() {
     return oneIn(2, "tls between members");
   }
