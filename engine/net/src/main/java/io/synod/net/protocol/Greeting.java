@@ -22,6 +22,9 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
   /** The letters SYND. */
   private static final int MAGIC = 0x444E5953;
 
+  /** The code of the greeting with which a forwarding node precedes the hello. */
+  private static final int FORWARDED = 0xFF;
+
   /** A node's answer to a hello. The code is the ordinal plus 1. */
   public enum Status {
     CLEAR,
@@ -37,6 +40,15 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
 
   public static Greeting hello(final Service service, final int nodeId, final long clusterId) {
     return new Greeting(VERSION, service.ordinal() + 1, nodeId, clusterId);
+  }
+
+  /**
+   * Returns the greeting that precedes a forwarded hello.
+   *
+   * @param origin identifies the address of the caller, and takes the place of the cluster id.
+   */
+  public static Greeting forwardedFor(final long origin) {
+    return new Greeting(VERSION, FORWARDED, ANY_NODE, origin);
   }
 
   public static Greeting welcome(final Status status, final int nodeId, final long clusterId) {
@@ -69,6 +81,11 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
         .putShort((short) nodeId)
         .putLong(clusterId)
         .flip();
+  }
+
+  /** Returns true for a result of {@link #forwardedFor}. */
+  public boolean isForwarded() {
+    return version == VERSION && code == FORWARDED;
   }
 
   /** Returns the service of a hello, or null if this version does not know it. */

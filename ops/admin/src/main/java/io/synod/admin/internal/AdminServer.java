@@ -19,7 +19,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import org.agrona.CloseHelper;
-import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -27,7 +26,6 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
-import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
@@ -44,6 +42,7 @@ import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 public final class AdminServer implements AdminService {
   private static final int MAX_THREADS = 6;
   private static final int MAX_ADMIN_THREADS = 4;
+  private static final int MAX_TLS_THREADS = 2;
   private static final int ACCEPT_BACKLOG = 128;
   private static final int SEND_BUFFER_BYTES = 256 * 1024;
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
@@ -57,6 +56,7 @@ public final class AdminServer implements AdminService {
   private final Dispatcher dispatcher;
   private final HealthRoutes health = new HealthRoutes();
   private final QueuedThreadPool adminThreads;
+  private final QueuedThreadPool tlsThreads;
   private final Server server;
 
   /** Takes each engine from the node's context, and so follows its reloads and revocations. */
@@ -103,6 +103,7 @@ public final class AdminServer implements AdminService {
     ConsoleFiles.addRoutes(routes);
     final String name = "synod-http-" + settings.port();
     adminThreads = newThreads(name + "-admin", 0, MAX_ADMIN_THREADS);
+    tlsThreads = newThreads(name + "-tls", 0, MAX_TLS_THREADS);
     dispatcher =
         new Dispatcher(
             settings, routes, health::reasonWithoutNode, budget, adminThreads, audit, warn);
@@ -112,6 +113,7 @@ public final class AdminServer implements AdminService {
             new ScheduledExecutorScheduler(name + "-timer", true),
             null);
     server.addBean(adminThreads);
+    server.addBean(tlsThreads);
     server.setHandler(dispatcher);
     server.setErrorHandler(Dispatcher::handleError);
     try {
@@ -230,7 +232,7 @@ public final class AdminServer implements AdminService {
       http.addCustomizer(new SecureRequestCustomizer(false));
       protocols.add(
           new DetectorConnectionFactory(
-              new SslConnectionFactory(new Engines(tls), HttpVersion.HTTP_1_1.asString())));
+              new FairTlsFactory(new Engines(tls), tlsThreads)));
     }
     protocols.add(new HttpConnectionFactory(http));
     // The selector thread also accepts, so connections cannot be opened faster than evicted.

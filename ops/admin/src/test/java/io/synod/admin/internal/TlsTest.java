@@ -26,6 +26,7 @@ import io.synod.server.internal.replica.membership.Memberships;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -256,6 +257,36 @@ class TlsTest {
 
     assertEquals(-1, oldest.getInputStream().read());
     assertEquals(200, status(tls(browser()), DESCRIPTION));
+  }
+
+  @Test
+  void shouldLetProbesAndOtherAddressesOvertakeAFloodOfHandshakes() throws Exception {
+    start();
+    final ByteBuffer hello = ByteBuffer.allocate(1 << 16);
+    node.newClientEngine().wrap(ByteBuffer.allocate(0), hello);
+    final int count = ConnectionBudget.MAX_CONNECTIONS - 8;
+    // If the probes waited in the same queue, only the handshakes in progress could be unanswered.
+    int unanswered = 0;
+    for (int round = 0; round < 5 && unanswered < count / 4; round++) {
+      final Socket probe = plain(NODE_HOST);
+      final Socket other = plain(NODE_HOST);
+      final List<Socket> flood = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        flood.add(new Socket(NODE_HOST, server.port(), InetAddress.getByName("127.0.0.9"), 0));
+      }
+      for (final Socket socket : flood) {
+        socket.getOutputStream().write(hello.array(), 0, hello.position());
+      }
+      assertEquals(200, status(probe, "GET /health"));
+      other.getOutputStream().write(hello.array(), 0, hello.position());
+      assertTrue(other.getInputStream().read() >= 0);
+      unanswered = 0;
+      for (final Socket socket : flood) {
+        unanswered += socket.getInputStream().available() == 0 ? 1 : 0;
+      }
+      CloseHelper.closeAll(flood);
+    }
+    assertTrue(unanswered >= count / 4, "unanswered=" + unanswered);
   }
 
   private void assertRefused(final String expected, final Map<String, String> settings) {

@@ -7,6 +7,7 @@ import io.synod.net.socket.Dialer;
 import io.synod.server.internal.node.runtime.FairShare;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -47,6 +48,8 @@ final class Forwarder extends SelectorLoop {
     private final Side caller = new Side(this);
     private final Side member = new Side(this);
     private Greeting hello;
+    private long origin;
+    private final long openedNs = System.nanoTime();
 
     /** Null once the member is connected. */
     private Dialer dialer;
@@ -81,6 +84,7 @@ final class Forwarder extends SelectorLoop {
     final Pipe pipe = new Pipe();
     pipe.caller.channel = channel;
     pipe.hello = hello;
+    pipe.origin = FairShare.partyOf(channel.socket().getInetAddress());
     final boolean isTaken = arrivals.offer(pipe);
     selector.wakeup();
     return isTaken;
@@ -122,7 +126,7 @@ final class Forwarder extends SelectorLoop {
       refuse(pipe, Status.UNREACHABLE);
       return;
     }
-    pipes.put(pipe, FairShare.partyOf(pipe.caller.channel.socket().getInetAddress()), 1);
+    pipes.put(pipe, pipe.origin, 1);
     if (pipes.total() > port.limits.forwarded()) {
       final Pipe loser = pipes.loser(pipe);
       port.onRefused(
@@ -160,8 +164,10 @@ final class Forwarder extends SelectorLoop {
         // The member must not forward the connection again.
         final Greeting hello = pipe.hello;
         channel.write(
-            new Greeting(hello.version(), hello.code(), Greeting.ANY_NODE, hello.clusterId())
-                .encode());
+            new ByteBuffer[] {
+              Greeting.forwardedFor(pipe.origin).encode(),
+              new Greeting(hello.version(), hello.code(), Greeting.ANY_NODE, hello.clusterId()).encode()
+            });
       }
     } catch (final IOException e) {
       refuse(pipe, Status.UNREACHABLE);
@@ -227,7 +233,16 @@ final class Forwarder extends SelectorLoop {
     if (pipe.dialer != null) {
       pipe.dialer.abandon();
     } else if (pipe.member.channel != null) {
+      CloseHelper.quietClose(() -> resetIfShort(pipe));
       CloseHelper.quietClose(pipe.member.channel);
+    }
+  }
+
+  /** After an orderly close, the local port stays in use for a minute, and a flood takes them all. */
+  private void resetIfShort(final Pipe pipe) throws IOException {
+    final long ageMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - pipe.openedNs);
+    if (ageMs < port.limits.handshakeTimeoutMs()) {
+      pipe.member.channel.setOption(StandardSocketOptions.SO_LINGER, 0);
     }
   }
 }

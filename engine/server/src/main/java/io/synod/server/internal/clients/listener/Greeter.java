@@ -5,6 +5,7 @@ import io.synod.net.protocol.Greeting.Status;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.node.runtime.FairShare;
+import io.synod.server.internal.node.runtime.RoundRobin;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -12,11 +13,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -28,6 +25,8 @@ import org.agrona.CloseHelper;
  * <p>Unfinished connections are grouped into parties, by address and by service. The parties take
  * turns at the processor, and if there are too many connections, the largest party loses one. A
  * flood therefore harms only its own address, and a flood of clients not even the members there.
+ * The connections that a node forwards are grouped again, by the address that it states. Anybody
+ * can state one, so these groups only divide the share of their party.
  */
 final class Greeter extends SelectorLoop {
   private static final int MAX_ACCEPTS_PER_CYCLE = 64;
@@ -36,7 +35,7 @@ final class Greeter extends SelectorLoop {
   private static final byte TLS_HANDSHAKE_RECORD = 22;
 
   /** The service is null before the hello and after a refusal. */
-  private record Party(Object address, Service service) {}
+  private record Party(long address, Service service) {}
 
   private final class Caller {
     private final SocketChannel channel;
@@ -45,12 +44,18 @@ final class Greeter extends SelectorLoop {
     private final Port.Ticket ticket = port.new Ticket();
     private SelectionKey key;
     private Party party;
+    private long origin;
     private SocketStream stream;
+    private boolean isForwarded;
     private boolean isRefused;
     private int discarded;
 
     private Caller(final SocketChannel channel) {
       this.channel = channel;
+    }
+
+    private List<Object> group() {
+      return List.of(party, origin);
     }
 
     private long ageMs() {
@@ -69,8 +74,8 @@ final class Greeter extends SelectorLoop {
   private final FairShare<Caller> handshakes = new FairShare<>();
   private final ByteBuffer scratch = ByteBuffer.allocate(MAX_DISCARDED);
 
-  /** The handshakes that wait for this thread. The first party has the next turn. */
-  private final Map<Party, Set<Caller>> runnable = new LinkedHashMap<>();
+  /** The handshakes that wait for this thread. */
+  private final RoundRobin<Caller> runnable = new RoundRobin<>();
 
   private final Consumer<SelectionKey> onReady = this::onReady;
   private volatile long unfinished;
@@ -97,14 +102,7 @@ final class Greeter extends SelectorLoop {
     }
     final long startNs = System.nanoTime();
     while (!runnable.isEmpty() && System.nanoTime() - startNs < SLICE_NS) {
-      final Party party = runnable.keySet().iterator().next();
-      final Set<Caller> queue = runnable.remove(party);
-      final Caller caller = queue.iterator().next();
-      queue.remove(caller);
-      if (!queue.isEmpty()) {
-        runnable.put(party, queue);
-      }
-      handshake(caller);
+      handshake(runnable.poll());
     }
     unfinished = greetings.total() + handshakes.total();
   }
@@ -192,7 +190,7 @@ final class Greeter extends SelectorLoop {
         readHello(caller);
       } else {
         caller.key.interestOps(0);
-        runnable.computeIfAbsent(caller.party, party -> new LinkedHashSet<>()).add(caller);
+        runnable.add(caller.group(), caller);
       }
     } catch (final IOException e) {
       drop(caller);
@@ -212,7 +210,12 @@ final class Greeter extends SelectorLoop {
 
   private void onHello(final Caller caller, final Greeting hello) throws IOException {
     final Service service = hello.service();
-    if (hello.version() != Greeting.VERSION) {
+    if (hello.isForwarded() && !caller.isForwarded) {
+      caller.isForwarded = true;
+      caller.origin = hello.clusterId();
+      caller.hello.clear();
+      readHello(caller);
+    } else if (hello.version() != Greeting.VERSION) {
       port.onRefused(
           "another version of the protocol",
           caller.channel,
@@ -273,10 +276,11 @@ final class Greeter extends SelectorLoop {
     }
     // In a storm of honest callers, a newcomer must not displace a handshake that will finish.
     final Caller victim =
-        handshakes.total() >= port.limits.unfinished() ? handshakes.victim() : null;
+        handshakes.total() >= port.limits.unfinished() ? victim(handshakes) : null;
     if (victim != null
         && victim.party.equals(new Party(caller.party.address(), service))
-        && (runnable.containsKey(victim.party)
+        && victim.origin == caller.origin
+        && (runnable.isWaiting(victim.group())
             || victim.ageMs() < port.limits.handshakeTimeoutMs() / 4)) {
       port.onRefused(
           "a handshake beyond the limit",
@@ -363,8 +367,12 @@ final class Greeter extends SelectorLoop {
     (service == null ? handshakes : greetings).remove(caller);
     stage.put(caller, caller.party, 1);
     if (stage.total() > port.limits.unfinished()) {
-      evict(stage.victim(), "its address has the most of too many unfinished connections");
+      evict(victim(stage), "its address has the most of too many unfinished connections");
     }
+  }
+
+  private static Caller victim(final FairShare<Caller> stage) {
+    return stage.victim(caller -> caller.origin);
   }
 
   private void evict(final Caller caller, final String reason) {
@@ -382,8 +390,9 @@ final class Greeter extends SelectorLoop {
   private void forget(final Caller caller) {
     greetings.remove(caller);
     handshakes.remove(caller);
-    runnable.computeIfPresent(
-        caller.party, (party, queue) -> queue.remove(caller) && queue.isEmpty() ? null : queue);
+    if (caller.party != null) {
+      runnable.remove(caller.group(), caller);
+    }
     if (caller.key != null) {
       caller.key.cancel();
     }

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Chooses which connection to close if a resource runs out: the oldest one of the party that holds
@@ -28,10 +29,11 @@ public final class FairShare<T> {
   private long total;
 
   /** Returns the party of an address. One IPv6 host can use all addresses of a /64 network. */
-  public static Object partyOf(final InetAddress address) {
+  public static long partyOf(final InetAddress address) {
+    final ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
     return address instanceof Inet6Address
-        ? Long.valueOf(ByteBuffer.wrap(address.getAddress()).getLong())
-        : address;
+        ? bytes.getLong()
+        : Integer.toUnsignedLong(bytes.getInt());
   }
 
   /** Charges a party for an item, which replaces an earlier charge and becomes the newest item. */
@@ -81,6 +83,18 @@ public final class FairShare<T> {
     return weightOf(charges.get(victim).party()) > weightOf(charges.get(newest).party())
         ? victim
         : newest;
+  }
+
+  /**
+   * Returns the victim if the heaviest party is divided again, so that no part of it can lock out
+   * its other parts. There must be an item.
+   */
+  public T victim(final Function<T, Object> partOf) {
+    final FairShare<T> parts = new FairShare<>();
+    for (final T item : parties.get(charges.get(victim()).party()).items) {
+      parts.put(item, partOf.apply(item), charges.get(item).weight());
+    }
+    return parts.victim();
   }
 
   /** Returns the oldest item of the heaviest parties, or null if there is no item. */

@@ -44,10 +44,16 @@ class ForwarderTest {
   private TlsContext client;
 
   private void listen(final boolean hasTls, final ListenerLimits limits) throws IOException {
+    listen(hasTls, limits, ROOMY);
+  }
+
+  private void listen(
+      final boolean hasTls, final ListenerLimits limits, final ListenerLimits leaderLimits)
+      throws IOException {
     final TemporaryAuthority authority = hasTls ? new TemporaryAuthority(directory, CLUSTER) : null;
     client = hasTls ? authority.context(Role.CLIENT, "app") : null;
     follower = new TestPort(1, hasTls ? authority.context(Role.MEMBER, "a:1") : null, limits);
-    leader = new TestPort(2, hasTls ? authority.context(Role.MEMBER, "b:1") : null, ROOMY);
+    leader = new TestPort(2, hasTls ? authority.context(Role.MEMBER, "b:1") : null, leaderLimits);
     follower.listener.forwardTo(Map.of(2, leader.endpoint()));
   }
 
@@ -132,6 +138,36 @@ class ForwarderTest {
     }
     assertEquals(Greeting.welcome(Status.CLEAR, 2, CLUSTER), greet(follower.socket(2), HELLO));
     assertEquals(-1, oldest.getInputStream().read());
+  }
+
+  @Test
+  void shouldAdmitOtherAddressesWhileForwardedHandshakesFillTheLeader() throws Exception {
+    listen(true, ROOMY, new ListenerLimits(16, 16, 16, 600_000, 600_000));
+    for (int i = 0; i < 20; i++) {
+      assertEquals(i < 16 ? Status.TLS : Status.BUSY, greet(follower.socket(1), HELLO).status());
+    }
+
+    final Socket honest = follower.socket(2);
+    assertEquals(Status.TLS, greet(honest, HELLO).status());
+    for (int i = 0; i < 20; i++) {
+      assertEquals(Status.BUSY, greet(follower.socket(1), HELLO).status());
+    }
+    leader.secure(honest, client).startHandshake();
+    leader.take();
+  }
+
+  @Test
+  void shouldGiveNoLargerShareToAnAddressThatStatesManyOrigins() throws Exception {
+    listen(true, ROOMY, new ListenerLimits(16, 16, 16, 600_000, 600_000));
+    final Socket honest = follower.socket(1);
+    greet(honest, HELLO);
+    for (int origin = 1; origin <= 40; origin++) {
+      final Socket liar = leader.socket(2);
+      liar.getOutputStream().write(Greeting.forwardedFor(origin).encode().array());
+      greet(liar, HELLO);
+    }
+    leader.secure(honest, client).startHandshake();
+    leader.take();
   }
 
   @Test
