@@ -33,7 +33,10 @@ enum ChaosFault {
   SLOW_DISK(Action.DELAY_SYNCS),
   HUNG_DISK(Action.DELAY_SYNCS),
   NARROW_LINK(Action.LIMIT_RATE),
-  MISSED_CHANGE(Action.DROP);
+  MISSED_CHANGE(Action.DROP),
+  TCP_CUT(Action.DROP_TCP),
+  UDP_CUT(Action.DROP_UDP),
+  FULL_LINK(Action.LIMIT_SENDS);
 
   /** What is done to the targets. */
   enum Action {
@@ -45,12 +48,15 @@ enum ChaosFault {
     WIPE_DISK,
     STEP_CLOCK,
     DROP,
+    DROP_TCP,
+    DROP_UDP,
     DROP_SOME,
     DROP_LONG,
     FAIL_SENDS,
     FORGE_CRASH,
     DELAY_SYNCS,
-    LIMIT_RATE
+    LIMIT_RATE,
+    LIMIT_SENDS
   }
 
   final Action action;

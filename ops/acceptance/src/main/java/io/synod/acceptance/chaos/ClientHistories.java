@@ -4,6 +4,7 @@ import io.synod.simulator.internal.history.History;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -81,6 +82,11 @@ final class ClientHistories {
   /** Whether a writer has received a reply, or the reader an answer, after the given time. */
   boolean isServedSince(final int client, final long timeNs) {
     return lastServedNs.containsKey(client) && lastServedNs.get(client) > timeNs;
+  }
+
+  /** Returns the time since a client, which has been served before, was last served. */
+  Duration unservedFor(final int client) {
+    return Duration.ofNanos(System.nanoTime() - lastServedNs.get(client));
   }
 
   /** The times, in no particular order, at which any client received the reply to a command. */

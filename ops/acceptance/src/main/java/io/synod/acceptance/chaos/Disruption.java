@@ -50,11 +50,12 @@ record Disruption(
         .count();
   }
 
-  /** A node works even if its wall clock is wrong, its disk is slow, or it is reported dead. */
+  /** A node works even if its wall clock is wrong, its disk or its link is slow, or it is reported dead. */
   private boolean works(final int node) {
     return fault.action == ChaosFault.Action.STEP_CLOCK
         || fault.action == ChaosFault.Action.FORGE_CRASH
         || fault == ChaosFault.SLOW_DISK
+        || fault == ChaosFault.FULL_LINK
         || !hosts.contains(node);
   }
 

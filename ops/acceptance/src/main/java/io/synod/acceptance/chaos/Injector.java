@@ -58,6 +58,10 @@ final class Injector {
       case STEP_CLOCK ->
           forEach(ids, id -> testbed.host(id).clock().setOffset(disruption.amount()));
       case DROP -> filter(links, "");
+      case DROP_TCP -> filter(links, "meta l4proto tcp");
+      case DROP_UDP -> filter(links, "meta l4proto udp");
+      case LIMIT_SENDS ->
+          forEach(ids, id -> testbed.host(id).run(LIMIT_RATE, "eth0", disruption.amount()));
       case DROP_SOME -> filter(links, "numgen random mod 100 < " + disruption.amount());
       case DROP_LONG -> filter(links, "ip length > " + disruption.amount());
       case FAIL_SENDS -> route("add", links);
@@ -80,7 +84,8 @@ final class Injector {
       case WIPE_DISK ->
           forEach(ids, id -> operator.replace(id, id, RunbookOperator.Interference.NONE));
       case STEP_CLOCK -> forEach(ids, id -> testbed.host(id).clock().setOffset(0));
-      case DROP, DROP_SOME, DROP_LONG -> filter(List.of(), "");
+      case LIMIT_SENDS -> forEach(ids, id -> testbed.host(id).run("tc qdisc del dev eth0 root"));
+      case DROP, DROP_TCP, DROP_UDP, DROP_SOME, DROP_LONG -> filter(List.of(), "");
       case FAIL_SENDS -> route("del", disruption.links());
       case FORGE_CRASH ->
           forEach(

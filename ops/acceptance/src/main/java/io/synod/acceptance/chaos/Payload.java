@@ -14,6 +14,9 @@ record Payload(int client, String text) {
   /** Replaces the text of a command whose padding is corrupt. No client sends this text. */
   static final String CORRUPT = "corrupt";
 
+  /** The client of the commands that only fill links. They are neither applied nor recorded. */
+  static final int FILLER = 0;
+
   private static final int HEADER_LENGTH = 2;
   private static final int PADDED_ONE_IN = 6;
   private static final int MAX_PADDING = 16 * 1024;

@@ -45,6 +45,9 @@ final class RecordingMachine implements StateMachine {
   @Override
   public void onCommand(
       final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
+    if (buffer.getByte(offset) == Payload.FILLER) {
+      return;
+    }
     position = context.instance() == instance ? position + 1 : 0;
     instance = context.instance();
     final boolean isNumbered = context.applicationVersion() >= 2;

@@ -15,6 +15,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -199,6 +200,7 @@ public final class RoundCommand implements Callable<Integer> {
       case FALSE_HINTS -> holdFalseHints(phase);
       case SLOW_DISK -> holdSlowDisks(phase);
       case NARROW_LINK -> holdNarrowLink(phase);
+      case FULL_LINK -> holdFullLink(phase);
       case MISSED_CHANGE ->
           new MissedChange(testbed, monitor, operator, injector).run(phase, maxGap());
       default -> holdUntilCommit(phase);
@@ -253,6 +255,21 @@ public final class RoundCommand implements Callable<Integer> {
     monitor.sleep(phase.duration());
     phase.hosts().forEach(testbed::start);
     monitor.awaitRecovery();
+  }
+
+  /** The fault outlasts the longest acceptable gap, so that a client that starves fails it. */
+  private void holdFullLink(final Disruption phase) throws IOException, InterruptedException {
+    injector.inject(phase);
+    final Map<Integer, Duration> waits =
+        new FullLink(testbed, monitor, clients).run(phase.duration().plus(maxGap()));
+    for (final int id : Schedule.CLIENTS) {
+      final String wait = "client " + id + " waited for up to " + waits.get(id).toMillis() + " ms";
+      if (waits.get(id).compareTo(maxGap()) > 0) {
+        fail(activity + ": " + wait);
+      } else {
+        print("note: while the link was full, " + wait);
+      }
+    }
   }
 
   private Duration maxGap() {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * on which other faults are selected, so it can be repeated alone.
  */
 final class Schedule {
-  /** Host ids of the clients. No fault separates the second writer from a node. */
+  /** Host ids of the clients. Only {@code tcp-cut} separates the second writer from a node. */
   static final int FIRST_WRITER = 101;
 
   static final int SECOND_WRITER = 102;
@@ -37,6 +37,7 @@ final class Schedule {
 
   private static final int SLOW_SYNC_MS = 1000;
   private static final int NARROW_LINK_KBIT = 12_000;
+  private static final int FULL_LINK_KBIT = 40_000;
   private static final int MIN_DURATION_MS = 1500;
   private static final int MAX_DURATION_MS = 4000;
   private static final int PATH_MTU = 1200;
@@ -105,7 +106,7 @@ final class Schedule {
           switch (fault) {
             case LONG_PAUSE -> LONG_PAUSE;
             case HUNG_DISK -> HANG;
-            case NARROW_LINK -> ABSENCE;
+            case NARROW_LINK, FULL_LINK, UDP_CUT -> ABSENCE;
             default -> Duration.ofMillis(random.nextInt(MIN_DURATION_MS, MAX_DURATION_MS));
           };
       others = new ArrayList<>(without(nodes, List.of(leader)));
@@ -132,6 +133,10 @@ final class Schedule {
         case HUNG_DISK -> hungDisk();
         case NARROW_LINK -> narrowLink();
         case MISSED_CHANGE -> missedChange();
+        case TCP_CUT ->
+            onLinks(between(List.of(leader), concat(nodes, CLIENTS)), 0, "no TCP at " + name(leader));
+        case UDP_CUT -> udpCut();
+        case FULL_LINK -> onHosts(List.of(leader), FULL_LINK_KBIT, FULL_LINK_KBIT / 1000 + " Mbit/s from " + name(leader) + ", filled by a client");
       };
     }
 
@@ -172,6 +177,11 @@ final class Schedule {
     private List<Disruption> unreachableLeader() {
       final List<Integer> pair = List.of(FIRST_WRITER, leader);
       return onLinks(between(pair, pair), 0, "no link between " + names(pair));
+    }
+
+    private List<Disruption> udpCut() {
+      final List<Integer> hosts = random.nextInt(3) == 0 ? nodes : List.of(leader);
+      return onLinks(between(hosts, nodes), 0, "no UDP at " + names(hosts));
     }
 
     private List<Disruption> packetLoss() {

@@ -101,6 +101,7 @@ final class Testbed extends ProcessCluster {
   private List<AsyncClient> idleClients = List.of();
 
   private int kills;
+  private Path clientSettings;
 
   /**
    * Creates the hosts and does not start their processes.
@@ -172,6 +173,11 @@ final class Testbed extends ProcessCluster {
   /** The hosts of the clients, or of the gateways in an exchange round. */
   List<Integer> clientHosts() {
     return plan.isExchange() ? Venue.GATEWAYS : Schedule.CLIENTS;
+  }
+
+  /** Returns a new context for a client in this process, with the settings of an adapter. */
+  ClientContext adapterContext() {
+    return ClientContext.load(clientSettings);
   }
 
   /** Returns a new context for a client in this process. This needs TLS. */
@@ -350,6 +356,7 @@ final class Testbed extends ProcessCluster {
             authority == null ? scratch.resolve(name) : clientDirectory(name),
             CLUSTER_ID,
             addresses(seeds));
+    clientSettings = directory;
     clients.put(id, new AdapterClient(id, directory, plan, output));
     if (id == Schedule.READER && plan.seed() % 2 != 0 && !plan.isMembership()) {
       idleClients =

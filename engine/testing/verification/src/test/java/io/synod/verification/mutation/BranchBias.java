@@ -61,6 +61,7 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
               .reach("Leader.", "Follower", "Learner", "CatchUpServer"),
           with(Fault.LEADERSHIP_TRANSFER, Fault.CRASH)
               .reach("LeadershipTransfer", "TransferCoordinator"),
+          with(Fault.PROTOCOL_CUT, Fault.PREFERRED_LEADER).reach("PortCheck"),
           with(Fault.SLOW_CALLBACK).reach("CallbackWatchdog"),
           with(Fault.THROWING_CALLBACK, Fault.CLIENT_CUT)
               .reach("CallbackFailures", "FAILURE_RESENT"),

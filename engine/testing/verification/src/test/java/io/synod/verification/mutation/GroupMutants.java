@@ -7,6 +7,8 @@ import java.util.List;
 
 /** Bugs in the wiring and the duty cycle of the replica group. */
 final class GroupMutants {
+  private static final String FULL_LINK = "simulator.internal.run.FullLinkTest";
+
   static final List<Mutant> ALL =
       List.of(
           mutant("transfer not answered at a shutdown", "a closed node answers its requests")
@@ -97,10 +99,24 @@ final class GroupMutants {
                   "shouldPassOverEitherFollowerIfItsDiskHangs")
               .edit(
                   "TransferCoordinator",
-                  "successor(request, candidates::contains)",
-                  "successor(request, id -> true)"),
+                  "id -> candidates.contains(id) && probe.canLead(id)",
+                  "id -> true"),
           mutant("preferred leader ignored", "a healthy preferred node gets the leadership")
-              .edit("TransferCoordinator", "checkPreferred();", ""),
+              .edit("TransferCoordinator", "&& betterPreferred(id -> true) != ANY", "&& false"),
+          mutant("leader stays with a hung disk", "a leader that cannot store hands over")
+              .edit("TransferCoordinator", "&& !handicap.get().isEmpty()", "&& false")
+              .needs(Fault.HUNG_DISK)
+              .caughtBy("has not handed over"),
+          mutant("failed forwarding not reported", "a leader that has lost TCP hands over")
+              .edit("PortCheck", "intervalsLeft = REPORT_INTERVALS;", "")
+              .needs(Fault.PROTOCOL_CUT)
+              .caughtBy("the leader lost TCP"),
+          mutant("commands fill the links", "a heartbeat waits behind few Accepts")
+              .edit("LinkRoom", "missing <= 0 ||", "true ||")
+              .failsTest(FULL_LINK, "shouldServeReadsAndShortCommandsWhileTheLinksAreFull"),
+          mutant("one client takes every turn", "waiting clients share the links")
+              .edit("IngressAdapter", "waiting.add(connection)", "waiting.addFirst(connection)")
+              .failsTest(FULL_LINK, "shouldServeReadsAndShortCommandsWhileTheLinksAreFull"),
           mutant(
                   "snapshot request answered with an old one",
                   "a requested snapshot covers the applied log")

@@ -73,7 +73,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   Map.entry("MembershipWatch.isLost:", "only the host calls it"))),
           new ProtocolArea(
               "leadership transfer",
-              List.of("LeadershipTransfer", "TransferCoordinator"),
+              List.of("LeadershipTransfer", "TransferCoordinator", "PortCheck"),
               Map.ofEntries()),
           new ProtocolArea(
               "vote recovery",

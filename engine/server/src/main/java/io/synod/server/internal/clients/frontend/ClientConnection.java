@@ -102,6 +102,7 @@ public final class ClientConnection {
   int index;
   int pushIndex;
   boolean isReadable;
+  boolean isWaiting;
   boolean isScheduled;
 
   ClientConnection(

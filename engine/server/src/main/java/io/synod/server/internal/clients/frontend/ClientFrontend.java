@@ -74,11 +74,13 @@ public final class ClientFrontend implements AutoCloseable {
    *
    * @param applier an applier that sends its output to {@link #replies} and {@link #pushes}.
    * @param queries a query applier that sends its output to {@link #answers}.
+   * @param room limits the commands that are passed to the proposer.
    * @param clusterClock the source of cluster time.
    */
   public void start(
       final CommandApplier applier,
       final CommandProposer proposer,
+      final ProposalRoom room,
       final QueryApplier queries,
       final EpochNanoClock clusterClock) {
     this.applier = applier;
@@ -96,6 +98,7 @@ public final class ClientFrontend implements AutoCloseable {
             admission,
             control,
             proposer,
+            room,
             queries,
             clock,
             counts,
@@ -131,6 +134,11 @@ public final class ClientFrontend implements AutoCloseable {
     return connections.connectedCount() > 0 || ballot != 0;
   }
 
+  /** Returns true if no client has sent anything for longer than a connected one stays silent. */
+  public boolean hearsNoClient() {
+    return limiter.hearsNoClient();
+  }
+
   /**
    * Takes over a stream whose handshake is complete, and closes it in the end.
    *
@@ -153,7 +161,7 @@ public final class ClientFrontend implements AutoCloseable {
   public void onBusy(final ClientConnection connection) {
     if (connection.isFlooding) {
       connections.onReadable(connection);
-    } else if (!connection.isReadable && connection.isLive()) {
+    } else if (!connection.isReadable && !connection.isWaiting && connection.isLive()) {
       connection.isReadable = true;
       connections.readable.addFirst(connection);
     }
@@ -179,7 +187,7 @@ public final class ClientFrontend implements AutoCloseable {
   /** Reads a bounded amount of input, and returns the work count. */
   public int poll() {
     transport.poll(this, clock.nanoTime());
-    if (connections.readable.isEmpty()) {
+    if (connections.readable.isEmpty() && connections.waiting.isEmpty()) {
       return 0;
     }
     final int work = ingress.poll();

@@ -11,6 +11,9 @@ final class ConnectionLimiter {
   /** A slow client is evicted after this fraction of the timeout, while its session still lives. */
   private static final int EVICTION_TIMEOUT_DIVISOR = 4;
 
+  /** A client sends something four times in the timeout, so this fraction is an unusual silence. */
+  private static final int SILENCE_TIMEOUT_DIVISOR = 3;
+
   /** The time for which a client can read its rejection before the connection is closed. */
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -21,6 +24,7 @@ final class ConnectionLimiter {
   private final Consumer<String> warnings;
   private final long sessionTimeoutNs;
   private final long electionTimeoutNs;
+  private boolean hearsNoClient;
 
   ConnectionLimiter(
       final FrontendSettings settings,
@@ -42,6 +46,7 @@ final class ConnectionLimiter {
    * with the weakest claim goes, so that a flood cannot lock out other clients.
    */
   void enforceLimits(final ClientConnection connection) {
+    hearsNoClient = false;
     if (connections.isOverPrincipalLimit(connection)) {
       refuse(
           connection,
@@ -84,9 +89,13 @@ final class ConnectionLimiter {
    * @param stallNs the time for which this node was paused since the previous sweep.
    */
   void sweep(final long nowNs, final long stallNs, final boolean hasLeader) {
+    hearsNoClient = true;
     for (int i = connections.all().size() - 1; i >= 0; i--) {
       final ClientConnection connection = connections.all().get(i);
-      connection.lastHeardNs = Math.min(nowNs, connection.lastHeardNs + stallNs);
+      // A client's keep-alives are not read while its commands wait for their turn.
+      connection.lastHeardNs =
+          connection.isWaiting ? nowNs : Math.min(nowNs, connection.lastHeardNs + stallNs);
+      hearsNoClient &= nowNs - connection.lastHeardNs > sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR;
       connection.replies.onStall(nowNs, stallNs);
       if (!connection.isLive() && nowNs - connection.stateSinceNs > LINGER_NS) {
         connections.close(connection);
@@ -102,6 +111,11 @@ final class ConnectionLimiter {
       }
     }
     connections.releaseQuotas();
+  }
+
+  /** Returns true if all connections were unusually silent at the last sweep, and none is newer. */
+  boolean hearsNoClient() {
+    return hearsNoClient;
   }
 
   private boolean hasTimedOut(final ClientConnection connection, final long nowNs) {

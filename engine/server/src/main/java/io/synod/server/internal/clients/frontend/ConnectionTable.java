@@ -21,6 +21,9 @@ final class ConnectionTable {
   /** The connections that may have input, in the order in which they are read. */
   final ArrayDeque<ClientConnection> readable = new ArrayDeque<>();
 
+  /** The connections whose commands wait for their turn. They are not in {@link #readable}. */
+  final ArrayDeque<ClientConnection> waiting = new ArrayDeque<>();
+
   /** The connections with other work, so that a duty cycle does not visit all of them. */
   final ArrayDeque<ClientConnection> scheduled = new ArrayDeque<>();
 
@@ -166,7 +169,7 @@ final class ConnectionTable {
   }
 
   void onReadable(final ClientConnection connection) {
-    if (!connection.isReadable && connection.isLive()) {
+    if (!connection.isReadable && !connection.isWaiting && connection.isLive()) {
       connection.isReadable = true;
       readable.add(connection);
     }

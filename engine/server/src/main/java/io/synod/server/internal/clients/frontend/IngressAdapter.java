@@ -21,6 +21,9 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Reads the frames of clients, validates them and dispatches them. A malformed frame ends its
  * connection. The handlers return false if a frame is back-pressured and must be offered again.
+ *
+ * <p>If the leader has no room for commands, their connections wait in a queue. They then take turns
+ * of about the same number of bytes, so that a client with long commands cannot stall the others.
  */
 final class IngressAdapter implements FrameChannel.Handler {
   /** These limits bound the time for which clients delay heartbeats and other clients. */
@@ -45,6 +48,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   private final SessionAdmission admission;
   private final ControlPublisher control;
   private final CommandProposer proposer;
+  private final ProposalRoom room;
   private final QueryApplier queryApplier;
   private final NanoClock clock;
   private final FrontendCounts counts;
@@ -61,6 +65,9 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** A read handles one Connect, which is expensive and has an answer that no budget limits. */
   private boolean hasConnected;
 
+  /** The bytes of commands that the connection may still pass ahead of the waiting ones. */
+  private int turnBytes;
+
   IngressAdapter(
       final FrontendSettings settings,
       final ConnectionTable connections,
@@ -68,6 +75,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       final SessionAdmission admission,
       final ControlPublisher control,
       final CommandProposer proposer,
+      final ProposalRoom room,
       final QueryApplier queryApplier,
       final NanoClock clock,
       final FrontendCounts counts,
@@ -77,6 +85,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     this.admission = admission;
     this.control = control;
     this.proposer = proposer;
+    this.room = room;
     this.queryApplier = queryApplier;
     this.clock = clock;
     this.counts = counts;
@@ -94,13 +103,33 @@ final class IngressAdapter implements FrameChannel.Handler {
 
   /** Reads the readable connections in turn, and returns the work count. */
   int poll() {
-    int work = 0;
     queryApplier.beginSlice();
+    int work = serveWaiting();
     int reads = Math.min(MAX_READS_PER_CYCLE, connections.readable.size());
     while (reads-- > 0 && work < MAX_FRAMES_PER_CYCLE) {
       connection = connections.readable.remove();
       connection.isReadable = false;
       work += connection.isLive() ? read() : 0;
+    }
+    return work;
+  }
+
+  /** Gives turns while there is room. They leave half of the cycle's frames to the other reads. */
+  private int serveWaiting() {
+    int work = 0;
+    int turns = Math.min(MAX_READS_PER_CYCLE, connections.waiting.size());
+    while (turns-- > 0 && work < MAX_FRAMES_PER_CYCLE / 2 && room.hasRoom()) {
+      connection = connections.waiting.remove();
+      connection.isWaiting = false;
+      final long commandsBefore = counts.commands;
+      turnBytes = room.turnBytes();
+      work += connection.isLive() ? read() : 0;
+      turnBytes = 0;
+      if (connection.isWaiting && counts.commands == commandsBefore) {
+        // The window is full, which must not cost the connection its turn.
+        connections.waiting.addFirst(connections.waiting.removeLast());
+        break;
+      }
     }
     return work;
   }
@@ -198,6 +227,10 @@ final class IngressAdapter implements FrameChannel.Handler {
       // The client has been told so, and resends the commands after its next admission.
       return onAccepted(true, run.sequence());
     }
+    if (turnBytes <= 0 && !(connections.waiting.isEmpty() && room.hasRoom())) {
+      return awaitTurn();
+    }
+    turnBytes = Math.max(0, turnBytes - length);
     run.identify(
         connection.sessionId,
         connection.request.epoch(),
@@ -213,7 +246,14 @@ final class IngressAdapter implements FrameChannel.Handler {
             : authoriser.offerCommands(connection.principal, run);
     counts.commands += run.sequence() - first;
     counts.commandBytes += isAccepted ? run.payloadBytes() : 0;
-    return onAccepted(isAccepted, first);
+    return onAccepted(isAccepted, first) || awaitTurn();
+  }
+
+  /** Puts the connection at the end of the queue, and back-pressures its frame. */
+  private boolean awaitTurn() {
+    connection.isWaiting = true;
+    connections.waiting.add(connection);
+    return false;
   }
 
   private boolean onQueries(final DirectBuffer buffer, final int offset, final int length) {

@@ -59,6 +59,8 @@ final class Forwarder extends SelectorLoop {
 
   volatile Map<Integer, Endpoint> members = Map.of();
 
+  final PortProbes probes = new PortProbes();
+
   private final Port port;
   private final Queue<Pipe> arrivals = new ArrayBlockingQueue<>(MAX_ARRIVALS);
   private final FairShare<Pipe> pipes = new FairShare<>();
@@ -107,15 +109,17 @@ final class Forwarder extends SelectorLoop {
     final long silenceNs = TimeUnit.MILLISECONDS.toNanos(port.limits.silenceTimeoutMs());
     for (final Pipe pipe : pipes.items()) {
       if (pipe.dialer != null && nowNs - pipe.activeNs >= CONNECT_TIMEOUT_NS) {
-        refuse(pipe, Status.UNREACHABLE);
+        onUnreachable(pipe);
       } else if (nowNs - pipe.activeNs >= silenceNs) {
         close(pipe);
       }
     }
+    probes.onTick(members, nowNs);
   }
 
   @Override
   protected void onClose() {
+    probes.close();
     arrivals.forEach(this::close);
     pipes.items().forEach(this::close);
   }
@@ -170,8 +174,15 @@ final class Forwarder extends SelectorLoop {
             });
       }
     } catch (final IOException e) {
-      refuse(pipe, Status.UNREACHABLE);
+      onUnreachable(pipe);
     }
+  }
+
+  private void onUnreachable(final Pipe pipe) {
+    if (pipe.dialer != null) {
+      probes.onFailed(pipe.hello.nodeId());
+    }
+    refuse(pipe, Status.UNREACHABLE);
   }
 
   private void onReady(final SelectionKey key) {

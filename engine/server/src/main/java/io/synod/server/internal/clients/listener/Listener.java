@@ -74,6 +74,11 @@ public final class Listener implements AutoCloseable {
     forwarder.members = Map.copyOf(members);
   }
 
+  /** Returns true if forwarding to a member has failed, and its port has not answered since. */
+  public boolean cannotForwardTo(final int nodeId) {
+    return forwarder.probes.isFailing(nodeId);
+  }
+
   /**
    * Offers a service, or withdraws it if the handler is null. The handler runs on the listener's
    * thread and must not block. It receives an open stream that may have buffered input, checks the

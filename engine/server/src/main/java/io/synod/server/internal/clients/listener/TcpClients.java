@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.agrona.CloseHelper;
 import org.agrona.collections.ArrayListUtil;
 
@@ -44,6 +45,7 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
   private final ArrayList<Socket> busy = new ArrayList<>();
   private final Consumer<SelectionKey> onSelected = TcpClients::onSelected;
   private final Function<Identity, String> refusals;
+  private final IntPredicate cannotForwardTo;
   private final Selector selector;
   private ClientFrontend frontend;
   private int socketCount;
@@ -60,8 +62,10 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
    * Opens the selector.
    *
    * @param refusals returns why a certificate is no longer good, or null if it is.
+   * @param cannotForwardTo implements {@link #cannotForwardTo}.
    */
-  public TcpClients(final Function<Identity, String> refusals) {
+  public TcpClients(final Function<Identity, String> refusals, final IntPredicate cannotForwardTo) {
+    this.cannotForwardTo = cannotForwardTo;
     this.refusals = refusals;
     try {
       selector = Selector.open();
@@ -100,6 +104,11 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
       select();
     }
     previousUnread = unread;
+  }
+
+  @Override
+  public boolean cannotForwardTo(final int nodeId) {
+    return cannotForwardTo.test(nodeId);
   }
 
   /** Ends the connections whose certificates are no longer good. */

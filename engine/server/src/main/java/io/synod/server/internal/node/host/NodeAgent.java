@@ -178,7 +178,7 @@ public final class NodeAgent implements Agent {
       final TransportSettings transport = PackageSettings.transport(config);
       runtime = AeronRuntime.launch(transport, logger);
       peers = new PeerTransport(runtime, new NodeAccess(), logger);
-      tcpClients = new TcpClients(feed.admission()::refusal);
+      tcpClients = new TcpClients(feed.admission()::refusal, listener::cannotForwardTo);
       group =
           new ReplicaGroup(
               PackageSettings.group(

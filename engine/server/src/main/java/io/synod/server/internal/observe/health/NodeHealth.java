@@ -40,6 +40,7 @@ public final class NodeHealth {
   private boolean isCorrupt;
   private boolean isUnloadable;
   private boolean isCertificateRefused;
+  private boolean isPortUnreachable;
   private boolean hasCapacity = true;
 
   /**
@@ -104,6 +105,32 @@ public final class NodeHealth {
   /** Sets whether new connections fail because of this node's own certificate. */
   public void isCertificateRefused(final boolean value) {
     isCertificateRefused = value;
+  }
+
+  /** Sets whether clients try to connect to this node in vain. */
+  public void isPortUnreachable(final boolean value) {
+    isPortUnreachable = value;
+  }
+
+  /**
+   * Returns why this node should not lead although it may still vote, in words that follow its name,
+   * or an empty string.
+   */
+  public String handicap() {
+    return serviceFault().text;
+  }
+
+  private Readiness.State serviceFault() {
+    if (!outOfSpaceReason.isEmpty()) {
+      return Readiness.State.OUT_OF_SPACE;
+    }
+    if (!readiness.storageFault().isEmpty()) {
+      return Readiness.State.STORAGE_FAULT;
+    }
+    if (isCertificateRefused) {
+      return Readiness.State.CERTIFICATE_REFUSED;
+    }
+    return isPortUnreachable ? Readiness.State.PORT_UNREACHABLE : Readiness.State.READY;
   }
 
   /** Returns what the node tells the members that probe it. */
@@ -250,14 +277,8 @@ public final class NodeHealth {
       if (replica.hasForeignDisk()) {
         return Readiness.State.FOREIGN_DISK;
       }
-      if (!outOfSpaceReason.isEmpty()) {
-        return Readiness.State.OUT_OF_SPACE;
-      }
-      if (!readiness.storageFault().isEmpty()) {
-        return Readiness.State.STORAGE_FAULT;
-      }
-      if (isCertificateRefused) {
-        return Readiness.State.CERTIFICATE_REFUSED;
+      if (serviceFault() != Readiness.State.READY) {
+        return serviceFault();
       }
       if (isUnloadable) {
         return Readiness.State.UNLOADABLE;

@@ -39,6 +39,7 @@ final class PeerPublication implements AutoCloseable {
   private int maxPayloadLength;
   private int halfWindowLength;
   private int nakCounterId;
+  private int sentCounterId;
 
   /**
    * Creates a publication that refuses messages until it is opened.
@@ -147,6 +148,13 @@ final class PeerPublication implements AutoCloseable {
     return isOpen() && publication.availableWindow() >= halfWindowLength;
   }
 
+  /** The number of bytes that the driver has yet to send, or the maximum if it sends none. */
+  long unsentBytes() {
+    return isConnected()
+        ? publication.position() - aeron.countersReader().getCounterValue(sentCounterId)
+        : Long.MAX_VALUE;
+  }
+
   /** The number of retransmission requests for the current stream. */
   long naks() {
     return publication == null || nakCounterId == CountersReader.NULL_COUNTER_ID
@@ -239,11 +247,12 @@ final class PeerPublication implements AutoCloseable {
     problem = "";
     maxPayloadLength = opened.maxPayloadLength();
     halfWindowLength = PeerChannels.windowLength(opened.termBufferLength()) / 2;
-    nakCounterId =
-        aeron
-            .countersReader()
-            .findByTypeIdAndRegistrationId(
-                AeronCounters.DRIVER_SENDER_NAKS_RECEIVED_TYPE_ID, opened.registrationId());
+    nakCounterId = counterId(AeronCounters.DRIVER_SENDER_NAKS_RECEIVED_TYPE_ID);
+    sentCounterId = counterId(AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID);
+  }
+
+  private int counterId(final int typeId) {
+    return aeron.countersReader().findByTypeIdAndRegistrationId(typeId, publication.registrationId());
   }
 
   private void onFailed(final Throwable cause, final long nowNs) {

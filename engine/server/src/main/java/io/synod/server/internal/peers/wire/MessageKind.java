@@ -13,6 +13,7 @@ import io.synod.codec.peer.LearnDecoder;
 import io.synod.codec.peer.MemberProbeDecoder;
 import io.synod.codec.peer.MemberReportDecoder;
 import io.synod.codec.peer.MessageHeaderDecoder;
+import io.synod.codec.peer.PortUnreachableDecoder;
 import io.synod.codec.peer.PreVoteDecoder;
 import io.synod.codec.peer.PreVoteReplyDecoder;
 import io.synod.codec.peer.PrepareDecoder;
@@ -80,6 +81,8 @@ public enum MessageKind {
   MEMBER_PROBE(MemberProbeDecoder.TEMPLATE_ID, MemberProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Answers a member probe. */
   MEMBER_REPORT(MemberReportDecoder.TEMPLATE_ID, MemberReportDecoder.BLOCK_LENGTH, Tail.NONE),
+  /** The sender cannot forward clients to the receiver. */
+  PORT_UNREACHABLE(PortUnreachableDecoder.TEMPLATE_ID, PortUnreachableDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The name of the sender's application. */
   HELLO(HelloDecoder.TEMPLATE_ID, HelloDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The latest configuration that the sender knows. */

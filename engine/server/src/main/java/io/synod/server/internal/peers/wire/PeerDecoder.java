@@ -46,6 +46,7 @@ import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.VoteRanges;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 
@@ -120,6 +121,7 @@ public final class PeerDecoder {
   private MemberHandler members = MemberHandler.NONE;
 
   private ObjIntConsumer<String> foreignHelloHandler = (application, from) -> {};
+  private IntConsumer portHandler = from -> {};
   private Durability agreedDurability;
   private int latestNumber;
 
@@ -174,6 +176,11 @@ public final class PeerDecoder {
    */
   public void foreignHelloHandler(final ObjIntConsumer<String> value) {
     foreignHelloHandler = value;
+  }
+
+  /** Sets the handler for the id of a peer that cannot forward clients to this node. */
+  public void portUnreachableHandler(final IntConsumer value) {
+    portHandler = value;
   }
 
   /** Sets the handler for member probes and reports, which are ignored by default. */
@@ -330,6 +337,7 @@ public final class PeerDecoder {
       case CLOCK_PROBE -> onClockProbe(from, buffer, body);
       case MEMBER_PROBE -> onMemberProbe(from, buffer, body);
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
+      case PORT_UNREACHABLE -> onPortUnreachable(from);
       case STATE_HASH -> onStateHash(from, buffer, body);
       case SNAPSHOT_LOADED -> onSnapshotLoaded(from, buffer, body);
 
@@ -644,6 +652,11 @@ public final class PeerDecoder {
   private boolean onMemberProbe(final int from, final DirectBuffer buffer, final int body) {
     memberProbe.wrap(buffer, body, blockLength, version);
     members.onMemberProbe(from, memberProbe.nonce());
+    return true;
+  }
+
+  private boolean onPortUnreachable(final int from) {
+    portHandler.accept(from);
     return true;
   }
 

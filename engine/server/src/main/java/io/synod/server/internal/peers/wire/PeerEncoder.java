@@ -17,6 +17,7 @@ import io.synod.codec.peer.LearnEncoder;
 import io.synod.codec.peer.MemberProbeEncoder;
 import io.synod.codec.peer.MemberReportEncoder;
 import io.synod.codec.peer.MessageHeaderEncoder;
+import io.synod.codec.peer.PortUnreachableEncoder;
 import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
 import io.synod.codec.peer.PrepareEncoder;
@@ -79,6 +80,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   private final LatestConfigurationEncoder latestConfiguration = new LatestConfigurationEncoder();
 
   private final MemberProbeEncoder memberProbe = new MemberProbeEncoder();
+  private final PortUnreachableEncoder portUnreachable = new PortUnreachableEncoder();
   private final MemberReportEncoder memberReport = new MemberReportEncoder();
 
   private final PeerOutput output;
@@ -477,6 +479,15 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
       return false;
     }
     memberProbe.wrapAndApplyHeader(buffer, offset, header).nonce(nonce);
+    return commit();
+  }
+
+  /** Tells a node that this one cannot forward clients to it. */
+  public boolean portUnreachable(final int to) {
+    if (!claim(to, MessageKind.PORT_UNREACHABLE)) {
+      return false;
+    }
+    portUnreachable.wrapAndApplyHeader(buffer, offset, header);
     return commit();
   }
 

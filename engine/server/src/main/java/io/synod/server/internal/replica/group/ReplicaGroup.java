@@ -101,6 +101,8 @@ public final class ReplicaGroup implements AutoCloseable {
   private final NodeHealth health;
   private final RoleLogger roles;
   private final CrashDetector crashes;
+  private final LinkRoom links;
+  private final PortCheck port;
   private final PeerEncoder encoder;
   private final PeerDecoder decoder;
   private final PeerSelection peerSelection;
@@ -172,6 +174,8 @@ public final class ReplicaGroup implements AutoCloseable {
     applicationCheck =
         new ApplicationCheck(config.application(), members, nodeId, encoder, logger::onWarning);
     decoder.foreignHelloHandler(applicationCheck::onForeignHello);
+    port = new PortCheck(replica.status(), env.clients(), frontend, encoder);
+    decoder.portUnreachableHandler(from -> port.onReport());
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes =
@@ -180,7 +184,8 @@ public final class ReplicaGroup implements AutoCloseable {
     transfer = createTransferCoordinator(survey);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
-    frontend.start(applier, proposer, queries, clusterClock);
+    links = new LinkRoom(config.replica(), replica.status(), peers);
+    frontend.start(applier, proposer, links, queries, clusterClock);
     replicaMetrics = new ReplicaMetrics(metrics, replica.status());
     peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());
     registerMetrics();
@@ -247,6 +252,8 @@ public final class ReplicaGroup implements AutoCloseable {
     crashes.doSlowWork(nowNs);
     roles.update();
     health.isUnloadable(snapshots.isUnloadable());
+    port.doSlowWork(nowNs);
+    health.isPortUnreachable(port.isUnreachable());
     health.update(nowNs);
     compareStates(nowNs);
     answerStateHashes();
@@ -414,6 +421,7 @@ public final class ReplicaGroup implements AutoCloseable {
     health.reconfigure(latest);
     peerMetrics.reconfigure();
     transfer.onReconfigured();
+    links.onReconfigured();
   }
 
   /** Every running node probes the clocks of the acceptors, so this hears of all that have run. */
@@ -567,7 +575,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private TransferCoordinator createTransferCoordinator(final MemberSurvey survey) {
     return new TransferCoordinator(
-        config.replica(), config.preferredLeaders(), replica, survey, peers::isConnected, logger);
+        config.replica(), config.preferredLeaders(), replica, survey, peers::isConnected, health::handicap, logger);
   }
 
   private MemberSurvey createSurvey(final ReplicaSettings settings, final EventSink events) {
@@ -586,7 +594,7 @@ public final class ReplicaGroup implements AutoCloseable {
                     : replica.status().isRecoveringVotes(),
                 health.fitness(),
                 replica.status().hasForeignDisk(),
-                isLearner && !replica.status().isApplyingPaused(),
+                isLearner && !replica.status().isApplyingPaused() && health.handicap().isEmpty(),
                 minVersion,
                 maxVersion,
                 capabilities.formatVersion(),

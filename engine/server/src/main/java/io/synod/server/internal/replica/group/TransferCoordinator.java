@@ -14,10 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.agrona.collections.Int2IntCounterMap;
 
 /**
- * Transfers the leadership to another node, on request or because that node is preferred. A
+ * Transfers the leadership to another node: on request, because that node is preferred, or because this one cannot serve clients. A
  * follower whose disk hangs still looks caught up, so the leader first asks the members for their
  * health. Other threads may call only {@link #request}.
  */
@@ -36,6 +37,7 @@ public final class TransferCoordinator {
   private static final int MAX_CHECKS = 60;
 
   private static final int TIMEOUTS_TO_WAIT = 4;
+  private static final String PREFERRED = "because of preferred.leaders";
 
   private final int nodeId;
   private final long electionTimeoutNs;
@@ -43,6 +45,7 @@ public final class TransferCoordinator {
   private final Replica replica;
   private final MemberSurvey survey;
   private final IntPredicate isConnected;
+  private final Supplier<String> handicap;
   private final ErrorLogger logger;
   private final int[] preferred;
 
@@ -64,13 +67,18 @@ public final class TransferCoordinator {
   private final Int2IntCounterMap checks = new Int2IntCounterMap(0);
 
   private record Request(
-      int successor, boolean isForPreferred, CompletableFuture<Integer> answer) {}
+      int successor, String cause, CompletableFuture<Integer> answer) {
+    boolean isForPreferred() {
+      return cause.equals(PREFERRED);
+    }
+  }
 
   /**
    * Creates the coordinator of one node.
    *
    * @param preferred the ids of the preferred leaders, best first.
    * @param isConnected tells whether a peer is connected.
+   * @param handicap tells why this node should not lead, or returns an empty string.
    */
   TransferCoordinator(
       final ReplicaSettings settings,
@@ -78,7 +86,9 @@ public final class TransferCoordinator {
       final Replica replica,
       final MemberSurvey survey,
       final IntPredicate isConnected,
+      final Supplier<String> handicap,
       final ErrorLogger logger) {
+    this.handicap = handicap;
     this.logger = logger;
     nodeId = settings.nodeId();
     electionTimeoutNs = settings.electionTimeoutNs();
@@ -109,14 +119,14 @@ public final class TransferCoordinator {
    *     successor did not take over.
    */
   public CompletableFuture<Integer> request(final int successor) {
-    final Request request = new Request(successor, false, new CompletableFuture<>());
+    final Request request = new Request(successor, "on request", new CompletableFuture<>());
     if (!requested.compareAndSet(null, request)) {
       reject(request, "is already transferring its leadership");
     }
     return request.answer;
   }
 
-  /** Advances a transfer, or looks for a preferred leader. Call this every millisecond. */
+  /** Advances a transfer, or looks for a better leader. Call this every millisecond. */
   public void doSlowWork(final long nowNs) {
     this.nowNs = nowNs;
     if (running != null) {
@@ -128,7 +138,7 @@ public final class TransferCoordinator {
     } else if (nowNs - checkedNs >= POLL_INTERVAL_NS) {
       checkedNs = nowNs;
       checkPeers();
-      checkPreferred();
+      checkLeader();
     }
   }
 
@@ -155,7 +165,7 @@ public final class TransferCoordinator {
     final Request request = probing;
     final ClusterHealth health = probe.poll(nowNs);
     final List<Integer> candidates = health.candidates();
-    final int successor = successor(request, candidates::contains);
+    final int successor = successor(request, id -> candidates.contains(id) && probe.canLead(id));
     final boolean isFound = candidates.contains(successor);
     if (replica.status().isLeader()
         && !probe.isComplete()
@@ -189,14 +199,14 @@ public final class TransferCoordinator {
     } else {
       try {
         replica.transferLeadership(successor);
-        if (request.isForPreferred) {
+        if (request.isForPreferred()) {
           checks.remove(successor);
         }
         logger.onInfo(
             NodeEvent.Kind.ROLE,
             "is transferring leadership to node {} {}",
             successor,
-            request.isForPreferred ? "because of preferred.leaders" : "on request");
+            request.cause);
         running = request;
         transferee = successor;
         deadlineNs = nowNs + TIMEOUTS_TO_WAIT * electionTimeoutNs;
@@ -245,9 +255,11 @@ public final class TransferCoordinator {
     }
   }
 
-  private void checkPreferred() {
-    if (replica.status().isLeader() && betterPreferred(id -> true) != ANY) {
-      startProbe(new Request(ANY, true, new CompletableFuture<>()));
+  private void checkLeader() {
+    if (replica.status().isLeader() && !handicap.get().isEmpty()) {
+      startProbe(new Request(ANY, "because it " + handicap.get(), new CompletableFuture<>()));
+    } else if (replica.status().isLeader() && betterPreferred(id -> true) != ANY) {
+      startProbe(new Request(ANY, PREFERRED, new CompletableFuture<>()));
     }
   }
 
@@ -268,7 +280,7 @@ public final class TransferCoordinator {
     if (request.successor != ANY) {
       return request.successor;
     }
-    return request.isForPreferred ? betterPreferred(isFit) : bestPeer(isFit);
+    return request.isForPreferred() ? betterPreferred(isFit) : bestPeer(isFit);
   }
 
   /**

@@ -40,6 +40,11 @@ public final class HealthProbe {
     return reports.of(id) != null;
   }
 
+  /** Returns true if a node had answered at the last {@link #poll} that it could serve clients. */
+  public boolean canLead(final int id) {
+    return hasAnswered(id) && reports.of(id).canLead();
+  }
+
   /** Returns true if, at the last {@link #poll}, further answers were not worth waiting for. */
   public boolean isComplete() {
     return reports.isComplete()

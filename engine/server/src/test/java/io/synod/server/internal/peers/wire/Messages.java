@@ -16,6 +16,7 @@ import io.synod.codec.peer.LearnEncoder;
 import io.synod.codec.peer.MemberProbeEncoder;
 import io.synod.codec.peer.MemberReportEncoder;
 import io.synod.codec.peer.MessageHeaderEncoder;
+import io.synod.codec.peer.PortUnreachableEncoder;
 import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
 import io.synod.codec.peer.PrepareEncoder;
@@ -191,6 +192,7 @@ public final class Messages {
                   .nonce(-8)
                   .encodedLength();
           case MEMBER_REPORT -> memberReport();
+          case PORT_UNREACHABLE -> new PortUnreachableEncoder().wrapAndApplyHeader(buffer, 0, header).encodedLength();
           case HELLO -> {
             final var message = new HelloEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.application("ledger");

@@ -157,6 +157,7 @@ class PeerEncoderTest {
       case CLOCK_PROBE -> encoder.clockProbe(2, true, -5, 3);
       case MEMBER_PROBE -> encoder.memberProbe(2, -8);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
+      case PORT_UNREACHABLE -> encoder.portUnreachable(2);
       case HELLO -> encoder.hello(2, "ledger");
       case SNAPSHOT_LOADED -> encoder.snapshotLoaded(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1);

@@ -5,17 +5,20 @@ import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.clients.frontend.ClientTransport;
 import io.synod.simulator.internal.cluster.Scheduler;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.cluster.TraceEvent;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * The network between clients and nodes, which behaves like TCP. Its {@link SimulatedConnection}s
@@ -95,7 +98,7 @@ public final class ClientNetwork {
 
   /** Creates the transport of a starting node. */
   public ClientTransport start(final int node) {
-    final NodeTransport transport = new NodeTransport();
+    final NodeTransport transport = new NodeTransport(member -> forwards(node, member));
     transports.put(node, transport);
     return transport;
   }
@@ -110,7 +113,16 @@ public final class ClientNetwork {
   }
 
   boolean passes(final int client, final int node) {
-    return filter.passes(client, node) && restriction.passes(client, node);
+    return filter.passes(client, node)
+        && restriction.passes(client, node)
+        && cluster.network().hasTcp(node);
+  }
+
+  /** Returns true if a node can pass the bytes of a client on to another node now. */
+  boolean forwards(final int entry, final int node) {
+    final SimulatedNode target = cluster.node(node);
+    return cluster.node(entry).runs()
+        && cluster.network().connectsByTcp(entry, target.self().withAddress(target.address()));
   }
 
   /** Returns a positive number that is unique in this run. */
@@ -132,6 +144,23 @@ public final class ClientNetwork {
 
     /** The connections that have had input or have ended since they were last found empty. */
     final Set<SimulatedConnection> readable = new LinkedHashSet<>();
+
+    /** The nodes to which forwarding has failed, until they are found to be reachable. */
+    final Set<Integer> failing = new HashSet<>();
+
+    private final IntPredicate isReachable;
+
+    NodeTransport(final IntPredicate isReachable) {
+      this.isReachable = isReachable;
+    }
+
+    @Override
+    public boolean cannotForwardTo(final int nodeId) {
+      if (failing.contains(nodeId) && isReachable.test(nodeId)) {
+        failing.remove(nodeId);
+      }
+      return failing.contains(nodeId);
+    }
 
     @Override
     public void poll(final ClientFrontend frontend, final long nowNs) {

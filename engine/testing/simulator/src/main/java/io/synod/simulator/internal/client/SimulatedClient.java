@@ -274,7 +274,8 @@ public final class SimulatedClient {
       noteEpochOrder(token.generation() + 1, environment.nowNs() + clockOffsetNs);
     }
     final long timeoutNs = plan.clientRetryNs();
-    final int minBufferLength = 2 * CommandEntry.lengthOf(SimulationPlan.MAX_COMMAND_LENGTH);
+    final int minBufferLength =
+        Math.max(2, plan.clientWindow() / 4) * CommandEntry.lengthOf(SimulationPlan.MAX_COMMAND_LENGTH);
     final ClientConfig config =
         new ClientConfig(
             Addresses.CLUSTER_ID,

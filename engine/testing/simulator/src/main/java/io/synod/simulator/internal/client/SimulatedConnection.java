@@ -100,6 +100,9 @@ public final class SimulatedConnection {
       return;
     }
     if (!isPassable() || random.chance(network.loss)) {
+      if (entry != node && network.passes(client, entry) && network.transport(entry) != null) {
+        network.transport(entry).failing.add(node);
+      }
       network.scheduler.schedule(timeoutNs, () -> establish(2 * timeoutNs));
     } else if (network.transport(entry) == null
         || network.transport(node) == null
@@ -122,12 +125,7 @@ public final class SimulatedConnection {
         && (entry == node
             || network.transport(node) == null
             || network.transport(entry) == null
-            || (cluster.node(entry).runs()
-                && cluster
-                    .network()
-                    .connects(
-                        entry,
-                        cluster.node(node).self().withAddress(cluster.node(node).address()))));
+            || network.forwards(entry, node));
   }
 
   /** Each end learns of a reset after its own delay, or when it next sends. */

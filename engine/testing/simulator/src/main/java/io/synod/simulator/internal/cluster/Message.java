@@ -266,6 +266,9 @@ public sealed interface Message {
   /** Asks a peer for its progress and capabilities. */
   record MemberProbe(long nonce) implements Message {}
 
+  /** Says that the sender cannot forward clients to the receiver. */
+  record PortUnreachable() implements Message {}
+
   /** Answers a {@link MemberProbe}. The fields that no checker reads are omitted. */
   record MemberReport(long nonce, int configuration, long storedThrough) implements Message {}
 

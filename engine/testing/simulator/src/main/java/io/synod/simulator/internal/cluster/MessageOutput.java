@@ -169,6 +169,7 @@ public abstract class MessageOutput implements PeerOutput {
         final var m = new MemberReportDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.MemberReport(m.nonce(), m.configuration(), m.storedThrough());
       }
+      case PORT_UNREACHABLE -> new Message.PortUnreachable();
       case HELLO -> new Message.Hello();
       case LATEST_CONFIGURATION ->
           new Message.LatestConfiguration(ConfigurationCodec.decode(value));

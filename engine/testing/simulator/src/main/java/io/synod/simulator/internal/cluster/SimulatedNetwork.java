@@ -157,6 +157,13 @@ public final class SimulatedNetwork {
   private final Map<Integer, Long> lastDueNs = new HashMap<>();
   private boolean ordered;
 
+  /** By sender, receiver and stream: when the last queued byte will have left. */
+  private final Map<List<Object>, Long> drainedNs = new HashMap<>();
+
+  private long nsPerByte;
+  private int nodeWithoutTcp;
+  private boolean filterSparesTcp;
+
   SimulatedNetwork(
       final LongSupplier clock, final IntFunction<SimulatedNode> nodes, final SeededRandom random) {
 
@@ -212,6 +219,25 @@ public final class SimulatedNetwork {
   public SimulatedNetwork corrupts(final double corruption, final double strays) {
     this.corruption = corruption;
     this.strays = strays;
+    return this;
+  }
+
+  /** Makes each stream take this long for a byte, and queue the following ones. 0 ends that. */
+  public SimulatedNetwork narrow(final long nanosPerByte) {
+    nsPerByte = nanosPerByte;
+    drainedNs.clear();
+    return this;
+  }
+
+  /**
+   * Separates TCP from the datagrams.
+   *
+   * @param node loses all TCP, with clients and with members; 0 for none.
+   * @param isSpared whether TCP between the other nodes passes the {@link #filter}.
+   */
+  public SimulatedNetwork cutTcp(final int node, final boolean isSpared) {
+    nodeWithoutTcp = node;
+    filterSparesTcp = isSpared;
     return this;
   }
 
@@ -325,6 +351,37 @@ public final class SimulatedNetwork {
         && filter.passes(from, to.id(), null)
         && filter.passes(to.id(), from, null)
         && !random.chance(loss);
+  }
+
+  /** Like {@link #connects}, for a TCP connection. */
+  public boolean connectsByTcp(final int from, final Member to) {
+    return hasTcp(from)
+        && hasTcp(to.id())
+        && (filterSparesTcp ? isListening(to) && nodes.apply(to.id()).runs() : connects(from, to));
+  }
+
+  public boolean hasTcp(final int node) {
+    return node != nodeWithoutTcp;
+  }
+
+  /** Returns the number of bytes that a narrow link has yet to send. */
+  long unsentBytes(final int from, final int to, final PeerStream stream) {
+    return nsPerByte == 0 ? 0 : queuedNs(List.of(from, to, stream)) / nsPerByte;
+  }
+
+  private long queuedNs(final List<Object> stream) {
+    return Math.max(0, drainedNs.getOrDefault(stream, 0L) - clock.getAsLong());
+  }
+
+  /** Queues bytes, and returns the time until the last of them leaves. */
+  private long enqueue(final int from, final int to, final PeerStream stream, final int length) {
+    if (nsPerByte == 0) {
+      return 0;
+    }
+    final List<Object> key = List.of(from, to, stream);
+    final long waitNs = queuedNs(key) + length * nsPerByte;
+    drainedNs.put(key, clock.getAsLong() + waitNs);
+    return waitNs;
   }
 
   /** Forgets all messages for a node, because its disk is replaced, which outlasts any delay. */
@@ -445,7 +502,7 @@ public final class SimulatedNetwork {
       final int from, final int to, final PeerStream stream, final MessageCorruptor.Flawed flawed) {
     inFlight.add(
         new Envelope(
-            dueNs(from, to, null),
+            dueNs(from, to, null, 0),
             order++,
             from,
             to,
@@ -465,7 +522,7 @@ public final class SimulatedNetwork {
     final int from = sender.nodeId();
     final Envelope envelope =
         new Envelope(
-            dueNs(from, to, message),
+            dueNs(from, to, message, enqueue(from, to, stream, bytes.length)),
             order++,
             from,
             to,
@@ -496,8 +553,8 @@ public final class SimulatedNetwork {
     }
   }
 
-  private long dueNs(final int from, final int to, final Message message) {
-    final long dueNs = Math.max(clock.getAsLong() + delayNs(), clog.heldUntilNs(from, to, message));
+  private long dueNs(final int from, final int to, final Message message, final long queuedNs) {
+    final long dueNs = Math.max(clock.getAsLong() + queuedNs + delayNs(), clog.heldUntilNs(from, to, message));
     final int link = from << 16 | to;
     final long orderedNs = ordered ? Math.max(dueNs, lastDueNs.getOrDefault(link, 0L)) : dueNs;
     lastDueNs.put(link, orderedNs);
@@ -517,6 +574,8 @@ public final class SimulatedNetwork {
     return delayNs(10_000, 100_000)
         .faults(0, 0, 0, 0)
         .corrupts(0, 0)
+        .narrow(0)
+        .cutTcp(0, false)
         .clog((from, to, message) -> 0)
         .filter((from, to, message) -> true);
   }

@@ -31,6 +31,9 @@ public final class FaultInjector {
   private static final double MAX_ERROR_RATE = 0.1;
   private static final int MAX_RANGES_PER_PAGE = 3;
 
+  /** The narrowest link still carries the heartbeats. */
+  private static final long MAX_NS_PER_BYTE = 20_000;
+
   private final SimulationPlan plan;
   private final FaultBudget budget;
   private final Operator operator;
@@ -185,6 +188,8 @@ public final class FaultInjector {
         .faults(0, 0, 0, 0)
         .replays(0, message -> false)
         .corrupts(0, 0)
+        .narrow(0)
+        .cutTcp(0, false)
         .clog((from, to, message) -> 0)
         .refuses((from, message) -> false)
         .filter(broken)
@@ -431,6 +436,13 @@ public final class FaultInjector {
         plan.has(Fault.PARTITION) && random.nextInt(2) == 0
             ? drawPartition(sides)
             : (from, to, message) -> true);
+    if (plan.has(Fault.FULL_LINK)) {
+      network.narrow(random.nextBoolean() ? 0 : random.nextLong(MAX_NS_PER_BYTE));
+    }
+    if (plan.has(Fault.PROTOCOL_CUT)) {
+      final int node = SimulationPlan.draw(cluster.configuration(), member -> true, random);
+      network.cutTcp(random.nextBoolean() ? 0 : node, random.nextBoolean());
+    }
     if (plan.has(Fault.CLOG) && random.nextInt(2) == 0) {
       final long links = random.nextLong();
       final long untilNs = cluster.nowNs() + random.nextLong(plan.roundNs() + 1);

@@ -194,7 +194,7 @@ public final class Supervisor {
   private boolean hasSeed(final SimulatedNode node) {
     return cluster.nodes().stream()
         .filter(seed -> seed.runs() && watchOf(seed).view().confirmed().indexOf(node.id()) >= 0)
-        .anyMatch(seed -> cluster.network().connects(node.id(), listed(seed)));
+        .anyMatch(seed -> cluster.network().connectsByTcp(node.id(), listed(seed)));
   }
 
   /** Does the work of {@code ConfigurationSearch}, for nodes whose settings name no seeds. */
@@ -204,7 +204,7 @@ public final class Supervisor {
       if (node.runs()) {
         final List<Member> silent = GroupProcess.of(node).group().health().contact().down();
         for (final Member asked : watchOf(node).nextToAsk(silent)) {
-          if (asked.id() != node.id() && cluster.network().connects(node.id(), asked)) {
+          if (asked.id() != node.id() && cluster.network().connectsByTcp(node.id(), asked)) {
             ask(node, watchOf(cluster.node(asked.id())), asked.id());
           }
         }

@@ -31,6 +31,10 @@ public enum Fault {
   PARTITION,
   /** Links hold all messages back and then release them at once. */
   CLOG,
+  /** Links are so narrow that messages queue up. */
+  FULL_LINK,
+  /** Partitions cut only UDP, or a node loses only TCP. After the other faults, the leader does. */
+  PROTOCOL_CUT(0.2),
   /** Clients are partitioned from some nodes, and their messages are lost. */
   CLIENT_CUT,
   /** Processes crash and restart. */
@@ -78,6 +82,8 @@ public enum Fault {
   CRASH_HINTS(0.2),
   /** Some clients cannot reach the leader for a long time, and have a follower relay them. */
   UNREACHABLE_LEADER(0.15),
+  /** After the other faults, the leader finds that its disk hangs. */
+  HUNG_DISK(0.1),
   /** An operator asks for leadership transfers. */
   LEADERSHIP_TRANSFER(0.3),
   /** Nodes are shut down while they work on an operator's requests, which they must answer. */

@@ -53,6 +53,18 @@ final class ScriptedNode implements ReplicaListener {
   private final QueryApplier queries;
   private long heartbeatSequence;
 
+  private record Unlimited() implements ProposalRoom {
+    @Override
+    public boolean hasRoom() {
+      return true;
+    }
+
+    @Override
+    public int turnBytes() {
+      return LENGTH;
+    }
+  }
+
   /** Starts the node as the leader. */
   ScriptedNode(final UnaryOperator<NodeConfig.Builder> settings) {
     this(new EchoMachine(), settings);
@@ -106,7 +118,7 @@ final class ScriptedNode implements ReplicaListener {
             () -> false,
             LENGTH,
             LENGTH);
-    frontend.start(applier, proposer, queries, () -> nowNs);
+    frontend.start(applier, proposer, new Unlimited(), queries, () -> nowNs);
     replica.start(0, 0, null);
     lead();
     choose();

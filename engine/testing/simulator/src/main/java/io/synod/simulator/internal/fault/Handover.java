@@ -1,0 +1,64 @@
+package io.synod.simulator.internal.fault;
+
+import io.synod.server.internal.observe.health.NodeHealth;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.client.ClientLoad;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SimulationPlan;
+
+/** Checks that a leader which cannot serve hands over. The other faults must have stopped. */
+public record Handover(
+    SimulationPlan plan, SimulatedCluster cluster, StableLeaderCheck stable, ClientLoad load) {
+  private static final long TIMEOUT_NS = 20_000 * SimulationPlan.MILLISECOND;
+
+  /** Runs the checks that the plan has, if another server could lead. */
+  public void attempt() {
+    if (plan.has(Fault.PROTOCOL_CUT)) {
+      cutTcp();
+    }
+    if (plan.has(Fault.HUNG_DISK)) {
+      hangDisk();
+    }
+  }
+
+  private void cutTcp() {
+    stable.awaitLastingLeader();
+    final SimulatedNode leader = cluster.leader();
+    if (hasSuccessor(leader)) {
+      cluster.network().cutTcp(leader.id(), false);
+      load.commit(1, "the leader lost TCP");
+      cluster.network().cutTcp(0, false);
+      stable.awaitLastingLeader();
+    }
+  }
+
+  private void hangDisk() {
+    stable.awaitLastingLeader();
+    final SimulatedNode leader = cluster.leader();
+    if (!hasSuccessor(leader) || !stable.isReplaceable(leader)) {
+      return;
+    }
+    final NodeHealth health = GroupProcess.of(leader).group().health();
+    final boolean hasHandedOver =
+        cluster.runUntil(
+            () -> {
+              health.onStorageFault("has a disk that hangs");
+              return cluster.leader() != null && cluster.leader() != leader;
+            },
+            TIMEOUT_NS);
+    if (!hasHandedOver) {
+      throw new SimulationFailure("a leader whose disk hangs has not handed over");
+    }
+    health.onStorageFault("");
+    load.commit(1, "the leader's disk hung");
+    stable.awaitLastingLeader();
+  }
+
+  private boolean hasSuccessor(final SimulatedNode leader) {
+    return stable.live().stream()
+        .anyMatch(node -> node != leader && cluster.member(node.id()).isServer());
+  }
+}
