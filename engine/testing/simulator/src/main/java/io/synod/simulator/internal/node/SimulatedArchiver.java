@@ -78,7 +78,7 @@ final class SimulatedArchiver {
       position = Math.max(position, group.replica().prefix().exportableAfter());
       cursor = group.logReaders().open(position, random.nextInt(1, 4096));
     }
-    if (random.chance(0.05)) {
+    if (node.self().isLearner() && random.chance(0.05)) {
       reported = position;
       group.archive().report(reported, 0);
     }
