@@ -35,6 +35,7 @@ struct node {
 struct cluster {
     synod_options_t options;
     int64_t id;
+    int64_t history; /* That of the first node that has answered, or 0. */
     char name[MAX_NAME_LENGTH];
     uint32_t name_length;
     struct tls_context *tls; /* NULL without TLS. */

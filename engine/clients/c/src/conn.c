@@ -7,7 +7,7 @@
 
 #define MAGIC "SYND"
 #define VERSION 1
-#define GREETING_SIZE 16
+#define GREETING_SIZE 24
 
 enum welcome_status {
     CLEAR = 1,
@@ -80,10 +80,21 @@ static int send_hello(struct conn *conn)
     hello[5] = (char)conn->service;
     store_le(hello + 6, 2, (uint64_t)conn->wanted_id);
     store_le(hello + 8, 8, (uint64_t)conn->cluster->id);
+    store_le(hello + 16, 8, (uint64_t)conn->cluster->history);
     int result = synod_socket_greet(conn->fd, hello, sizeof hello, &conn->error);
     if (result > 0)
         conn->state = CONN_GREETING;
     return result;
+}
+
+static int check_history(struct conn *conn)
+{
+    if (conn->cluster->history == 0 || conn->history == conn->cluster->history)
+        return 0;
+    conn->lacks_service = true;
+    return synod_fail(&conn->error, SYNOD_E_REFUSED,
+                      "belongs to another history of the cluster, which was bootstrapped or "
+                      "restored again with the same id; restart this client");
 }
 
 static int check_welcome(struct conn *conn, const char *welcome)
@@ -104,6 +115,9 @@ static int check_welcome(struct conn *conn, const char *welcome)
         return synod_fail(error, E_BROKEN, "is still starting");
     if (status == UNREACHABLE)
         return synod_fail(error, E_BROKEN, "cannot forward to node %d", conn->wanted_id);
+    conn->history = (int64_t)load_le(welcome + 16, 8);
+    if (cluster_id == conn->cluster->id && status != NOT_OFFERED && check_history(conn) < 0)
+        return error->code;
     conn->lacks_service = status > TLS || cluster_id != conn->cluster->id;
     if (status == NOT_OFFERED)
         return synod_fail(error, SYNOD_E_REFUSED, "%s",
@@ -148,8 +162,8 @@ static ssize_t read_welcome(struct conn *conn)
     if (check_welcome(conn, in->data) < 0)
         return conn->error.code;
     char protocol[PROTOCOL_SIZE];
-    snprintf(protocol, sizeof protocol, "synod/%d/%d/%d/%" PRId64, VERSION, (int)conn->service,
-             (int)load_le(in->data + 6, 2), conn->cluster->id);
+    snprintf(protocol, sizeof protocol, "synod/%d/%d/%d/%" PRId64 "/%" PRId64, VERSION,
+             (int)conn->service, (int)load_le(in->data + 6, 2), conn->cluster->id, conn->history);
     if (conn->cluster->tls && !(conn->tls = synod_tls_open(conn->cluster->tls, conn->fd, protocol)))
         return synod_fail(&conn->error, E_BROKEN, "cannot be reached without memory for TLS");
     conn->state = CONN_OPEN;
@@ -170,7 +184,13 @@ ssize_t synod_conn_read(struct conn *conn)
         return 0;
     ssize_t length = conn->tls ? synod_tls_read(conn->tls, space, capacity, &conn->error)
                                : synod_socket_read(conn->fd, space, capacity, &conn->error);
-    in->end += (size_t)MAX(length, 0);
+    if (length <= 0)
+        return length;
+    /* The first bytes prove the welcome. Another connection may have been faster. */
+    if (check_history(conn) < 0)
+        return conn->error.code;
+    conn->cluster->history = conn->history;
+    in->end += (size_t)length;
     return length;
 }
 

@@ -39,6 +39,7 @@ struct conn {
     enum service service;
     struct node *node;  /* The address of the current or the last connection. */
     int wanted_id;      /* The member to which that node forwards, or 0. */
+    int64_t history;    /* From the welcome, which TLS has yet to confirm. */
     bool lacks_service; /* The welcome says that the node will not serve this cluster's clients. */
     synod_error_t error;
 };

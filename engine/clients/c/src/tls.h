@@ -5,7 +5,7 @@
 #include "socket.h"
 
 /* Holds the name of an application protocol, with its terminating zero. */
-#define PROTOCOL_SIZE 48
+#define PROTOCOL_SIZE 64
 
 struct tls_context;
 struct tls;

@@ -48,6 +48,7 @@ class Connection(asyncio.Protocol):
         self.route = route
         self.node_id = 0
         self.cluster_id = -1
+        self.history_id = 0
         self.patience = math.inf  # The seconds that may still be spent waiting for the node.
         self.silence_limit = 0.0  # If set, the patience that every received byte restores.
         self.heard_at = self.sent_at = monotonic()
@@ -68,21 +69,24 @@ class Connection(asyncio.Protocol):
         await self._connect()
         self.patience = _HANDSHAKE_TIMEOUT
         hello = wire.MAGIC, wire.VERSION, dialer.service, self.route.forward_to, dialer.cluster_id
-        self.send(wire.GREETING.pack(*hello))
+        self.send(wire.GREETING.pack(*hello, dialer.history_id))
         welcome = self._incoming.read(wire.GREETING.size)
         while len(welcome) < wire.GREETING.size and wire.MAGIC.startswith(welcome[:4]):
             await self._fill()
             welcome += self._incoming.read(wire.GREETING.size - len(welcome))
         self._check_welcome(welcome)
         if dialer.identity:
-            protocol = f"synod/{wire.VERSION}/{dialer.service}/{self.node_id}/{self.cluster_id}"
+            numbers = wire.VERSION, dialer.service, self.node_id, self.cluster_id, self.history_id
+            protocol = "synod/" + "/".join(map(str, numbers))
             self._tls = dialer.identity.wrap(self._incoming, self._outgoing, protocol)
             while not self._shake_hands(self._tls):
                 await self._fill()
             dialer.identity.check_node(self._tls, protocol)
         if dialer.cluster_id == -1:
             dialer.cluster_id = self.cluster_id
-        if self.cluster_id not in (-1, dialer.cluster_id):
+        if self.cluster_id == dialer.cluster_id and dialer.history_id == 0:
+            dialer.history_id = self.history_id
+        if self.cluster_id not in (-1, dialer.cluster_id) or self.history_id != dialer.history_id:
             raise self._other_cluster()
         self.patience = _HANDSHAKE_TIMEOUT
 
@@ -173,7 +177,8 @@ class Connection(asyncio.Protocol):
     def _check_welcome(self, welcome: bytes) -> None:
         if not welcome.startswith(wire.MAGIC):
             raise Failure(f"is not a Synod node, as it answers {welcome!r}; check host and port")
-        _, version, status, self.node_id, self.cluster_id = wire.GREETING.unpack(welcome)
+        fields = wire.GREETING.unpack(welcome)
+        _, version, status, self.node_id, self.cluster_id, self.history_id = fields
         if status in _TRANSIENT:
             raise Failure(_TRANSIENT[status])
         if status == _OTHER_CLUSTER:
@@ -193,6 +198,11 @@ class Connection(asyncio.Protocol):
             raise Failure(f"forwarded to node {self.node_id}, not to {self.route.forward_to}")
 
     def _other_cluster(self) -> Refusal:
+        if self.cluster_id == self._dialer.cluster_id:
+            return Refusal(
+                "belongs to another history of the cluster, which was bootstrapped or restored "
+                "again with the same id; restart this client"
+            )
         return Refusal(
             f"belongs to cluster {self.cluster_id}, not to cluster {self._dialer.cluster_id}; "
             "check the address and the cluster id"
@@ -279,6 +289,7 @@ class Dialer:
         self.cluster_id = -1 if config.cluster_id is None else config.cluster_id
         if not -(2**63) <= self.cluster_id < 2**63:
             raise ConfigError(f"the cluster id {self.cluster_id} does not fit into 64 bits")
+        self.history_id = 0  # That of the first node that has answered.
         self.service = service
         self.identity = Identity(config.tls) if config.tls else None
         self.name = _encode_name(config.name)

@@ -13,7 +13,7 @@ SESSION_SERVICE, FEED_SERVICE = 1, 2
 MAX_FRAME_LENGTH = 1_052_668
 MAX_BATCH_LENGTH = 16_384
 
-GREETING = Struct("<4sBBHq")
+GREETING = Struct("<4sBBHqq")
 _HEADER = Struct("<iHHHH")
 _LENGTH = Struct("<I")
 _REQUEST = Struct("<ii")

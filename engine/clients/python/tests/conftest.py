@@ -102,7 +102,7 @@ class ScriptedNode:
 
     def _admit(self, peer):
         service = peer.read(16)[5]
-        peer.send(wire.GREETING.pack(b"SYND", 1, 1, 1, 7))
+        peer.send(wire.GREETING.pack(b"SYND", 1, 1, 1, 7, 5))
         members = f"1={self.address}".encode()
         if service == wire.FEED_SERVICE:
             peer.expect(wire.FEED_REQUEST)

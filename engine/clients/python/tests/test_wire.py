@@ -19,10 +19,10 @@ VECTORS = {
     for name, digits in re.findall(r"^(\S+) +((?:[0-9a-f]+ )*[0-9a-f]+)(?:  |$)", block, re.M)
 }
 SENT = {
-    "greeting/hello-session": wire.GREETING.pack(wire.MAGIC, 1, wire.SESSION_SERVICE, 0, 7),
-    "greeting/hello-forwarded": wire.GREETING.pack(wire.MAGIC, 1, wire.FEED_SERVICE, 3, 7),
-    "greeting/welcome-tls": wire.GREETING.pack(wire.MAGIC, 1, 2, 3, 7),
-    "greeting/welcome-other": wire.GREETING.pack(wire.MAGIC, 1, 4, 1, 9),
+    "greeting/hello-session": wire.GREETING.pack(wire.MAGIC, 1, wire.SESSION_SERVICE, 0, 7, 0),
+    "greeting/hello-forwarded": wire.GREETING.pack(wire.MAGIC, 1, wire.FEED_SERVICE, 3, 7, 5),
+    "greeting/welcome-tls": wire.GREETING.pack(wire.MAGIC, 1, 2, 3, 7, 5),
+    "greeting/welcome-other": wire.GREETING.pack(wire.MAGIC, 1, 4, 1, 9, 6),
     "requests/authenticate": wire.AUTHENTICATE.encode(data=b"ann"),
     "requests/connect": wire.CONNECT.encode(1, 2, 0, 3, 16, True),
     "requests/commands": wire.encode_requests(wire.COMMANDS, 5, 4, [b"hi"]),

@@ -100,6 +100,14 @@ public record Configuration(
         number, instance, members, removed, introductions, quorums, value, highestId, requestId);
   }
 
+  /**
+   * Returns this configuration with other members. Use {@link #next} to change a running cluster.
+   */
+  public Configuration withMembers(final List<Member> value) {
+    return new Configuration(
+        number, instance, value, removed, introductions, quorums, agreed, highestId, requestId);
+  }
+
   /** Returns this configuration with other introductions. */
   public Configuration withIntroductions(final List<Introduction> value) {
     return new Configuration(

@@ -81,7 +81,11 @@ public final class ConfigurationCodec {
     final ChangeEncoder.IntroductionsEncoder introductions =
         change.introductionsCount(configuration.introductions().size());
     for (final Introduction each : configuration.introductions()) {
-      introductions.next().number(each.number()).address(each.address()).signature(each.signature());
+      introductions
+          .next()
+          .number(each.number())
+          .address(each.address())
+          .signature(each.signature());
     }
     return Arrays.copyOf(buffer.byteArray(), change.limit());
   }

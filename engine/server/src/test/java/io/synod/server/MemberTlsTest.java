@@ -20,6 +20,7 @@ import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
 import io.synod.server.internal.node.startup.CertificateSigner;
+import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.peers.cipher.KeyOffer;
 import io.synod.server.internal.peers.control.ControlMessage;
@@ -30,6 +31,7 @@ import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
 import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.peers.control.TestService;
 import io.synod.server.internal.replica.membership.Introductions;
+import io.synod.server.internal.storage.datadir.StoredMembership;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.file.Files;
@@ -168,7 +170,9 @@ class MemberTlsTest {
     final String address = cluster.endpoint(place);
     final TlsContext tls = TlsContext.of(certificate(place));
     final String signature =
-        new CertificateSigner(tls, CLUSTER_ID, config.fingerprint())
+        new CertificateSigner(
+                tls,
+                () -> Founding.historyId(StoredMembership.read(config.dataDirectory()).origin()))
             .sign(Introductions.statement(3, address));
     final Configuration claimed =
         first
@@ -180,13 +184,7 @@ class MemberTlsTest {
         (request, caller) -> {
           lies.addAndGet(request instanceof Describe ? 1 : 0);
           return new Description(
-              CLUSTER_ID,
-              config.applicationName(),
-              config.configuration(),
-              claimed,
-              true,
-              List.of(),
-              true);
+              CLUSTER_ID, config.applicationName(), config.configuration(), claimed, true, true);
         };
 
     try (TestService stranger = new TestService(Endpoint.parse(address), CLUSTER_ID, tls, liar)) {
@@ -265,7 +263,8 @@ class MemberTlsTest {
 
   private void replace(final int old, final int id, final int place) {
     change(new MembershipChange().addObserver(cluster.endpoint(place)));
-    cluster.launch(id, settings(place, cluster.joinSettings(id, place, 1)).build(), new EchoMachine());
+    cluster.launch(
+        id, settings(place, cluster.joinSettings(id, place, 1)).build(), new EchoMachine());
     change(new MembershipChange().promote(id).remove(old));
     cluster.awaitResult("the old node ends", cluster.runner(old).terminationFuture());
     cluster.stop(old);

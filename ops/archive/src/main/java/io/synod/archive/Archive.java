@@ -4,6 +4,7 @@ import io.synod.archive.ArchiveException.Kind;
 import io.synod.archive.Catalog.Mark;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
+import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
@@ -176,10 +177,11 @@ public final class Archive implements AutoCloseable {
       store.put(DESCRIPTOR, utf8(text + "checksum=" + ObjectDigest.of(utf8(text)) + "\n"));
     }
     final Archive archive = open(store);
-    if (archive.clusterId != clusterId || archive.origin.requestId() != origin.requestId()) {
+    if (archive.clusterId != clusterId
+        || Founding.historyId(archive.origin) != Founding.historyId(origin)) {
       throw new ArchiveException(
           store.locate("")
-              + " is the archive of another cluster, with id "
+              + " is the archive of another cluster, or of another bootstrap or restore, with id "
               + archive.clusterId
               + ": give cluster "
               + clusterId

@@ -9,7 +9,7 @@ import io.synod.client.internal.feed.FeedNodes;
 import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
 import io.synod.net.protocol.Service;
-import io.synod.net.socket.SocketStream;
+import io.synod.net.socket.ClusterConnector;
 import io.synod.net.tls.TlsContext;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +78,7 @@ public final class FeedSubscriber implements AutoCloseable {
     return new FeedNodes(
         config.endpoints(),
         new FeedAccess(
-            (node, id) -> SocketStream.connect(node, Service.FEED, id, config.clusterId(), tls),
+            new ClusterConnector(Service.FEED, config.clusterId(), tls)::connect,
             config.name(),
             false));
   }

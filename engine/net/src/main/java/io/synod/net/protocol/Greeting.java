@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The first 16 bytes in each direction of a TCP connection to a node. The caller sends a hello, and
+ * The first 24 bytes in each direction of a TCP connection to a node. The caller sends a hello, and
  * the node answers with a welcome. Both are sent in the clear, before TLS, and their layout is the
  * same in every version of the protocol. TLS then confirms them: see {@link #applicationProtocol}.
  *
@@ -12,12 +12,15 @@ import java.nio.ByteOrder;
  * @param nodeId in a hello, the node that is wanted or {@link #ANY_NODE}. In a welcome, the node
  *     that answers, or 0 if it has not joined its cluster yet.
  * @param clusterId the sender's cluster, or {@link #ANY_CLUSTER} if the sender does not know it.
+ * @param historyId tells two bootstraps or restores with the same cluster id apart. It is {@link
+ *     #ANY_HISTORY} if the sender does not know it.
  */
-public record Greeting(int version, int code, int nodeId, long clusterId) {
-  public static final int LENGTH = 16;
+public record Greeting(int version, int code, int nodeId, long clusterId, long historyId) {
+  public static final int LENGTH = 24;
   public static final int VERSION = 1;
   public static final int ANY_NODE = 0;
   public static final long ANY_CLUSTER = -1;
+  public static final long ANY_HISTORY = 0;
 
   /** The letters SYND. */
   private static final int MAGIC = 0x444E5953;
@@ -39,7 +42,7 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
   }
 
   public static Greeting hello(final Service service, final int nodeId, final long clusterId) {
-    return new Greeting(VERSION, service.ordinal() + 1, nodeId, clusterId);
+    return new Greeting(VERSION, service.ordinal() + 1, nodeId, clusterId, ANY_HISTORY);
   }
 
   /**
@@ -48,11 +51,15 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
    * @param origin identifies the address of the caller, and takes the place of the cluster id.
    */
   public static Greeting forwardedFor(final long origin) {
-    return new Greeting(VERSION, FORWARDED, ANY_NODE, origin);
+    return new Greeting(VERSION, FORWARDED, ANY_NODE, origin, ANY_HISTORY);
   }
 
   public static Greeting welcome(final Status status, final int nodeId, final long clusterId) {
-    return new Greeting(VERSION, status.ordinal() + 1, nodeId, clusterId);
+    return new Greeting(VERSION, status.ordinal() + 1, nodeId, clusterId, ANY_HISTORY);
+  }
+
+  public Greeting inHistory(final long id) {
+    return new Greeting(version, code, nodeId, clusterId, id);
   }
 
   /** Returns true if the bytes before the position of a buffer cannot begin a greeting. */
@@ -69,7 +76,11 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
   public static Greeting decode(final ByteBuffer received) {
     final ByteBuffer bytes = received.duplicate().clear().order(ByteOrder.LITTLE_ENDIAN);
     return new Greeting(
-        bytes.get(4) & 0xFF, bytes.get(5) & 0xFF, bytes.getShort(6) & 0xFFFF, bytes.getLong(8));
+        bytes.get(4) & 0xFF,
+        bytes.get(5) & 0xFF,
+        bytes.getShort(6) & 0xFFFF,
+        bytes.getLong(8),
+        bytes.getLong(16));
   }
 
   public ByteBuffer encode() {
@@ -80,6 +91,7 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
         .put((byte) code)
         .putShort((short) nodeId)
         .putLong(clusterId)
+        .putLong(historyId)
         .flip();
   }
 
@@ -104,12 +116,26 @@ public record Greeting(int version, int code, int nodeId, long clusterId) {
    * id, and a proxy could otherwise change that id in the greeting.
    */
   public String applicationProtocol(final Service service) {
-    return "synod/" + version + "/" + (service.ordinal() + 1) + "/" + nodeId + "/" + clusterId;
+    return "synod/"
+        + version
+        + "/"
+        + (service.ordinal() + 1)
+        + "/"
+        + nodeId
+        + "/"
+        + clusterId
+        + "/"
+        + historyId;
   }
 
   /** Returns true if both greetings name a cluster, and not the same. */
   public boolean isOfOtherCluster(final long ownId) {
     return clusterId != ownId && clusterId != ANY_CLUSTER && ownId != ANY_CLUSTER;
+  }
+
+  /** Returns true if both greetings name a history, and not the same. */
+  public boolean isOfOtherHistory(final long ownId) {
+    return historyId != ownId && historyId != ANY_HISTORY && ownId != ANY_HISTORY;
   }
 
   private <T> T decoded(final T[] values) {

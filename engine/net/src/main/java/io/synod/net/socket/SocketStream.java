@@ -29,12 +29,17 @@ import org.agrona.CloseHelper;
  * ended. A caller that waits in a selector must also check {@link #hasBufferedInput}.
  */
 public final class SocketStream implements ByteStream {
-  /** The node that a stream belongs to. Any thread may call it. */
+  /** The node or client that a stream belongs to. Any thread may call it. */
   public interface Owner {
     Owner NONE = new Owner() {};
 
     /** Reports that a peer's certificate has been banned for an attack. */
     default void onBanned(final Identity peer) {}
+
+    /** Returns false to refuse a node after TLS, if it is used, has confirmed its welcome. */
+    default boolean accepts(final Greeting welcome) {
+      return true;
+    }
 
     /** Reports that a connected stream is being closed. */
     default void onClosed() {}
@@ -51,6 +56,10 @@ public final class SocketStream implements ByteStream {
 
   private static final String NEEDS_CERTIFICATE =
       "give this side a certificate of the cluster (--identity for a synod command)";
+
+  private static final String OTHER_HISTORY =
+      "the node belongs to another history of the cluster, which was bootstrapped or restored again"
+          + " with the same id; discard what this side has learned from the former one, and restart it";
 
   private final String remoteHost;
   private final TlsContext tlsContext;
@@ -93,7 +102,7 @@ public final class SocketStream implements ByteStream {
     return connect(endpoint, Greeting.hello(service, nodeId, clusterId), tls, Owner.NONE);
   }
 
-  /** Begins to connect on behalf of a node. */
+  /** Begins to connect on behalf of an owner. */
   public static SocketStream connect(
       final Endpoint endpoint, final Greeting hello, final TlsContext tls, final Owner owner) {
     final SocketStream stream = new SocketStream(endpoint.host(), tls, owner);
@@ -318,6 +327,9 @@ public final class SocketStream implements ByteStream {
               + hello.version()
               + "; upgrade the older of the two",
           true);
+    } else if (!welcome.isOfOtherCluster(hello.clusterId())
+        && welcome.isOfOtherHistory(hello.historyId())) {
+      end(OTHER_HISTORY, true);
     } else if (status == Status.OTHER_CLUSTER || welcome.isOfOtherCluster(hello.clusterId())) {
       end(
           "the node belongs to cluster "
@@ -344,7 +356,18 @@ public final class SocketStream implements ByteStream {
           true);
     } else {
       applicationProtocol = welcome.applicationProtocol(hello.service());
-      state = tlsContext == null ? State.OPEN : State.HANDSHAKE;
+      state = State.HANDSHAKE;
+      if (tlsContext == null) {
+        open();
+      }
+    }
+  }
+
+  private void open() {
+    if (welcome == null || owner.accepts(welcome)) {
+      state = State.OPEN;
+    } else {
+      end(OTHER_HISTORY, true);
     }
   }
 
@@ -362,7 +385,7 @@ public final class SocketStream implements ByteStream {
         throw new SSLHandshakeException("no application protocol was agreed");
       }
       peer = TlsContext.peer(tls.engine());
-      state = State.OPEN;
+      open();
     }
   }
 

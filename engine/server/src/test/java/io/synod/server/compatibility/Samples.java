@@ -69,8 +69,7 @@ final class Samples {
   static final List<String> SCHEMAS = List.of("peer", "client", "feed", "control", "export", "log");
 
   static final ControlMessage.Description CLUSTER =
-      new ControlMessage.Description(
-          5, "ledger", configuration(), configuration(), true, List.of(2, 3), false);
+      new ControlMessage.Description(5, "ledger", configuration(), configuration(), true, false);
 
   /** The log revokes a certificate by an id that is derived from its identity. */
   static final Identity CERTIFIED = new Identity(5, Identity.Role.CLIENT, "trader", BigInteger.TEN);
@@ -127,9 +126,9 @@ final class Samples {
         "UNLISTED",
         new ControlMessage.Unlisted(6, true),
         "BOOTSTRAP",
-        new ControlMessage.Bootstrap("ticket"),
+        new ControlMessage.Bootstrap(true),
         "TICKET",
-        new ControlMessage.Ticket("ticket", 1, "1=a:9000", 7),
+        new ControlMessage.Ticket(1, "1=a:9000", 7),
         "REFUSAL",
         new ControlMessage.Refusal("no"));
   }

@@ -80,9 +80,9 @@ class ServiceCodecsTest {
             new ControlMessage.Link(1, 2, new KeyOffer(3, new byte[16])),
             new ControlMessage.Describe(1, "no port", 1),
             new ControlMessage.Describe(1, "", -1),
-            new Description(-1, "a", valid, valid, true, List.of(), true),
-            new Description(1, "a\nb", valid, valid, true, List.of(), true),
-            new Description(1, "a", valid, noAddress, true, List.of(), true))) {
+            new Description(-1, "a", valid, valid, true, true),
+            new Description(1, "a\nb", valid, valid, true, true),
+            new Description(1, "a", valid, noAddress, true, true))) {
       final ByteBuffer frame = ControlCodec.encode(message);
       frame.position(frame.limit());
       assertThrows(

@@ -50,7 +50,10 @@ record Disruption(
         .count();
   }
 
-  /** A node works even if its wall clock is wrong, its disk or its link is slow, or it is reported dead. */
+  /**
+   * A node works even if its wall clock is wrong, its disk or its link is slow, or it is reported
+   * dead.
+   */
   private boolean works(final int node) {
     return fault.action == ChaosFault.Action.STEP_CLOCK
         || fault.action == ChaosFault.Action.FORGE_CRASH

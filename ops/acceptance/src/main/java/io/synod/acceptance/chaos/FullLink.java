@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Keeps the leader's narrow link full with long commands, and times the other clients meanwhile. */
+/**
+ * Keeps the leader's narrow link full with long commands, and times the other clients meanwhile.
+ */
 record FullLink(Testbed testbed, Monitor monitor, ClientHistories clients) {
   private static final int FILLER_LENGTH = 16 * 1024;
 
@@ -18,7 +20,8 @@ record FullLink(Testbed testbed, Monitor monitor, ClientHistories clients) {
     filler.putByte(0, (byte) Payload.FILLER);
     final Map<Integer, Duration> waits = new HashMap<>();
     try (SynodClient client = SynodClient.connect(testbed.adapterContext())) {
-      monitor.require(() -> connect(client) ? "" : "the client that fills the link is not connected");
+      monitor.require(
+          () -> connect(client) ? "" : "the client that fills the link is not connected");
       final long startNs = System.nanoTime();
       while (System.nanoTime() - startNs < duration.toNanos()) {
         while (client.offer(filler, 0, FILLER_LENGTH) > 0) {}

@@ -134,9 +134,14 @@ final class Schedule {
         case NARROW_LINK -> narrowLink();
         case MISSED_CHANGE -> missedChange();
         case TCP_CUT ->
-            onLinks(between(List.of(leader), concat(nodes, CLIENTS)), 0, "no TCP at " + name(leader));
+            onLinks(
+                between(List.of(leader), concat(nodes, CLIENTS)), 0, "no TCP at " + name(leader));
         case UDP_CUT -> udpCut();
-        case FULL_LINK -> onHosts(List.of(leader), FULL_LINK_KBIT, FULL_LINK_KBIT / 1000 + " Mbit/s from " + name(leader) + ", filled by a client");
+        case FULL_LINK ->
+            onHosts(
+                List.of(leader),
+                FULL_LINK_KBIT,
+                FULL_LINK_KBIT / 1000 + " Mbit/s from " + name(leader) + ", filled by a client");
       };
     }
 

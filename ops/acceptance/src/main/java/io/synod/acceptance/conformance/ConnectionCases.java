@@ -77,6 +77,8 @@ final class ConnectionCases {
     cases.put("tls-authority-forbids-the-host", trial -> subordinate(trial, "other.example"));
     cases.put("tls-refusal-passes", ConnectionCases::passingRefusal);
     cases.put("tls-refusal-passes-on-the-feed", ConnectionCases::passingRefusalOfTheFeed);
+    cases.put("other-history", trial -> otherHistory(trial, false));
+    cases.put("other-history-on-the-feed", trial -> otherHistory(trial, true));
     cases.put("tls-renewal", ConnectionCases::renewal);
   }
 
@@ -326,6 +328,23 @@ final class ConnectionCases {
     refuseForAWhile(cluster);
     cluster.publish(1);
     client.awaitStream(2);
+  }
+
+  /** The cluster is restored under its own id, and a proxy hides the hello's history from it. */
+  private static void otherHistory(final CaseRun trial, final boolean isFeed) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
+    if (isFeed) {
+      final TestedClient client = cluster.subscribe("1");
+      cluster.await("A subscriber must follow a node.", each -> each.isFollowing);
+      cluster.publish(1);
+      client.awaitStream(1);
+    } else {
+      cluster.connect().roundTrip();
+    }
+    cluster.history++;
+    final int before = cluster.connections.size();
+    cluster.open(each -> true).forEach(each -> each.wire.reset());
+    trial.await("A client must try again.", () -> cluster.connections.size() > before + 2);
   }
 
   /** First the client refuses the node's certificate, and then the node refuses the client's. */

@@ -45,7 +45,11 @@ record Frame(int schema, int template, int version, String block, String rest) {
 
   static String welcome(
       final int version, final int status, final int nodeId, final long clusterId) {
-    return take(new Greeting(version, status, nodeId, clusterId).encode(), Greeting.LENGTH);
+    return welcome(new Greeting(version, status, nodeId, clusterId, ScriptedCluster.HISTORY));
+  }
+
+  static String welcome(final Greeting welcome) {
+    return take(welcome.encode(), Greeting.LENGTH);
   }
 
   static String variable(final String bytes) {

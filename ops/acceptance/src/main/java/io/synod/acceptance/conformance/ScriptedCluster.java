@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  */
 final class ScriptedCluster {
   static final long ID = 0x1_0000_0007L;
+  static final long HISTORY = 0x7000_0000_0000_0005L;
   static final long SESSION_ID = 0x2_0000_0009L;
   static final InetAddress HOST = InetAddress.getLoopbackAddress();
 
@@ -66,6 +67,9 @@ final class ScriptedCluster {
 
   /** The directory of the nodes' certificate, or null for a cluster without TLS. */
   Path certificate;
+
+  /** The history id of the next welcomes. */
+  long history = HISTORY;
 
   TemporaryAuthority authority;
 

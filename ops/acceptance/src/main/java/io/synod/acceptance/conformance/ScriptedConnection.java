@@ -31,6 +31,7 @@ final class ScriptedConnection {
   private String name = "a new connection";
   private boolean isFeed;
   private boolean knowsSession;
+  private boolean isOfOtherHistory;
   private boolean hasLed;
   private int routineFrames;
   private int window = -1;
@@ -160,7 +161,7 @@ final class ScriptedConnection {
     final ByteBuffer bytes = wire.read(Greeting.LENGTH).position(Greeting.LENGTH);
     final Greeting hello = Greeting.decode(bytes);
     final Path certificate;
-    final String welcome;
+    final Greeting welcome;
     synchronized (trial) {
       trial.log(name + " greets node " + node.id + " with " + hello);
       isFeed = hello.service() == Service.FEED;
@@ -171,6 +172,9 @@ final class ScriptedConnection {
               && !hello.isOfOtherCluster(ScriptedCluster.ID)
               && hello.nodeId() <= cluster.nodes.size(),
           "A hello must have version 1, a client's service, a member's id or 0, and the cluster id.");
+      trial.require(
+          !hello.isOfOtherHistory(ScriptedCluster.HISTORY),
+          "A hello must name the history of the first node that has answered, or none.");
       trial.require(wire.getInputStream().available() == 0, "Nothing may precede the welcome.");
       final boolean hangs = node.hangs;
       final boolean isDown = node.isDown;
@@ -186,18 +190,20 @@ final class ScriptedConnection {
         wire.end();
       }
       certificate = cluster.certificate;
+      isOfOtherHistory = cluster.history != ScriptedCluster.HISTORY;
       welcome =
           wire.isOpen()
-              ? Frame.welcome(1, certificate == null ? 1 : 2, node.id, ScriptedCluster.ID)
+              ? new Greeting(
+                  1, certificate == null ? 1 : 2, node.id, ScriptedCluster.ID, cluster.history)
               : null;
     }
     if (welcome == null) {
       wire.read(1);
       trial.require(false, "Nothing may follow a hello that the node has not accepted.");
     }
-    wire.getOutputStream().write(welcome.getBytes(ISO_8859_1));
+    wire.getOutputStream().write(Frame.welcome(welcome).getBytes(ISO_8859_1));
     if (certificate != null) {
-      final String protocol = "synod/1/" + hello.code() + "/" + node.id + "/" + ScriptedCluster.ID;
+      final String protocol = welcome.applicationProtocol(hello.service());
       trial.require(
           wire.startTls(certificate, cluster.protocol.apply(protocol)).equals(List.of(protocol)),
           "A client must offer " + protocol + " with ALPN, and nothing else.");
@@ -215,6 +221,7 @@ final class ScriptedConnection {
   private void onFrame(final ByteBuffer frame) {
     synchronized (trial) {
       log(" gets  ", variable(Frame.take(frame.duplicate(), frame.limit())));
+      trial.require(!isOfOtherHistory, "No frame may be sent to a node of another history.");
       final int block = frame.getShort();
       final int template = frame.getShort();
       final boolean isKnown = template >= 1 && template <= (isFeed ? 2 : 6);

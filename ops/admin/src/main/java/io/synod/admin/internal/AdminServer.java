@@ -231,8 +231,7 @@ public final class AdminServer implements AdminService {
       // The caller verifies the name in the certificate, so the server need not repeat that.
       http.addCustomizer(new SecureRequestCustomizer(false));
       protocols.add(
-          new DetectorConnectionFactory(
-              new FairTlsFactory(new Engines(tls), tlsThreads)));
+          new DetectorConnectionFactory(new FairTlsFactory(new Engines(tls), tlsThreads)));
     }
     protocols.add(new HttpConnectionFactory(http));
     // The selector thread also accepts, so connections cannot be opened faster than evicted.

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Creates a new cluster from members that wait in synod node --supervised.",
       "Run it once, on any host, with --identity or with the settings of any member. It acts only if every member is"
-          + " waiting with an empty data directory, and does nothing if the cluster is running."
+          + " waiting with an empty data directory, and does nothing if the cluster is running. If it is interrupted, run it again."
     })
 public final class BootstrapCommand implements Callable<Integer> {
   private static final long POLL_INTERVAL_MS = 250;
@@ -73,8 +73,7 @@ public final class BootstrapCommand implements Callable<Integer> {
           .println(
               "warning: no node runs at "
                   + bootstrap.absentMembers()
-                  + ". Run synod members replace for a node that has lost its data. "
-                  + ClusterBootstrap.START_OVER);
+                  + ". Run synod members replace for a node that has lost its data");
     }
     return 0;
   }

@@ -114,7 +114,7 @@ public final class SupervisedSettings {
    * members, or finds a running member.
    */
   public NodeConfig founder() throws InterruptedException {
-    if (self == null || !ClusterBootstrap.running(joining, new Discovery(joining)).isEmpty()) {
+    if (self == null || ClusterBootstrap.hasBegun(joining, new Discovery(joining))) {
       return null;
     }
     try {

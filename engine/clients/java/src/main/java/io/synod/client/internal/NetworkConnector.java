@@ -7,6 +7,7 @@ import io.synod.client.internal.core.Connector;
 import io.synod.net.protocol.ByteStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.ClusterConnector;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
 import java.security.SecureRandom;
@@ -17,6 +18,7 @@ import org.agrona.concurrent.SystemNanoClock;
 public final class NetworkConnector implements Connector {
   private final ClientConfig config;
   private final TlsContext tls;
+  private final ClusterConnector cluster;
 
   /**
    * Creates a connector that has no resources of its own.
@@ -26,6 +28,7 @@ public final class NetworkConnector implements Connector {
   public NetworkConnector(final ClientConfig config, final TlsContext tls) {
     this.config = config;
     this.tls = tls;
+    cluster = new ClusterConnector(Service.SESSION, config.clusterId(), tls);
   }
 
   /** Creates a client with the system's clocks and randomness. */
@@ -41,9 +44,7 @@ public final class NetworkConnector implements Connector {
 
   @Override
   public ByteStream open(final String endpoint, final int nodeId) {
-    final SocketStream stream =
-        SocketStream.connect(
-            Endpoint.parse(endpoint), Service.SESSION, nodeId, config.clusterId(), tls);
+    final SocketStream stream = cluster.connect(Endpoint.parse(endpoint), nodeId);
     if (tls != null) {
       HandshakeLimit.PROCESS.onStarted(
           () -> stream.isOpen() || stream.failure() != null, System.nanoTime());

@@ -3,7 +3,7 @@ package io.synod.server.internal.clients.export;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
-import io.synod.net.socket.SocketStream;
+import io.synod.net.socket.ClusterConnector;
 import io.synod.net.tls.TlsContext;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
@@ -67,9 +67,7 @@ final class MemberWatch implements AutoCloseable {
     /** Opens a connection, on which the node's status has been received. */
     ExportConnection connect() throws IOException {
       final ExportConnection connection =
-          new ExportConnection(
-              SocketStream.connect(routes.get(route), Service.EXPORT, id, clusterId, tls),
-              MAX_FRAME_LENGTH);
+          new ExportConnection(connector.connect(routes.get(route), id), MAX_FRAME_LENGTH);
       try {
         connection.awaitStatus(ANSWER_TIMEOUT_NS);
         return connection;
@@ -125,7 +123,7 @@ final class MemberWatch implements AutoCloseable {
   }
 
   private final List<Endpoint> seeds;
-  private final TlsContext tls;
+  private final ClusterConnector connector;
   private final List<Node> nodes = new CopyOnWriteArrayList<>();
   private volatile long clusterId;
   private volatile Configuration latest;
@@ -135,7 +133,7 @@ final class MemberWatch implements AutoCloseable {
   MemberWatch(final List<Endpoint> seeds, final long clusterId, final TlsContext tls) {
     this.seeds = List.copyOf(seeds);
     this.clusterId = clusterId;
-    this.tls = tls;
+    connector = new ClusterConnector(Service.EXPORT, clusterId, tls);
     synchronized (this) {
       seeds.forEach(seed -> add(Greeting.ANY_NODE, seed));
     }

@@ -22,8 +22,9 @@ import org.agrona.concurrent.NanoClock;
  * Reads the frames of clients, validates them and dispatches them. A malformed frame ends its
  * connection. The handlers return false if a frame is back-pressured and must be offered again.
  *
- * <p>If the leader has no room for commands, their connections wait in a queue. They then take turns
- * of about the same number of bytes, so that a client with long commands cannot stall the others.
+ * <p>If the leader has no room for commands, their connections wait in a queue. They then take
+ * turns of about the same number of bytes, so that a client with long commands cannot stall the
+ * others.
  */
 final class IngressAdapter implements FrameChannel.Handler {
   /** These limits bound the time for which clients delay heartbeats and other clients. */

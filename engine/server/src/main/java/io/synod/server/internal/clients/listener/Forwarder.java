@@ -170,7 +170,13 @@ final class Forwarder extends SelectorLoop {
         channel.write(
             new ByteBuffer[] {
               Greeting.forwardedFor(pipe.origin).encode(),
-              new Greeting(hello.version(), hello.code(), Greeting.ANY_NODE, hello.clusterId()).encode()
+              new Greeting(
+                      hello.version(),
+                      hello.code(),
+                      Greeting.ANY_NODE,
+                      hello.clusterId(),
+                      hello.historyId())
+                  .encode()
             });
       }
     } catch (final IOException e) {
@@ -249,7 +255,9 @@ final class Forwarder extends SelectorLoop {
     }
   }
 
-  /** After an orderly close, the local port stays in use for a minute, and a flood takes them all. */
+  /**
+   * After an orderly close, the local port stays in use for a minute, and a flood takes them all.
+   */
   private void resetIfShort(final Pipe pipe) throws IOException {
     final long ageMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - pipe.openedNs);
     if (ageMs < port.limits.handshakeTimeoutMs()) {

@@ -231,11 +231,18 @@ final class Greeter extends SelectorLoop {
           caller.channel,
           "it wants cluster " + hello.clusterId() + "; correct its cluster id or its addresses");
       refuse(caller, Status.OTHER_CLUSTER);
+    } else if (hello.isOfOtherHistory(port.historyId)) {
+      port.onRefused(
+          "a caller of another history",
+          caller.channel,
+          "it has known an earlier or later cluster with this id; restart or replace it");
+      refuse(caller, Status.OTHER_CLUSTER);
     } else if (hello.nodeId() != Greeting.ANY_NODE && hello.nodeId() != port.nodeId) {
       forward(caller, hello);
     } else if (service == null || port.declined.contains(service)) {
       refuse(caller, Status.NOT_OFFERED);
-    } else if (!port.handlers.containsKey(service)) {
+    } else if (!port.handlers.containsKey(service)
+        || (service != Service.MEMBER && port.historyId == Greeting.ANY_HISTORY)) {
       refuse(caller, Status.STARTING);
     } else if (hasRoom(caller, service)) {
       welcome(caller, service);

@@ -69,6 +69,11 @@ public final class Listener implements AutoCloseable {
     port.nodeId = nodeId;
   }
 
+  /** Sets the history id in the welcome. Without one, the port serves only members. */
+  public void enterHistory(final long historyId) {
+    port.historyId = historyId;
+  }
+
   /** Sets the members to which connections may be forwarded, by id. */
   public void forwardTo(final Map<Integer, Endpoint> members) {
     forwarder.members = Map.copyOf(members);
@@ -95,7 +100,8 @@ public final class Listener implements AutoCloseable {
 
   /** Begins to connect to another node, with this node's cluster id and TLS. */
   public SocketStream connect(final Endpoint node, final Service service) {
-    final Greeting hello = Greeting.hello(service, Greeting.ANY_NODE, port.clusterId);
+    final Greeting hello =
+        Greeting.hello(service, Greeting.ANY_NODE, port.clusterId).inHistory(port.historyId);
     return SocketStream.connect(node, hello, port.tls, port.uncounted);
   }
 

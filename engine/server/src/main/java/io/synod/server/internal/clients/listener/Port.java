@@ -36,6 +36,7 @@ final class Port {
 
   volatile int nodeId;
   volatile long clusterId = Greeting.ANY_CLUSTER;
+  volatile long historyId = Greeting.ANY_HISTORY;
 
   /** Ties one stream to the port, which counts it from {@link #count} until it is closed. */
   final class Ticket implements SocketStream.Owner {
@@ -75,7 +76,7 @@ final class Port {
   }
 
   Greeting welcome(final Greeting.Status status) {
-    return Greeting.welcome(status, nodeId, clusterId);
+    return Greeting.welcome(status, nodeId, clusterId).inHistory(historyId);
   }
 
   /** Counts a refusal and logs it. The log throttles messages that begin with the same cause. */

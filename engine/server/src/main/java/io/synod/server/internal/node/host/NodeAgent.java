@@ -22,6 +22,7 @@ import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.node.startup.CertificateSigner;
+import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.node.startup.MemberService;
 import io.synod.server.internal.node.startup.PackageSettings;
 import io.synod.server.internal.observe.metrics.ApplicationMetrics;
@@ -95,6 +96,7 @@ public final class NodeAgent implements Agent {
   private final boolean isDurable;
 
   private Journal journal;
+  private Founding founding;
   private CountersFile countersFile;
   private Metrics metrics;
   private NodeFeed feed;
@@ -169,6 +171,7 @@ public final class NodeAgent implements Agent {
       ballast.release();
       journal = journals.apply(journalSettings, this::onRecovering);
       safetyStop.reserve();
+      founding = new Founding(config.nodeId(), journal.origin(), journal.diskId());
       countersFile = openCounters();
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
@@ -194,7 +197,9 @@ public final class NodeAgent implements Agent {
               group.archive(),
               config.get(NodeSettings.ARCHIVE_MAX_LAG_MS),
               logger);
+      enterHistory();
       group.start(System.nanoTime());
+      recordFounders();
       journal.prepareSeal();
       ballast.restore(config.diskReserveBytes());
       startStorageCheck();
@@ -311,6 +316,11 @@ public final class NodeAgent implements Agent {
     return group;
   }
 
+  /** The founding of the history. Any thread may call this after {@link #onStart}. */
+  Founding founding() {
+    return founding;
+  }
+
   /** The published metrics. Any thread may call this. */
   public CountersFile counters() {
     return countersFile;
@@ -381,6 +391,7 @@ public final class NodeAgent implements Agent {
     }
     thread = Thread.currentThread();
     progressNs = nowNs;
+    recordFounders();
     group.doSlowWork(nowNs);
     group.health().onStorageFault(storage.fault());
     group.health().isCertificateRefused(listener.isCertificateRefused());
@@ -395,6 +406,19 @@ public final class NodeAgent implements Agent {
     feed.doWork(group.publishedEvents(), group.replica().status().configuration());
     followConfigurations();
     latency.doSlowWork(nowNs);
+  }
+
+  private void recordFounders() {
+    if (founding.toRecord() != null) {
+      journal.recordFounders(founding.toRecord());
+      founding.onRecorded();
+      enterHistory();
+    }
+  }
+
+  private void enterHistory() {
+    group.enterHistory(founding.historyId());
+    listener.enterHistory(founding.historyId());
   }
 
   /** The effective configuration lists the members, and the latest one the revoked certificates. */
@@ -525,7 +549,7 @@ public final class NodeAgent implements Agent {
         config.wallClock(),
         new Random(journal.incarnation() * 31 + config.nodeId()),
         peers,
-        config.tls() == null ? null : new CertificateSigner(config.tls(), config.clusterId(), config.fingerprint()),
+        config.tls() == null ? null : new CertificateSigner(config.tls(), founding::historyId),
         tcpClients,
         journal,
         snapshots,

@@ -16,6 +16,7 @@ import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.node.startup.ConfigurationSearch;
 import io.synod.server.internal.node.startup.EndpointCheck;
+import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.node.startup.JvmCheck;
 import io.synod.server.internal.node.startup.MemberService;
 import io.synod.server.internal.node.startup.MemoryBudget;
@@ -423,7 +424,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public String notReadyReason() {
-    return agent.group().health().readiness().notReadyReason(hostState());
+    return agent.founding().historyId() == Founding.NO_HISTORY && failure == null
+        ? agent.founding().obstacle()
+        : agent.group().health().readiness().notReadyReason(hostState());
   }
 
   @Override
@@ -643,7 +646,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                 agent.group()::clockWarnings,
                 agent.group()::applicationWarnings));
     final MemberService service =
-        new MemberService(config, watch(), agent.peers(), () -> notReadyReason().isEmpty());
+        new MemberService(
+            config, agent.founding(), watch(), agent.peers(), () -> notReadyReason().isEmpty());
     control = new ControlServer(service);
     exportServer =
         new ExportServer(
@@ -657,7 +661,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     if (config.hasHttp()) {
       adminServer.serve(this);
     }
-    search = new ConfigurationSearch(config, agent.group(), ended::isDone, logger);
+    search =
+        new ConfigurationSearch(config, agent.founding(), agent.group(), ended::isDone, logger);
   }
 
   private static String describe(final Throwable failure) {

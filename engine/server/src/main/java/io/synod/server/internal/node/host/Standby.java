@@ -56,7 +56,7 @@ public final class Standby {
       final NodeConfig bootstrapConfig,
       final Supplier<StateMachine> stateMachines)
       throws InterruptedException {
-    // The other members rely on a ticket: this node has no votes, and will be able to start.
+    // A ticket says that this node will be able to start.
     StoredMembership.requireEmpty(bootstrapConfig.dataDirectory(), bootstrapConfig.nodeId());
     final boolean hasHttp = config.hasHttp();
     if (hasHttp) {
@@ -74,7 +74,7 @@ public final class Standby {
         http.notReady(WAITING);
       }
       // A node that joins a running cluster does not use the bootstrap settings.
-      if (!ClusterBootstrap.running(config, discovery).isEmpty()) {
+      if (ClusterBootstrap.hasBegun(config, discovery)) {
         return false;
       }
       if (stateMachines != null) {
@@ -83,8 +83,7 @@ public final class Standby {
       listener.identify(0, config.clusterId());
       listener.serve(Service.MEMBER, control::accept);
       do {
-        // The other members of a new cluster may start before this one has received its order.
-        if (!ClusterBootstrap.running(config, discovery).isEmpty() && !member.isOrderExpected()) {
+        if (ClusterBootstrap.hasBegun(config, discovery)) {
           return false;
         }
         if (System.nanoTime() - remindedNs >= REMINDER_INTERVAL_NS) {

@@ -16,16 +16,10 @@ import java.util.stream.Collectors;
 
 /**
  * Creates a cluster from members that wait in {@code Standby}. It orders them to bootstrap only if
- * all of them are without data at the same time. A member that has lost its disk is therefore never
- * bootstrapped again while another member has its data, even if that one is down, and running this
- * a second time is harmless.
+ * all of them answer and none has a history, and {@link Founding} does the rest. A member that has
+ * lost its disk is therefore never bootstrapped again, and running this a second time is harmless.
  */
 public final class ClusterBootstrap {
-  /** The remedy if a bootstrap has started too few members to form a quorum. */
-  public static final String START_OVER =
-      "If the cluster has never had a quorum, it holds no commands: stop all nodes, empty their data"
-          + " directories, start them and run synod bootstrap again";
-
   private static final long TIMEOUT_MS = 1_000;
 
   /** A starting member closes its port briefly. If it stays closed, the process has ended. */
@@ -37,8 +31,7 @@ public final class ClusterBootstrap {
   private final Discovery discovery;
   private final List<Endpoint> members;
   private Set<Endpoint> running = Set.of();
-  private Map<Endpoint, Ticket> previousTickets = Map.of();
-  private Map<Endpoint, Ticket> orderedTickets = Map.of();
+  private boolean hasOrdered;
 
   /** Prepares the bootstrap of the cluster that the settings of any of its members describe. */
   public ClusterBootstrap(final NodeConfig config) {
@@ -58,7 +51,7 @@ public final class ClusterBootstrap {
 
   /** Returns true if this object has ordered a bootstrap, and false if it has changed nothing. */
   public boolean hasOrdered() {
-    return !orderedTickets.isEmpty();
+    return hasOrdered;
   }
 
   /** Returns the addresses of the members that did not run as nodes during the last step. */
@@ -70,12 +63,13 @@ public final class ClusterBootstrap {
    * Asks every member once, and sends the orders that are due.
    *
    * @return what the bootstrap waits for, or an empty string if the cluster exists.
-   * @throws IllegalStateException if a member has ended after its order, or has lost its order
-   *     while others have started.
+   * @throws IllegalStateException if a member has ended after its order.
    */
   public String step() throws InterruptedException {
-    running = running(config, discovery);
-    if (hasOrdered() ? running.containsAll(members) : !running.isEmpty()) {
+    final List<Discovery.Answer> answers = askRunning(config, discovery);
+    running = answers.stream().map(Discovery.Answer::node).collect(Collectors.toSet());
+    final long begun = answers.stream().filter(Discovery.Answer::hasHistory).count();
+    if (hasOrdered ? begun == members.size() : begun > 0) {
       return "";
     }
     final List<String> obstacles = new ArrayList<>();
@@ -86,7 +80,7 @@ public final class ClusterBootstrap {
       if (running.contains(member)) {
         continue;
       }
-      final Discovery.Answer answer = discovery.call(member, new Bootstrap(""));
+      final Discovery.Answer answer = discovery.call(member, new Bootstrap(false));
       final String problem = problemOf(answer, config.listedMembers().get(i).member().id());
       if (problem.isEmpty()) {
         tickets.put(member, (Ticket) answer.message());
@@ -101,12 +95,11 @@ public final class ClusterBootstrap {
       obstacles.add(
           "the members differ in their application, roles, quorums, durability, leases, maximum"
               + " lengths, format version or restored state, so give them the same settings, release and source");
-    } else if (tickets.size() == members.size() && tickets.equals(previousTickets)) {
-      // Two equal rounds prove that all members were waiting at the moment between the rounds.
-      orderedTickets = tickets;
+    } else if (obstacles.isEmpty() && begun == 0) {
+      // If an order is lost, the next step repeats it.
+      tickets.keySet().forEach(member -> discovery.call(member, new Bootstrap(true)));
+      hasOrdered = true;
     }
-    previousTickets = tickets;
-    tickets.forEach((member, ticket) -> order(member, ticket, !running.isEmpty()));
     return obstacles.isEmpty() ? "the members are starting" : String.join("; ", obstacles);
   }
 
@@ -116,19 +109,21 @@ public final class ClusterBootstrap {
       throw new IllegalStateException(
           "the member at "
               + member
-              + " has ended during the bootstrap: fix the cause in its log and start it. If it then"
-              + " waits without data, run synod members replace. "
-              + START_OVER);
+              + " has ended during the bootstrap: fix the cause in its log, start it, and run synod bootstrap again");
     }
   }
 
-  /** Returns the members that run as nodes of the cluster. */
-  public static Set<Endpoint> running(final NodeConfig config, final Discovery discovery)
+  /** Returns true if a running member has entered a history of the cluster. */
+  public static boolean hasBegun(final NodeConfig config, final Discovery discovery)
       throws InterruptedException {
+    return askRunning(config, discovery).stream().anyMatch(Discovery.Answer::hasHistory);
+  }
+
+  private static List<Discovery.Answer> askRunning(
+      final NodeConfig config, final Discovery discovery) throws InterruptedException {
     return discovery.ask(Set.copyOf(endpoints(config)), Describe.ANONYMOUS, TIMEOUT_MS).stream()
         .filter(Discovery.Answer::isRunning)
-        .map(Discovery.Answer::node)
-        .collect(Collectors.toSet());
+        .toList();
   }
 
   /** Returns an empty string if an answer is the ticket of the member that was asked. */
@@ -146,19 +141,5 @@ public final class ClusterBootstrap {
             + " has answered instead of node "
             + nodeId
             + ", so check node.id, address and DNS";
-  }
-
-  private void order(final Endpoint member, final Ticket ticket, final boolean hasClusterStarted) {
-    if (ticket.equals(orderedTickets.get(member))) {
-      // If the order is lost, the next step repeats it.
-      discovery.call(member, new Bootstrap(ticket.id()));
-    } else if (hasClusterStarted) {
-      throw new IllegalStateException(
-          "the cluster was created, but the member at "
-              + member
-              + " has restarted without data: fix the cause in its log, and run synod members"
-              + " replace. "
-              + START_OVER);
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.synod.server.internal.node.startup;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity;
+import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.NodeLogger;
@@ -11,20 +12,31 @@ import io.synod.server.internal.peers.control.ControlMessage.Description;
 import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.membership.MembershipWatch;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
  * Asks other nodes for the membership, as {@link MembershipWatch#nextToAsk} directs. A node without
- * a leader also asks the seeds in its settings.
+ * a leader also asks the seeds in its settings. The answers also serve the {@link Founding}.
  */
 public final class ConfigurationSearch implements AutoCloseable {
   private static final long TIMEOUT_MS = 1_000;
 
+  /** A node without a history asks at this interval during its grace period. */
+  private static final long FOUNDING_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** The members of a new cluster rarely start together, so a shorter wait is not reported. */
+  private static final long FOUNDING_GRACE_NS = TimeUnit.SECONDS.toNanos(5);
+
   private final NodeConfig config;
+  private final Founding founding;
   private final ReplicaGroup group;
   private final BooleanSupplier hasEnded;
   private final NodeLogger logger;
@@ -36,11 +48,13 @@ public final class ConfigurationSearch implements AutoCloseable {
   /** Starts the thread, which runs until the node has ended or this object is closed. */
   public ConfigurationSearch(
       final NodeConfig config,
+      final Founding founding,
       final ReplicaGroup group,
       final BooleanSupplier hasEnded,
       final NodeLogger logger) {
     this.hasEnded = hasEnded;
     this.config = config;
+    this.founding = founding;
     this.group = group;
     this.logger = logger;
     worker = new ThreadWorker("synod-discovery-" + config.nodeId());
@@ -54,8 +68,9 @@ public final class ConfigurationSearch implements AutoCloseable {
   }
 
   private void run() {
-    final Discovery discovery = new Discovery(config);
+    final Discovery discovery = new Discovery(config, founding::historyId);
     try {
+      found(discovery);
       while (!hasEnded.getAsBoolean()) {
         // This must not allocate in a healthy cluster, and Thread.sleep does on newer JVMs.
         LockSupport.parkNanos(MembershipWatch.ASK_INTERVAL_NS);
@@ -72,9 +87,28 @@ public final class ConfigurationSearch implements AutoCloseable {
     }
   }
 
-  private void search(final Discovery discovery, final List<Member> members)
+  /** Asks for the founders' disk ids until the node has a history. */
+  private void found(final Discovery discovery) throws InterruptedException {
+    final long startNs = System.nanoTime();
+    String reported = "";
+    while (!hasEnded.getAsBoolean() && founding.historyId() == Founding.NO_HISTORY) {
+      final List<Member> members = new ArrayList<>(group.membership().view().latest().peers());
+      members.addAll(group.membership().nextToAsk(List.of()));
+      founding.onAnswers(search(discovery, members));
+      final boolean isLate = System.nanoTime() - startNs >= FOUNDING_GRACE_NS;
+      if (isLate && founding.toRecord() == null && !reported.equals(founding.obstacle())) {
+        reported = founding.obstacle();
+        logger.onWarning(reported);
+      }
+      TimeUnit.NANOSECONDS.sleep(isLate ? MembershipWatch.ASK_INTERVAL_NS : FOUNDING_INTERVAL_NS);
+    }
+  }
+
+  /** Returns the first configurations of the trusted nodes that have answered, by node id. */
+  private Map<Integer, Configuration> search(final Discovery discovery, final List<Member> members)
       throws InterruptedException {
     final MembershipWatch membership = group.membership();
+    final Map<Integer, Configuration> origins = new HashMap<>();
     final Set<Endpoint> nodes = discovery.addresses(members);
     if (membership.isLost()) {
       nodes.addAll(discovery.nodes(null));
@@ -87,30 +121,40 @@ public final class ConfigurationSearch implements AutoCloseable {
     for (final Discovery.Answer answer : discovery.ask(nodes, request, TIMEOUT_MS)) {
       final Description found = answer.description();
       if (found != null && Discovery.isOfCluster(found, config)) {
-        onDescribed(answer, found);
+        if (believe(answer, found)) {
+          origins.put(answer.welcome().nodeId(), found.origin());
+        }
       } else if (answer.message() instanceof Unlisted unlisted
           && unlisted.fingerprint() == config.fingerprint()) {
         if (unlisted.isRemoved() && isMember(answer.sender())) {
           membership.onReleased();
         }
-      } else if ((answer.isRunning() || answer.isOfOtherCluster(config))
-          && strangers.add(answer.node())) {
+      } else if ((answer.isRunning() || isOfOtherCluster(answer)) && strangers.add(answer.node())) {
         logger.onWarning(
             "ignores the node at "
                 + answer.node()
-                + ", which has another cluster id, application or bootstrap configuration, or was"
-                + " restored from a different backup; a new or wiped node must be started with"
+                + ", which has another cluster id, application or bootstrap configuration, or stems from"
+                + " another bootstrap or restore; a new or wiped node must be started with"
                 + " synod node --join, and all nodes must be restored from the same backup");
       }
     }
+    return origins;
   }
 
-  private void onDescribed(final Discovery.Answer answer, final Description found) {
+  private boolean isOfOtherCluster(final Discovery.Answer answer) {
+    return answer.isOfOtherCluster(config)
+        || (answer.welcome() != null && answer.welcome().isOfOtherHistory(founding.historyId()));
+  }
+
+  /** Passes a description on, and returns false if its sender is not trusted. */
+  private boolean believe(final Discovery.Answer answer, final Description found) {
     final MembershipWatch membership = group.membership();
     final String sender = answer.sender() == null ? null : answer.sender().name();
     if (membership.onDiscovered(sender, found.latest(), found.isSettled())) {
       strangers.remove(answer.node());
-    } else if (found.latest().number() > membership.view().latest().number()
+      return true;
+    }
+    if (found.latest().number() > membership.view().latest().number()
         && strangers.add(answer.node())) {
       logger.onWarning(
           "ignores the newer configuration of "
@@ -121,6 +165,7 @@ public final class ConfigurationSearch implements AutoCloseable {
               + sender
               + ", where ID is a member that is gone");
     }
+    return false;
   }
 
   /** A removed node is still asked and has a valid certificate, but must not end this node. */

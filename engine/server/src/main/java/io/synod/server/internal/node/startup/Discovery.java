@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -64,14 +65,25 @@ public final class Discovery {
     boolean isRunning() {
       return message instanceof Description || message instanceof Unlisted;
     }
+
+    boolean hasHistory() {
+      return isRunning() && welcome.historyId() != Greeting.ANY_HISTORY;
+    }
   }
 
   private final NodeConfig config;
+  private final LongSupplier historyId;
 
   /** Requests that have outlasted a call are awaited again, so their threads cannot pile up. */
   private final Map<Endpoint, CompletableFuture<Answer>> pending = new HashMap<>();
 
+  /** Creates a caller that has no history, and so may ask the nodes of any. */
   public Discovery(final NodeConfig config) {
+    this(config, () -> Greeting.ANY_HISTORY);
+  }
+
+  Discovery(final NodeConfig config, final LongSupplier historyId) {
+    this.historyId = historyId;
     this.config = config;
   }
 
@@ -159,9 +171,11 @@ public final class Discovery {
 
   /** Asks one node on the caller's thread. */
   Answer call(final Endpoint node, final ControlMessage request) {
+    final Greeting hello =
+        Greeting.hello(Service.MEMBER, Greeting.ANY_NODE, clusterIdOf(config))
+            .inHistory(historyId.getAsLong());
     final SocketStream stream =
-        SocketStream.connect(
-            node, Service.MEMBER, Greeting.ANY_NODE, clusterIdOf(config), config.tls());
+        SocketStream.connect(node, hello, config.tls(), SocketStream.Owner.NONE);
     try (BlockingStream blocking = new BlockingStream(stream)) {
       final ControlMessage message = ControlClient.exchange(blocking, request);
       final String problem =

@@ -21,16 +21,19 @@ import java.util.function.BooleanSupplier;
  */
 public final class MemberService implements ControlServer.Handler {
   private final NodeConfig config;
+  private final Founding founding;
   private final MembershipWatch membership;
   private final PeerTransport peers;
   private final BooleanSupplier isReady;
 
   public MemberService(
       final NodeConfig config,
+      final Founding founding,
       final MembershipWatch membership,
       final PeerTransport peers,
       final BooleanSupplier isReady) {
     this.config = config;
+    this.founding = founding;
     this.membership = membership;
     this.peers = peers;
     this.isReady = isReady;
@@ -75,7 +78,8 @@ public final class MemberService implements ControlServer.Handler {
     if (isMember && request.callerId() != 0 && !request.address().isEmpty()) {
       membership.onAsked(
           caller == null ? request.address() : caller.name(),
-          Member.server(request.callerId()).withAddress(request.address()), request.number());
+          Member.server(request.callerId()).withAddress(request.address()),
+          request.number());
     }
     if (caller != null && isUnlisted(caller, view, config)) {
       return new Unlisted(config.fingerprint(), view.hasReleased(request.callerId()));
@@ -92,10 +96,9 @@ public final class MemberService implements ControlServer.Handler {
     return new Description(
         config.clusterId(),
         config.applicationName(),
-        config.configuration(),
+        founding.origin(),
         view.confirmed(),
         view.isConfirmedSettled(),
-        membership.heard(),
         isReady.getAsBoolean());
   }
 }

@@ -117,7 +117,7 @@ public final class NodeEntry {
     return resolved.supporting(stored.latest());
   }
 
-  /** Refuses to create a second directory for a node that the other members have already met. */
+  /** Refuses to create a second directory for a founder whose history has begun. */
   private static void checkBootstrap(final NodeConfig config) throws InterruptedException {
     final Member self = config.self().member();
     if (!self.takesPart()) {
@@ -132,7 +132,7 @@ public final class NodeEntry {
         throw new IllegalStateException(
             "bootstrap=true, but the node at " + answer.node() + " runs, and " + answer.problem());
       }
-      if (description == null ? answer.isRunning() : hasRun(description, self.id())) {
+      if (answer.hasHistory()) {
         throw new IllegalStateException(
             "bootstrap=true, but the node at "
                 + answer.node()
@@ -144,7 +144,7 @@ public final class NodeEntry {
                 + (description == null || description.latest().hasRemoved(self.id())
                     ? "run synod members add, and start the new node with synod node --join"
                     : Remedies.replace(self.id()))
-                + ". For a new cluster, use another cluster.id");
+                + ". For a new cluster, stop all members and move their data away first");
       }
     }
   }
@@ -199,14 +199,6 @@ public final class NodeEntry {
             new NodeIdentity(
                 description.clusterId(), self, description.origin(), description.latest()))
         .supporting(description.latest());
-  }
-
-  /** Returns true if a description shows that a node with this id has taken part in the cluster. */
-  static boolean hasRun(final Description description, final int id) {
-    final Configuration latest = description.latest();
-    return description.heard().contains(id)
-        || (latest.number() > 1 && latest.hasRemoved(id))
-        || (latest.indexOf(id) >= 0 && latest.member(id).diskId() != Member.BOOTSTRAP_DISK);
   }
 
   private NodeConfig join() throws InterruptedException {

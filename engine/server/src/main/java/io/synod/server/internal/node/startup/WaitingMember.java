@@ -8,7 +8,6 @@ import io.synod.server.internal.peers.control.ControlMessage.Bootstrap;
 import io.synod.server.internal.peers.control.ControlMessage.Refusal;
 import io.synod.server.internal.peers.control.ControlMessage.Ticket;
 import io.synod.server.internal.peers.control.ControlServer;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -19,13 +18,9 @@ import java.util.stream.Collectors;
  * cluster may ask for either. Any thread may use this class.
  */
 public final class WaitingMember implements ControlServer.Handler {
-  /** How long after handing out its ticket a node expects the order. */
-  private static final long ORDER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
-
   private final NodeConfig config;
   private final Ticket ticket;
   private final CountDownLatch order = new CountDownLatch(1);
-  private volatile long askedNs = System.nanoTime() - ORDER_TIMEOUT_NS;
 
   /** Creates the ticket from the settings with which the member would bootstrap. */
   public WaitingMember(final NodeConfig config) {
@@ -36,7 +31,7 @@ public final class WaitingMember implements ControlServer.Handler {
         NodeConfig.fingerprint(
             origin.withAgreedSettings(origin.agreed().withApplicationVersion(1)),
             config.applicationName());
-    ticket = new Ticket(UUID.randomUUID().toString(), config.nodeId(), membersOf(config), agreed);
+    ticket = new Ticket(config.nodeId(), membersOf(config), agreed);
   }
 
   @Override
@@ -49,17 +44,10 @@ public final class WaitingMember implements ControlServer.Handler {
           "the bootstrap needs the certificate of an operator or of a node in members, not that of "
               + caller);
     }
-    if (bootstrap.ticketId().isEmpty()) {
-      askedNs = System.nanoTime();
-    } else if (bootstrap.ticketId().equals(ticket.id())) {
+    if (bootstrap.isOrder()) {
       order.countDown();
     }
     return ticket;
-  }
-
-  /** Returns true if a bootstrap is in progress, as far as this node can tell. */
-  public boolean isOrderExpected() {
-    return order.getCount() == 0 || System.nanoTime() - askedNs < ORDER_TIMEOUT_NS;
   }
 
   /** Returns true if the order has arrived within the timeout. */

@@ -113,8 +113,8 @@ public final class NodeHealth {
   }
 
   /**
-   * Returns why this node should not lead although it may still vote, in words that follow its name,
-   * or an empty string.
+   * Returns why this node should not lead although it may still vote, in words that follow its
+   * name, or an empty string.
    */
   public String handicap() {
     return serviceFault().text;

@@ -43,7 +43,8 @@ public final class Readiness {
     OUT_OF_SPACE("cannot extend its journal: its warnings say why"),
     STORAGE_FAULT("cannot use its storage"),
     CERTIFICATE_REFUSED("has a certificate that clients and peers refuse: its warnings say why"),
-    PORT_UNREACHABLE("cannot be reached by TCP, although its datagrams get through: check the firewalls"),
+    PORT_UNREACHABLE(
+        "cannot be reached by TCP, although its datagrams get through: check the firewalls"),
     UNLOADABLE("only votes, because it could not load its own snapshot: its log says why"),
     LOADING("is loading a snapshot"),
     SNAPSHOT_STUCK(

@@ -11,7 +11,6 @@ import io.synod.codec.control.ControlRefusalEncoder;
 import io.synod.codec.control.DescribeDecoder;
 import io.synod.codec.control.DescribeEncoder;
 import io.synod.codec.control.DescriptionDecoder;
-import io.synod.codec.control.DescriptionDecoder.HeardDecoder;
 import io.synod.codec.control.DescriptionEncoder;
 import io.synod.codec.control.LinkDecoder;
 import io.synod.codec.control.LinkEncoder;
@@ -35,8 +34,6 @@ import io.synod.server.internal.peers.control.ControlMessage.Refusal;
 import io.synod.server.internal.peers.control.ControlMessage.Ticket;
 import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
@@ -108,7 +105,7 @@ public final class ControlCodec {
     } else if (message instanceof Bootstrap m) {
       return new BootstrapEncoder()
           .wrapAndApplyHeader(out, Integer.BYTES, header)
-          .ticketId(m.ticketId())
+          .order(bit(m.isOrder()))
           .limit();
     } else if (message instanceof Ticket m) {
       return write(m, new TicketEncoder().wrapAndApplyHeader(out, Integer.BYTES, header));
@@ -129,8 +126,6 @@ public final class ControlCodec {
     out.clusterId(cluster.clusterId())
         .settled(bit(cluster.isSettled()))
         .ready(bit(cluster.isReady()));
-    final DescriptionEncoder.HeardEncoder heard = out.heardCount(cluster.heard().size());
-    cluster.heard().forEach(id -> heard.next().nodeId(id));
     final byte[] origin = ConfigurationCodec.encode(cluster.origin());
     final byte[] latest = ConfigurationCodec.encode(cluster.latest());
     return out.application(cluster.application())
@@ -141,7 +136,7 @@ public final class ControlCodec {
 
   private static int write(final Ticket ticket, final TicketEncoder out) {
     out.settingsChecksum(ticket.agreed()).nodeId(ticket.nodeId());
-    return out.ticketId(ticket.id()).members(ticket.members()).limit();
+    return out.members(ticket.members()).limit();
   }
 
   private static short bit(final boolean value) {
@@ -180,10 +175,8 @@ public final class ControlCodec {
   }
 
   private Description description() {
-    bounds.block(DescriptionDecoder.BLOCK_LENGTH).group(HeardDecoder.sbeBlockLength()).data(3);
+    bounds.block(DescriptionDecoder.BLOCK_LENGTH).data(3);
     final DescriptionDecoder in = new DescriptionDecoder().wrapAndApplyHeader(buffer, 0, header);
-    final List<Integer> heard = new ArrayList<>();
-    in.heard().forEach(peer -> heard.add(peer.nodeId()));
     final String application = in.application();
     require(in.clusterId() >= 0 && APPLICATION.matcher(application).matches());
     return new Description(
@@ -192,7 +185,6 @@ public final class ControlCodec {
         configuration(copy(in::wrapOrigin)),
         configuration(copy(in::wrapLatest)),
         flag(in.settled()),
-        List.copyOf(heard),
         flag(in.ready()));
   }
 
@@ -203,14 +195,15 @@ public final class ControlCodec {
   }
 
   private Bootstrap bootstrap() {
-    bounds.block(BootstrapDecoder.BLOCK_LENGTH).data(1);
-    return new Bootstrap(new BootstrapDecoder().wrapAndApplyHeader(buffer, 0, header).ticketId());
+    bounds.block(BootstrapDecoder.BLOCK_LENGTH);
+    return new Bootstrap(
+        flag(new BootstrapDecoder().wrapAndApplyHeader(buffer, 0, header).order()));
   }
 
   private Ticket ticket() {
-    bounds.block(TicketDecoder.BLOCK_LENGTH).data(2);
+    bounds.block(TicketDecoder.BLOCK_LENGTH).data(1);
     final TicketDecoder in = new TicketDecoder().wrapAndApplyHeader(buffer, 0, header);
-    return new Ticket(in.ticketId(), in.nodeId(), in.members(), in.settingsChecksum());
+    return new Ticket(in.nodeId(), in.members(), in.settingsChecksum());
   }
 
   private Refusal refusal() {

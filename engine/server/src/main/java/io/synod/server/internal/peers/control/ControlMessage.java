@@ -2,7 +2,6 @@ package io.synod.server.internal.peers.control;
 
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.peers.cipher.KeyOffer;
-import java.util.List;
 
 /** A connection to the service for members carries one request and one answer. */
 public sealed interface ControlMessage {
@@ -29,10 +28,10 @@ public sealed interface ControlMessage {
   /**
    * What a running node knows about its cluster.
    *
-   * @param origin the cluster's first configuration.
+   * @param origin the cluster's first configuration, with the founders' disk ids that the node has
+   *     recorded, or else with its own.
    * @param latest the newest configuration that the node knows to be chosen.
    * @param isSettled whether the latest configuration is known to have chosen a value.
-   * @param heard the ids of the peers that the node has heard since it started.
    * @param isReady whether the node is ready, which implies that it knows a leader.
    */
   record Description(
@@ -41,7 +40,6 @@ public sealed interface ControlMessage {
       Configuration origin,
       Configuration latest,
       boolean isSettled,
-      List<Integer> heard,
       boolean isReady)
       implements ControlMessage {}
 
@@ -56,19 +54,18 @@ public sealed interface ControlMessage {
   /**
    * Asks a waiting member for its {@link Ticket}.
    *
-   * @param ticketId orders the process with this ticket to bootstrap, unless it is empty.
+   * @param isOrder whether the member shall also bootstrap.
    */
-  record Bootstrap(String ticketId) implements ControlMessage {}
+  record Bootstrap(boolean isOrder) implements ControlMessage {}
 
   /**
    * A process that has no data and waits for the order to bootstrap.
    *
-   * @param id is different for every process, so an order has no effect on a later one.
    * @param nodeId keeps a stale DNS record from making one process stand in for another member.
    * @param members the setting {@code members}, without the roles.
    * @param agreed a checksum of the other settings on which all members must agree.
    */
-  record Ticket(String id, int nodeId, String members, int agreed) implements ControlMessage {}
+  record Ticket(int nodeId, String members, int agreed) implements ControlMessage {}
 
   /** The answer to a request that is not allowed or not understood, with the remedy. */
   record Refusal(String reason) implements ControlMessage {}

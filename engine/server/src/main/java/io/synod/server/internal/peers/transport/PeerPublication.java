@@ -252,7 +252,9 @@ final class PeerPublication implements AutoCloseable {
   }
 
   private int counterId(final int typeId) {
-    return aeron.countersReader().findByTypeIdAndRegistrationId(typeId, publication.registrationId());
+    return aeron
+        .countersReader()
+        .findByTypeIdAndRegistrationId(typeId, publication.registrationId());
   }
 
   private void onFailed(final Throwable cause, final long nowNs) {

@@ -82,7 +82,8 @@ public enum MessageKind {
   /** Answers a member probe. */
   MEMBER_REPORT(MemberReportDecoder.TEMPLATE_ID, MemberReportDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The sender cannot forward clients to the receiver. */
-  PORT_UNREACHABLE(PortUnreachableDecoder.TEMPLATE_ID, PortUnreachableDecoder.BLOCK_LENGTH, Tail.NONE),
+  PORT_UNREACHABLE(
+      PortUnreachableDecoder.TEMPLATE_ID, PortUnreachableDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The name of the sender's application. */
   HELLO(HelloDecoder.TEMPLATE_ID, HelloDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The latest configuration that the sender knows. */

@@ -81,7 +81,7 @@ public final class PeerDecoder {
   private final ClockHandler clocks;
   private final DecoderListener listener;
   private final long clusterId;
-  private final int fingerprint;
+  private int fingerprint;
 
   /** The id of the peer in each slot, or 0 if the slot is free. */
   private final int[] nodeIds = new int[Configuration.MAX_MEMBERS];
@@ -181,6 +181,11 @@ public final class PeerDecoder {
   /** Sets the handler for the id of a peer that cannot forward clients to this node. */
   public void portUnreachableHandler(final IntConsumer value) {
     portHandler = value;
+  }
+
+  /** Replaces the fingerprint that messages must have. */
+  public void fingerprint(final int value) {
+    fingerprint = value;
   }
 
   /** Sets the handler for member probes and reports, which are ignored by default. */

@@ -112,6 +112,11 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
     reconfigure(config.configuration());
   }
 
+  /** Replaces the fingerprint of all further messages. */
+  public void fingerprint(final int value) {
+    new SenderEncoder().wrap(sender, 0).fingerprint(value);
+  }
+
   /** Adopts the latest configuration, whose number all further messages carry. */
   public void reconfigure(final Configuration latest) {
     isAlone = latest.peers().stream().allMatch(peer -> peer.id() == nodeId);

@@ -8,9 +8,9 @@ import io.synod.server.internal.clients.frontend.ProposalRoom;
 import io.synod.server.internal.peers.wire.PeerNetwork;
 
 /**
- * Keeps the queues of the leader's links short. Heartbeats and the confirmations of reads follow the
- * Accepts in their stream, and a slow link would need seconds for a whole window of them. Commands
- * therefore wait in their clients' sockets until the links to a phase-2 quorum have room.
+ * Keeps the queues of the leader's links short. Heartbeats and the confirmations of reads follow
+ * the Accepts in their stream, and a slow link would need seconds for a whole window of them.
+ * Commands therefore wait in their clients' sockets until the links to a phase-2 quorum have room.
  */
 final class LinkRoom implements ProposalRoom {
   /** A link may queue this fraction of the window, which is 128 KiB in production. */

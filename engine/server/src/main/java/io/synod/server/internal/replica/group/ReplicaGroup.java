@@ -113,6 +113,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final PeerMetrics peerMetrics;
   private final CallbackWatchdog watchdog;
   private final NanoClock clock;
+  private boolean isIsolated;
   private long applyStartNs;
   private long peerDivergedInstance;
 
@@ -180,7 +181,12 @@ public final class ReplicaGroup implements AutoCloseable {
     final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes =
         new ChangeCoordinator(
-            config.replica(), config.preferredLeaders(), config.locator(), introductions, replica, survey);
+            config.replica(),
+            config.preferredLeaders(),
+            config.locator(),
+            introductions,
+            replica,
+            survey);
     transfer = createTransferCoordinator(survey);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
@@ -191,6 +197,18 @@ public final class ReplicaGroup implements AutoCloseable {
     registerMetrics();
   }
 
+  /**
+   * Makes the history id a part of the fingerprint, so that the messages of another history are
+   * dropped.
+   *
+   * @param id 0 keeps the group without links until the next call. It must precede {@link #start}.
+   */
+  public void enterHistory(final long id) {
+    isIsolated = id == 0;
+    encoder.fingerprint(config.wire().fingerprint() ^ Long.hashCode(id));
+    decoder.fingerprint(config.wire().fingerprint() ^ Long.hashCode(id));
+  }
+
   /** Recovers the replica from the store, and starts to load the newest snapshot. */
   public void start(final long nowNs) {
     replica.sealCheck(capabilityCheck::checkFormat);
@@ -198,7 +216,7 @@ public final class ReplicaGroup implements AutoCloseable {
     replica.start(nowNs, restoredThrough, applier.configuration());
     membership.start(config.latest(), nowNs);
     onReconfigured();
-    peerSelection.doWork(nowNs);
+    selectPeers(nowNs);
     queries.start();
     frontend.isCatchingUp(membership.isCatchingUp());
     final int version = replica.status().confirmedConfiguration().agreed().applicationVersion();
@@ -229,7 +247,7 @@ public final class ReplicaGroup implements AutoCloseable {
     }
     work += store.doWork();
     work += replica.doWork(nowNs);
-    peerSelection.doWork(nowNs);
+    selectPeers(nowNs);
     work += changes.doWork(nowNs);
     work += answerQueries();
     work += snapshots.doWork(nowNs);
@@ -424,10 +442,14 @@ public final class ReplicaGroup implements AutoCloseable {
     links.onReconfigured();
   }
 
-  /** Every running node probes the clocks of the acceptors, so this hears of all that have run. */
+  private void selectPeers(final long nowNs) {
+    if (!isIsolated) {
+      peerSelection.doWork(nowNs);
+    }
+  }
+
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
-    membership.onHeard(from);
     divergence.onHeard(from);
     health.contact().onClockProbe(from, isReply);
     if (isReply) {
@@ -575,7 +597,13 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private TransferCoordinator createTransferCoordinator(final MemberSurvey survey) {
     return new TransferCoordinator(
-        config.replica(), config.preferredLeaders(), replica, survey, peers::isConnected, health::handicap, logger);
+        config.replica(),
+        config.preferredLeaders(),
+        replica,
+        survey,
+        peers::isConnected,
+        health::handicap,
+        logger);
   }
 
   private MemberSurvey createSurvey(final ReplicaSettings settings, final EventSink events) {

@@ -18,9 +18,9 @@ import java.util.function.Supplier;
 import org.agrona.collections.Int2IntCounterMap;
 
 /**
- * Transfers the leadership to another node: on request, because that node is preferred, or because this one cannot serve clients. A
- * follower whose disk hangs still looks caught up, so the leader first asks the members for their
- * health. Other threads may call only {@link #request}.
+ * Transfers the leadership to another node: on request, because that node is preferred, or because
+ * this one cannot serve clients. A follower whose disk hangs still looks caught up, so the leader
+ * first asks the members for their health. Other threads may call only {@link #request}.
  */
 public final class TransferCoordinator {
   /** Lets the node choose its successor. */
@@ -66,8 +66,7 @@ public final class TransferCoordinator {
   /** By peer: the number of consecutive checks in which it was caught up. */
   private final Int2IntCounterMap checks = new Int2IntCounterMap(0);
 
-  private record Request(
-      int successor, String cause, CompletableFuture<Integer> answer) {
+  private record Request(int successor, String cause, CompletableFuture<Integer> answer) {
     boolean isForPreferred() {
       return cause.equals(PREFERRED);
     }

@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.agrona.collections.IntHashSet;
 
 /**
  * Publishes a node's view of the membership to other threads, passes the configurations that they
@@ -96,8 +95,6 @@ public final class MembershipWatch {
   /** The nodes that claim to be ahead, by name, so that no caller can crowd out another. */
   private final Map<String, Member> callers = new ConcurrentHashMap<>();
 
-  private final IntHashSet heardIds = new IntHashSet();
-  private volatile List<Integer> heard = List.of();
   private volatile View view;
   private volatile boolean isLost;
   private volatile boolean isToldReleased;
@@ -111,7 +108,11 @@ public final class MembershipWatch {
   private long catchUpTarget;
 
   public MembershipWatch(
-      final int nodeId, final Replica replica, final Introductions introductions, final Metrics metrics, final ErrorLogger logger) {
+      final int nodeId,
+      final Replica replica,
+      final Introductions introductions,
+      final Metrics metrics,
+      final ErrorLogger logger) {
     this.logger = logger;
     this.nodeId = nodeId;
     this.replica = replica;
@@ -132,11 +133,6 @@ public final class MembershipWatch {
   /** Returns the view as of the last millisecond. Any thread may call this after the start. */
   public View view() {
     return view;
-  }
-
-  /** Returns the ids of the peers heard since the start. Any thread may call this. */
-  public List<Integer> heard() {
-    return heard;
   }
 
   /**
@@ -225,12 +221,6 @@ public final class MembershipWatch {
   /** Returns true if this node has joined and has not yet applied what was chosen by then. */
   public boolean isCatchingUp() {
     return catchUpTarget < 0 || replica.status().appliedThrough() < catchUpTarget;
-  }
-
-  public void onHeard(final int from) {
-    if (heardIds.add(from)) {
-      heard = List.copyOf(heardIds);
-    }
   }
 
   public void doSlowWork(final long nowNs) {

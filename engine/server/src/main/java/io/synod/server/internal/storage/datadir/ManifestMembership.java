@@ -27,6 +27,10 @@ public record ManifestMembership(
     return new ManifestMembership(enrollment, diskId, number, isRemoved);
   }
 
+  public ManifestMembership withOrigin(final Configuration origin) {
+    return new ManifestMembership(enrollment.withOrigin(origin), diskId, sealed, isRemoved);
+  }
+
   public ManifestMembership removed() {
     return new ManifestMembership(enrollment, diskId, sealed, true);
   }

@@ -178,6 +178,17 @@ public final class Journal implements LogStore, AutoCloseable {
     directory.manifest(directory.manifest().with(membership().removed()));
   }
 
+  /** Returns the first configuration that the manifest records. */
+  public Configuration origin() {
+    return membership().enrollment().origin();
+  }
+
+  /** Replaces the first configuration with one that has the founders' disk ids, and syncs it. */
+  public void recordFounders(final Configuration origin) {
+    checkUsable();
+    directory.manifest(directory.manifest().with(membership().withOrigin(origin)));
+  }
+
   @Override
   public long diskId() {
     return membership().diskId();

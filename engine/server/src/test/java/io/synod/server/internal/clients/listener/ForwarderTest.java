@@ -136,7 +136,7 @@ class ForwarderTest {
     for (int i = 1; i < 8; i++) {
       assertEquals(i < 4 ? Status.CLEAR : Status.BUSY, greet(follower.socket(1), HELLO).status());
     }
-    assertEquals(Greeting.welcome(Status.CLEAR, 2, CLUSTER), greet(follower.socket(2), HELLO));
+    assertEquals(TestPort.welcome(Status.CLEAR, 2), greet(follower.socket(2), HELLO));
     assertEquals(-1, oldest.getInputStream().read());
   }
 

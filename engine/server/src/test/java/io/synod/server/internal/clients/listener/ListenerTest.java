@@ -189,10 +189,10 @@ class ListenerTest {
   void shouldAnswerAnotherVersionWithItsOwn() throws Exception {
     listen(ROOMY);
     assertEquals(
-        Greeting.welcome(Status.WRONG_VERSION, 1, CLUSTER),
-        greet(port.socket(1), new Greeting(2, 1, 0, CLUSTER)));
+        TestPort.welcome(Status.WRONG_VERSION, 1),
+        greet(port.socket(1), new Greeting(2, 1, 0, CLUSTER, 0)));
     assertEquals(
-        Status.NOT_OFFERED, greet(port.socket(1), new Greeting(1, 9, 0, CLUSTER)).status());
+        Status.NOT_OFFERED, greet(port.socket(1), new Greeting(1, 9, 0, CLUSTER, 0)).status());
   }
 
   /**

@@ -32,6 +32,7 @@ import org.agrona.CloseHelper;
 /** A listener on a loopback port that gives its connections to the test. */
 public final class TestPort implements ErrorLogger, AutoCloseable {
   public static final long CLUSTER = 7;
+  public static final long HISTORY = 5;
   public static final int TIMEOUT_MS = 60_000;
   public static final ListenerLimits ROOMY = new ListenerLimits(1024, 4096, 64, 600_000, 600_000);
 
@@ -48,6 +49,7 @@ public final class TestPort implements ErrorLogger, AutoCloseable {
     this.nodeId = nodeId;
     listener = new Listener(new Endpoint("127.0.0.1", 0), tls, limits, 9001, this);
     listener.identify(nodeId, CLUSTER);
+    listener.enterHistory(HISTORY);
     listener.serve(Service.SESSION, stream -> accepted.add(own(stream)));
     listener.serve(Service.MEMBER, stream -> accepted.add(own(stream)));
     listener.registerMetrics(metrics);
@@ -128,6 +130,10 @@ public final class TestPort implements ErrorLogger, AutoCloseable {
     return socket;
   }
 
+  static Greeting welcome(final Greeting.Status status, final int nodeId) {
+    return Greeting.welcome(status, nodeId, CLUSTER).inHistory(HISTORY);
+  }
+
   static Greeting greet(final Socket socket, final Greeting hello) throws IOException {
     socket.getOutputStream().write(hello.encode().array());
     return Greeting.decode(ByteBuffer.wrap(socket.getInputStream().readNBytes(Greeting.LENGTH)));
@@ -138,7 +144,7 @@ public final class TestPort implements ErrorLogger, AutoCloseable {
     final SSLSocket socket =
         (SSLSocket) tls.sslContext().getSocketFactory().createSocket(greeted, "a", 1, true);
     final SSLParameters parameters = socket.getSSLParameters();
-    final Greeting welcome = Greeting.welcome(Greeting.Status.TLS, nodeId, CLUSTER);
+    final Greeting welcome = welcome(Greeting.Status.TLS, nodeId);
     parameters.setApplicationProtocols(new String[] {welcome.applicationProtocol(Service.SESSION)});
     socket.setSSLParameters(parameters);
     return socket;

@@ -43,17 +43,15 @@ class BootstrapTest {
   }
 
   @Test
-  void shouldObeyOnlyAnAuthorisedOrderForThisProcess(@TempDir final Path directory)
+  void shouldObeyOnlyAnAuthorisedOrder(@TempDir final Path directory)
       throws IOException, InterruptedException {
     final TemporaryAuthority authority = new TemporaryAuthority(directory.resolve("own"), 7);
     final TlsContext own = authority.context(Role.MEMBER, address.toString());
     final TlsContext operator = authority.context(Role.OPERATOR, "alice");
     try (TestService service = new TestService(address, 7, own, member)) {
-      assertFalse(member.isOrderExpected());
-      final Ticket ticket = (Ticket) TestService.ask(address, own, new Bootstrap(""));
-      assertTrue(member.isOrderExpected());
+      final Ticket ticket = (Ticket) TestService.ask(address, own, new Bootstrap(false));
 
-      final Bootstrap order = new Bootstrap(ticket.id());
+      final Bootstrap order = new Bootstrap(true);
       for (final TlsContext stranger :
           Arrays.asList(
               null,
@@ -63,9 +61,6 @@ class BootstrapTest {
                   .context(Role.OPERATOR, "alice"))) {
         assertThrows(IOException.class, () -> TestService.ask(address, stranger, order));
       }
-      final WaitingMember earlier = new WaitingMember(config(1, members));
-      TestService.ask(
-          address, operator, new Bootstrap(((Ticket) earlier.answer(order, null)).id()));
       assertFalse(member.awaitOrder(0));
 
       assertEquals(ticket, TestService.ask(address, operator, order));

@@ -47,17 +47,17 @@ class NodeEntryTest {
   @Test
   void shouldSayWhatItWaitsForAndTakeOnlyTheIdOfANonVotingMember() throws Exception {
     final Configuration origin = bootstrap().set("lease.ms", "50").build().configuration();
-    publish(origin, origin, List.of());
+    publish(origin, origin);
     try (TestService seed = seed()) {
       final NodeConfig.Builder joiner =
           common().set("join", "127.0.0.1:" + seed.port()).set("address", ADDRESS);
       assertWaitsUntilInterrupted(joiner.build(), "run synod members add " + ADDRESS);
 
       final Member added = new Member(3, Set.of(Role.LEARNER), 2, ADDRESS, 0);
-      publish(origin, with(origin, added.withRoles(Set.of(Role.values()))), List.of());
+      publish(origin, with(origin, added.withRoles(Set.of(Role.values()))));
       assertWaitsUntilInterrupted(joiner.build(), "run synod members replace 3");
 
-      publish(origin, with(origin, added), List.of());
+      publish(origin, with(origin, added));
       final NodeConfig joined = NodeEntry.resolve(joiner.build(), log::add);
       assertEquals(
           List.of(7L, 3, origin),
@@ -75,18 +75,14 @@ class NodeEntryTest {
     try (TestService peer = seed()) {
       final NodeConfig config =
           bootstrap().set("members", "1=localhost:25500,2=127.0.0.1:" + peer.port()).build();
-      publish(config.configuration(), config.configuration(), List.of(3));
+      publish(config.configuration(), config.configuration());
       assertSame(config, NodeEntry.resolve(config, log::add));
+
+      peer.listener().enterHistory(5);
+      final Exception problem =
+          assertThrows(IllegalStateException.class, () -> NodeEntry.resolve(config, log::add));
+      assertTrue(problem.getMessage().contains("has already run with node 1"), problem::getMessage);
     }
-    final Configuration origin = bootstrap().build().configuration();
-    publish(origin, origin, List.of(1));
-    assertTrue(NodeEntry.hasRun(page, 1));
-    publish(
-        origin,
-        origin.next(9, List.of(origin.member(2)), Quorums.majority(1), origin.agreed(), 0),
-        List.of());
-    assertTrue(NodeEntry.hasRun(page, 1));
-    assertFalse(NodeEntry.hasRun(page, 2));
   }
 
   @Test
@@ -100,7 +96,7 @@ class NodeEntryTest {
       final Configuration latest =
           origin.next(
               9, origin.members(), origin.quorums(), origin.agreed().withApplicationVersion(2), 0);
-      publish(origin, latest, List.of(1));
+      publish(origin, latest);
 
       final NodeConfig upgraded = observer.build().withDefaultApplicationVersion(2);
       final NodeConfig restarted = NodeEntry.resolve(upgraded, log::add);
@@ -121,7 +117,7 @@ class NodeEntryTest {
     try (TestService peer = seed()) {
       final NodeConfig config = observer.set("members", members + peer.port()).build();
       final Configuration origin = config.configuration().restoredFrom(99);
-      publish(origin, origin, List.of());
+      publish(origin, origin);
       assertEquals(Discovery.fingerprint(page), NodeEntry.resolve(config, log::add).fingerprint());
     }
   }
@@ -157,7 +153,7 @@ class NodeEntryTest {
     assertNotEquals(first.fingerprint(), bootstrap().build().fingerprint());
 
     final Member added = new Member(3, Set.of(Role.LEARNER), 2, ADDRESS, 0);
-    publish(first.configuration(), with(first.configuration(), added), List.of());
+    publish(first.configuration(), with(first.configuration(), added));
     try (TestService seed = seed()) {
       final NodeConfig joiner =
           common().set("join", "127.0.0.1:" + seed.port()).set("address", ADDRESS).build();
@@ -192,7 +188,7 @@ class NodeEntryTest {
   @Test
   void shouldRecogniseItsClusterWhateverTheAddresses() {
     final Configuration origin = bootstrap().build().configuration();
-    publish(origin, origin, List.of(1, 2));
+    publish(origin, origin);
 
     assertTrue(
         Discovery.isOfCluster(page, bootstrap().set("members", "1=x:1000,2=y:1000").build()));
@@ -203,7 +199,7 @@ class NodeEntryTest {
   @Test
   void shouldFindAReadyNodeWhileAnotherIsSilent() throws IOException, InterruptedException {
     final NodeConfig config = bootstrap().build();
-    publish(config.configuration(), config.configuration(), List.of());
+    publish(config.configuration(), config.configuration());
     try (ServerSocket silent = new ServerSocket(0);
         TestService ready = seed()) {
       final Endpoint first = new Endpoint("127.0.0.1", silent.getLocalPort());
@@ -246,9 +242,8 @@ class NodeEntryTest {
     log.clear();
   }
 
-  private void publish(
-      final Configuration origin, final Configuration latest, final List<Integer> heard) {
-    page = new Description(7, "test", origin, latest, true, heard, true);
+  private void publish(final Configuration origin, final Configuration latest) {
+    page = new Description(7, "test", origin, latest, true, true);
   }
 
   private static Configuration with(final Configuration origin, final Member added) {

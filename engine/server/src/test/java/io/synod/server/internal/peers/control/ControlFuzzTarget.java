@@ -28,10 +28,10 @@ public final class ControlFuzzTarget implements FuzzTarget {
             new Link(1, 2, null),
             new Link(1, 2, new KeyOffer(3, new byte[KeyOffer.KEY_LENGTH])),
             new Describe(1, "[::1]:9000", 2),
-            new Description(7, "book", members, members, true, List.of(2, 3), false),
+            new Description(7, "book", members, members, true, false),
             new Unlisted(-1, true),
-            new Bootstrap("ticket"),
-            new Ticket("ticket", 1, "1=a:9000", 5),
+            new Bootstrap(true),
+            new Ticket(1, "1=a:9000", 5),
             new Refusal("no"))
         .map(message -> ControlCodec.encode(message).array())
         .toList();

@@ -192,7 +192,8 @@ public final class Messages {
                   .nonce(-8)
                   .encodedLength();
           case MEMBER_REPORT -> memberReport();
-          case PORT_UNREACHABLE -> new PortUnreachableEncoder().wrapAndApplyHeader(buffer, 0, header).encodedLength();
+          case PORT_UNREACHABLE ->
+              new PortUnreachableEncoder().wrapAndApplyHeader(buffer, 0, header).encodedLength();
           case HELLO -> {
             final var message = new HelloEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.application("ledger");

@@ -302,7 +302,14 @@ class ChangeCoordinatorTest {
       final MemberSurvey survey =
           new MemberSurvey(settings, 1, replica.status(), encoder, this::report);
       decoder.memberHandler(survey);
-      coordinator = new ChangeCoordinator(settings, List.of(), member -> member, new Introductions(null, member -> member), replica, survey);
+      coordinator =
+          new ChangeCoordinator(
+              settings,
+              List.of(),
+              member -> member,
+              new Introductions(null, member -> member),
+              replica,
+              survey);
       replica.start(nowNs, 0, null);
     }
 

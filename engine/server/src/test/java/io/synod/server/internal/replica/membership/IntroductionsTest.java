@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A single member moves from port to port, and signs each move with real certificates. */
 class IntroductionsTest {
   private static final long CLUSTER_ID = 7;
-  private static final int FINGERPRINT = 1;
+  private static final long HISTORY = 1;
   private static final Configuration FIRST = new Configuration(1, at(1), Quorums.majority(1));
 
   private Path directory;
@@ -56,15 +56,15 @@ class IntroductionsTest {
   }
 
   @Test
-  void shouldRefuseASignatureForAnotherStatementClusterOrAuthority() {
+  void shouldRefuseASignatureForAnotherStatementHistoryOrAuthority() {
     final String statement = Introductions.statement(2, address(2));
     final TemporaryAuthority other = new TemporaryAuthority(directory.resolve("other"), CLUSTER_ID);
     for (final String signature :
         List.of(
-            signer(authority, 1, FINGERPRINT).sign(Introductions.statement(2, address(3))),
-            signer(authority, 1, FINGERPRINT).sign(Introductions.statement(1, address(2))),
-            signer(authority, 1, FINGERPRINT + 1).sign(statement),
-            signer(other, 1, FINGERPRINT).sign(statement),
+            signer(authority, 1, HISTORY).sign(Introductions.statement(2, address(3))),
+            signer(authority, 1, HISTORY).sign(Introductions.statement(1, address(2))),
+            signer(authority, 1, HISTORY + 1).sign(statement),
+            signer(other, 1, HISTORY).sign(statement),
             "",
             "AAAA.AAAA",
             "?.?")) {
@@ -98,13 +98,13 @@ class IntroductionsTest {
 
   private Introductions introductionsOf(final Configuration known) {
     final int port = Integer.parseInt(known.member(1).address().substring("host:".length()));
-    return new Introductions(signer(authority, port, FINGERPRINT), member -> member);
+    return new Introductions(signer(authority, port, HISTORY), member -> member);
   }
 
   private static CertificateSigner signer(
-      final TemporaryAuthority issuer, final int port, final int fingerprint) {
+      final TemporaryAuthority issuer, final int port, final long historyId) {
     final Path files = issuer.directory(Identity.Role.MEMBER, address(port));
-    return new CertificateSigner(TlsContext.of(files), CLUSTER_ID, fingerprint);
+    return new CertificateSigner(TlsContext.of(files), () -> historyId);
   }
 
   private static Configuration withRoom(final int length) {

@@ -275,7 +275,8 @@ public final class SimulatedClient {
     }
     final long timeoutNs = plan.clientRetryNs();
     final int minBufferLength =
-        Math.max(2, plan.clientWindow() / 4) * CommandEntry.lengthOf(SimulationPlan.MAX_COMMAND_LENGTH);
+        Math.max(2, plan.clientWindow() / 4)
+            * CommandEntry.lengthOf(SimulationPlan.MAX_COMMAND_LENGTH);
     final ClientConfig config =
         new ClientConfig(
             Addresses.CLUSTER_ID,

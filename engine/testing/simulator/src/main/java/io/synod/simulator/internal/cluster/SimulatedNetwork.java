@@ -554,7 +554,8 @@ public final class SimulatedNetwork {
   }
 
   private long dueNs(final int from, final int to, final Message message, final long queuedNs) {
-    final long dueNs = Math.max(clock.getAsLong() + queuedNs + delayNs(), clog.heldUntilNs(from, to, message));
+    final long dueNs =
+        Math.max(clock.getAsLong() + queuedNs + delayNs(), clog.heldUntilNs(from, to, message));
     final int link = from << 16 | to;
     final long orderedNs = ordered ? Math.max(dueNs, lastDueNs.getOrDefault(link, 0L)) : dueNs;
     lastDueNs.put(link, orderedNs);

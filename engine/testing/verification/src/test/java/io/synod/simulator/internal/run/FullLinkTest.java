@@ -37,7 +37,8 @@ class FullLinkTest {
 
     run.run();
 
-    final LongSummaryStatistics heavy = latencies(run, each -> each.client() > 0 && each.client() < CLIENTS);
+    final LongSummaryStatistics heavy =
+        latencies(run, each -> each.client() > 0 && each.client() < CLIENTS);
     final LongSummaryStatistics light = latencies(run, each -> each.client() == 0);
     final LongSummaryStatistics reads = latencies(run, each -> each.client() >= CLIENTS);
     assertTrue(heavy.getMax() > 2 * MAX_LATENCY_NS, heavy::toString);
