@@ -24,10 +24,6 @@
       <type name="length" primitiveType="uint32" maxValue="1073741824"/>
       <type name="varData" primitiveType="uint8" length="0" characterEncoding="UTF-8"/>
     </composite>
-    <composite name="groupSizeEncoding" description="Length of an entry, and the number of entries">
-      <type name="blockLength" primitiveType="uint16"/>
-      <type name="numInGroup" primitiveType="uint16"/>
-    </composite>
     <type name="Flag" primitiveType="uint8" maxValue="1" description="1 for true, 0 for false"/>
   </types>
 
@@ -35,7 +31,7 @@
     <field name="from" id="1" type="uint16" description="Id of the sender"/>
     <field name="to" id="2" type="uint16" description="Id of the receiver"/>
     <field name="associationId" id="3" type="int32" description="Selects the key at the receiver of a datagram"/>
-    <data name="key" id="4" type="varDataEncoding" description="AES-256 key for datagrams to the sender, or empty if they are not encrypted"/>
+    <data name="key" id="4" type="varDataEncoding" description="The sender's secret, from which the keys for datagrams are derived, or empty if they are not encrypted"/>
   </sbe:message>
 
   <sbe:message name="Describe" id="2" description="Request: asks for a Description">
@@ -48,11 +44,8 @@
     <field name="clusterId" id="1" type="int64" description="Not negative"/>
     <field name="settled" id="2" type="Flag" description="The latest configuration is known to have chosen a value"/>
     <field name="ready" id="3" type="Flag" description="The node is ready"/>
-    <group name="heard" id="4" description="The peers that the node has heard since it started">
-      <field name="nodeId" id="5" type="uint16"/>
-    </group>
     <data name="application" id="6" type="varStringEncoding" description="Name of the application"/>
-    <data name="origin" id="7" type="varDataEncoding" description="The first configuration, as a Change of log.xml"/>
+    <data name="origin" id="7" type="varDataEncoding" description="The first configuration with the founders' disk ids, as a Change of log.xml"/>
     <data name="latest" id="8" type="varDataEncoding" description="The newest configuration that is known to be chosen, as a Change of log.xml"/>
   </sbe:message>
 
@@ -62,13 +55,12 @@
   </sbe:message>
 
   <sbe:message name="Bootstrap" id="5" description="Request: asks a waiting member for its Ticket">
-    <data name="ticketId" id="1" type="varStringEncoding" description="Orders the process with this ticket to bootstrap, unless it is empty"/>
+    <field name="order" id="1" type="Flag" description="The member shall also bootstrap"/>
   </sbe:message>
 
   <sbe:message name="Ticket" id="6" description="Answer: the process has no data and waits for the order to bootstrap">
     <field name="settingsChecksum" id="1" type="int32" description="Covers the settings other than members on which all nodes must agree"/>
     <field name="nodeId" id="2" type="uint16" description="Id of the sender"/>
-    <data name="ticketId" id="3" type="varStringEncoding" description="Different for every process"/>
     <data name="members" id="4" type="varStringEncoding" description="The setting members, without the roles"/>
   </sbe:message>
 

@@ -104,8 +104,10 @@
     <group name="revoked" id="24" dimensionType="groupSizeEncoding" description="The certificates that every node refuses, in ascending order">
       <field name="certificate" id="25" type="int64" description="Id of the certificate"/>
     </group>
-    <group name="retired" id="26" dimensionType="groupSizeEncoding" description="The addresses of former members that no member has, the newest last">
-      <field name="addressHash" id="27" type="int32" description="Java's String.hashCode of the lower-case host:port"/>
+    <group name="introductions" id="26" dimensionType="groupSizeEncoding" description="The signed addresses that this change and earlier ones have added, the newest last">
+      <field name="number" id="27" type="int32" description="Number of the configuration that has added the address"/>
+      <data name="address" id="28" type="varAsciiEncoding" description="Advertised host:port"/>
+      <data name="signature" id="29" type="varAsciiEncoding" description="The leader's signature and its certificates, each in Base64, separated by dots"/>
     </group>
   </sbe:message>
 </sbe:messageSchema>

@@ -250,7 +250,11 @@
     <field name="recovering" id="14" type="Flag" description="YES if the sender is a voter that may have lost votes, or an observer whose event feed is incomplete"/>
     <field name="fitness" id="15" type="Fitness" description="Whether the sender works and is ready"/>
     <field name="foreignDisk" id="16" type="Flag" description="YES if the sender may vote or lead only with another data directory"/>
-    <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded"/>
+    <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded, and could serve clients"/>
     <field name="disconnectedSlots" id="18" type="int32" description="Bit mask of the slots of the other members to which the sender cannot send"/>
+  </sbe:message>
+
+  <sbe:message name="PortUnreachable" id="42" description="The sender had a client to forward to the receiver, and cannot open a TCP connection to it. It is repeated while that lasts">
+    <field name="sender" id="1" type="Sender"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -67,7 +67,8 @@ class HistoryTest {
     cluster.stop(3);
     launch(3, FIRST, false);
 
-    cluster.await("a warning", () -> cluster.runner(3).warnings().toString().contains("bootstrap"));
+    cluster.await(
+        "a warning", () -> cluster.runner(3).events(0).toString().contains("another bootstrap"));
     assertEquals(-1, cluster.metric(3, Metric.LEADER_ID));
   }
 

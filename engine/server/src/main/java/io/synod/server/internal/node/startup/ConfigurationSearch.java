@@ -35,6 +35,17 @@ public final class ConfigurationSearch implements AutoCloseable {
   /** The members of a new cluster rarely start together, so a shorter wait is not reported. */
   private static final long FOUNDING_GRACE_NS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final String OTHER_CLUSTER =
+      ", which has another cluster id, or stems from another bootstrap or restore: correct the"
+          + " address, or replace the node that is left from the wrong cluster";
+
+  private static final String OTHER_SETTINGS =
+      ", because the nodes' bootstrap settings differ: every node needs the same application.name,"
+          + " application.version, format.version, members, quorum.phase1, quorum.phase2,"
+          + " durability, lease.ms, lease.drift.percent and max.command.length (and mtu, if it is"
+          + " larger than that), and must be restored from the same backup or from none. Correct"
+          + " that, and create the odd node again in an empty directory";
+
   private final NodeConfig config;
   private final Founding founding;
   private final ReplicaGroup group;
@@ -133,9 +144,7 @@ public final class ConfigurationSearch implements AutoCloseable {
         logger.onWarning(
             "ignores the node at "
                 + answer.node()
-                + ", which has another cluster id, application or bootstrap configuration, or stems from"
-                + " another bootstrap or restore; a new or wiped node must be started with"
-                + " synod node --join, and all nodes must be restored from the same backup");
+                + (answer.isRunning() ? OTHER_SETTINGS : OTHER_CLUSTER));
       }
     }
     return origins;

@@ -81,13 +81,8 @@ final class ArrivalCounter implements DecoderListener {
                   found,
                   settings.clusterId());
           case FOREIGN_CONFIGURATION ->
-              "dropped a message because the nodes' bootstrap settings differ: every node"
-                  + " needs the same application.name, application.version, format.version, members,"
-                  + " quorum.phase1, quorum.phase2, durability, lease.ms, lease.drift.percent and"
-                  + " max.command.length (and mtu, if it is larger than that). Correct them, and"
-                  + " bootstrap the odd node again in an empty directory. In a restored cluster,"
-                  + " that node may instead come from a different backup, or from none: empty its"
-                  + " data.dir, and run synod restore with the backup of the other nodes";
+              "dropped a message of another bootstrap, restore or application: give every node the"
+                  + " same application.name, and replace the node that is left from another cluster";
           case OTHER_DURABILITY ->
               "dropped a vote from a node with durability=replicated, which does not satisfy"
                   + " the agreed level: restart that node with durability=durable";
