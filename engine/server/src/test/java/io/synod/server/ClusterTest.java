@@ -14,6 +14,8 @@ import io.synod.client.OutcomeUnknownException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
+import io.synod.server.internal.node.host.InProcessCluster;
+import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.nio.file.Files;
@@ -118,7 +120,7 @@ class ClusterTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldIgnoreANodeWithOtherQuorumsOrAnotherValueLimit(final boolean isShort) {
+  void shouldNotBeginWithANodeWithOtherQuorumsOrAnotherValueLimit(final boolean isShort) {
     final String[] servers = {"server", "server", "server"};
     final Consumer<NodeContext> settings =
         context -> {
@@ -131,15 +133,12 @@ class ClusterTest {
         };
     try (TestCluster cluster = new TestCluster(directory, BASE_PORT, settings, servers)) {
       cluster.startAll(3);
-      final SynodClient client = connect(cluster, 1, 2);
-      run(cluster, client, 100, 8);
-      final Metric dropped = Metric.PEER_MESSAGES_DROPPED;
-      cluster.await("refusals", () -> cluster.metric(1, dropped, "foreign_configuration") > 0);
-      cluster.await("refusals", () -> cluster.metric(3, dropped, "foreign_configuration") > 0);
-      run(cluster, client, 100, 8);
-
-      assertEquals(0, cluster.machine(3).commands());
-      assertSameState(cluster, 1, 2);
+      for (int id = 1; id <= 3; id++) {
+        final NodeRunner node = cluster.runner(id);
+        cluster.await("a warning", () -> node.events(0).toString().contains("settings differ"));
+        assertTrue(node.notReadyReason().startsWith("waits for"), node::notReadyReason);
+      }
+      assertEquals(InProcessCluster.NO_LEADER, cluster.leader());
     }
   }
 

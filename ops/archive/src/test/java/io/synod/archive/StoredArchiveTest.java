@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.paxos.Configuration;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -167,9 +168,10 @@ class StoredArchiveTest {
     final ObjectStore store = archive.store();
 
     assertFails("another cluster", () -> Archive.create(store, 8, "ledger", Histories.ORIGIN));
-    assertFails(
-        "another cluster",
-        () -> Archive.create(store, 7, "ledger", Histories.ORIGIN.restoredFrom(3)));
+    final Configuration again =
+        Histories.ORIGIN.withMembers(
+            Histories.ORIGIN.members().stream().map(each -> each.withDiskId(9)).toList());
+    assertFails("another bootstrap", () -> Archive.create(store, 7, "ledger", again));
     Files.delete(root.resolve("synod-archive"));
     assertFails("another cluster", () -> Archive.create(store, 8, "ledger", Histories.ORIGIN));
     assertFalse(Files.exists(root.resolve("synod-archive")));

@@ -17,7 +17,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.agrona.IoUtil;
@@ -146,10 +145,7 @@ class SynodSourceConnectorTest {
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       use(cluster);
       Publisher.publish(client, 1, 6);
-      cluster.takeSnapshot(1);
-      cluster.stop(1);
-      IoUtil.delete(data.get().resolve("feed").toFile(), false);
-      cluster.restart(1);
+      loseFeed(cluster, data.get());
       Publisher.publish(client, 7, 8);
       start(offset(cluster.clusterId(), 3));
       final String message = awaitFailure();
@@ -167,23 +163,32 @@ class SynodSourceConnectorTest {
 
   @Test
   void shouldFailOnlyAfterEarlierEventsAreCommitted() throws InterruptedException {
-    final AtomicLong feedBytes = new AtomicLong(16 << 20);
+    final AtomicReference<Path> data = new AtomicReference<>();
     try (LocalCluster cluster =
-            LocalCluster.start(1, Publisher::new, node -> node.feedMaxBytes(feedBytes.get()));
+            LocalCluster.start(1, Publisher::new, node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       use(cluster);
       Publisher.publish(client, 1, 2);
       start(null);
       final List<SourceRecord> records = take(1, 2);
       task.commitRecord(records.get(0), null);
-      feedBytes.set(0);
       cluster.restart(1);
+      Publisher.publish(client, 3, 4);
+      loseFeed(cluster, data.get());
+      Publisher.publish(client, 5, 5);
       for (int i = 0; i < 10; i++) {
         assertEquals(List.of(), task.poll());
       }
       task.commitRecord(records.get(1), null);
-      assertContains("set feed.max.bytes", awaitFailure());
+      assertContains("retains events 3 to 4", awaitFailure());
     }
+  }
+
+  private static void loseFeed(final LocalCluster cluster, final Path data) {
+    cluster.takeSnapshot(1);
+    cluster.stop(1);
+    IoUtil.delete(data.resolve("feed").toFile(), false);
+    cluster.restart(1);
   }
 
   static void assertContains(final String expected, final String text) {

@@ -51,9 +51,9 @@ class ConnectionVectorsTest {
         vectors("greeting"),
         Map.of(
             "hello-session", Greeting.hello(Service.SESSION, 0, 7).encode(),
-            "hello-forwarded", Greeting.hello(Service.FEED, 3, 7).encode(),
-            "welcome-tls", Greeting.welcome(Status.TLS, 3, 7).encode(),
-            "welcome-other", Greeting.welcome(Status.OTHER_CLUSTER, 1, 9).encode()));
+            "hello-forwarded", Greeting.hello(Service.FEED, 3, 7).inHistory(5).encode(),
+            "welcome-tls", Greeting.welcome(Status.TLS, 3, 7).inHistory(5).encode(),
+            "welcome-other", Greeting.welcome(Status.OTHER_CLUSTER, 1, 9).inHistory(6).encode()));
     for (final Status status : Status.values()) {
       final String row = "| " + Greeting.welcome(status, 0, 0).code() + " | `" + status + "` |";
       assertTrue(Files.readString(PAGE).contains(row), row);

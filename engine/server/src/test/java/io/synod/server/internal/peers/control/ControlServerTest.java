@@ -120,8 +120,8 @@ class ControlServerTest {
     "ffffffff, invalid length",
     "08000000000063005f1b0000, only a newer build knows",
     "0400000001000000, truncated",
-    "0c000000000005005f1b0000ffffff7f, truncated",
-    "0c000000000005005f1b0000ffffffff, truncated",
+    "0c000000000007005f1b0000ffffff7f, truncated",
+    "0c000000000007005f1b0000ffffffff, truncated",
     "0c00000000000500591b000000000000, invalid length or field",
     "08000000000004005f1b0000, invalid length or field"
   })

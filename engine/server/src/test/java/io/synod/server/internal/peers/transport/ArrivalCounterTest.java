@@ -35,7 +35,7 @@ class ArrivalCounterTest {
     assertWarned("invalid checksum", "the stream of node 1");
     assertWarned("invalid checksum", "the stream of node 3");
     assertWarned("clusterId=78, this node's is 77", "the stream of node 1");
-    assertWarned("settings differ", "the stream of node 3");
+    assertWarned("another bootstrap", "the stream of node 3");
     assertWarned("nodeId=78", "the stream of node 1");
     assertWarned("schema version 78", "the stream of node 1");
     assertWarned("malformed message", "the stream of node 1");

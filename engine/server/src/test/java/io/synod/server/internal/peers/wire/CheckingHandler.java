@@ -53,6 +53,10 @@ public final class CheckingHandler
     check(from, true);
   }
 
+  void onPortUnreachable(final int from) {
+    check(from, true);
+  }
+
   @Override
   public void onMemberReport(final int from, final long nonce, final MemberReport report) {
     check(

@@ -58,6 +58,7 @@ class PeerDecoderTest {
 
   PeerDecoderTest() {
     decoder.memberHandler(handler);
+    decoder.portUnreachableHandler(handler::onPortUnreachable);
   }
 
   @ParameterizedTest

@@ -112,6 +112,7 @@ class PeerEncoderTest {
             handler,
             listener);
     decoder.memberHandler(handler);
+    decoder.portUnreachableHandler(handler::onPortUnreachable);
     decoder.onMessage(0, buffer, offset, length);
     assertEquals(1, handler.calls() + listener.received(MessageKind.HELLO));
     assertEquals(1, listener.allReceived());

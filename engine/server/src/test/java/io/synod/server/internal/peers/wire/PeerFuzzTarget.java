@@ -37,6 +37,7 @@ public final class PeerFuzzTarget implements FuzzTarget {
 
   public PeerFuzzTarget() {
     decoder.memberHandler(handler);
+    decoder.portUnreachableHandler(handler::onPortUnreachable);
   }
 
   @Override
