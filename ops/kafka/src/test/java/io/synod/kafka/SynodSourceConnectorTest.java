@@ -165,7 +165,8 @@ class SynodSourceConnectorTest {
   void shouldFailOnlyAfterEarlierEventsAreCommitted() throws InterruptedException {
     final AtomicReference<Path> data = new AtomicReference<>();
     try (LocalCluster cluster =
-            LocalCluster.start(1, Publisher::new, node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
+            LocalCluster.start(
+                1, Publisher::new, node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       use(cluster);
       Publisher.publish(client, 1, 2);
