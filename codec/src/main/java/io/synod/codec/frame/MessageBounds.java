@@ -2,7 +2,6 @@ package io.synod.codec.frame;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.synod.codec.control.GroupSizeEncodingDecoder;
 import io.synod.codec.control.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 
@@ -51,15 +50,6 @@ public final class MessageBounds {
   public MessageBounds block(final int minLength) {
     require(header.blockLength() >= minLength);
     skip(header.blockLength());
-    return this;
-  }
-
-  /** Checks a group whose entries have only fixed fields. */
-  public MessageBounds group(final int minEntryLength) {
-    final GroupSizeEncodingDecoder size =
-        new GroupSizeEncodingDecoder().wrap(message, skip(GroupSizeEncodingDecoder.ENCODED_LENGTH));
-    require(size.blockLength() >= minEntryLength);
-    skip((long) size.blockLength() * size.numInGroup());
     return this;
   }
 
