@@ -52,6 +52,7 @@
       <validValue name="FAULTY" description="The storage or a background thread does not work">0</validValue>
       <validValue name="READY">1</validValue>
       <validValue name="NOT_READY" description="Works, but is not ready, for example because it is catching up">2</validValue>
+      <validValue name="UNREACHABLE" description="Can vote, but clients cannot connect to it">3</validValue>
     </enum>
   </types>
 
@@ -250,7 +251,7 @@
     <field name="recovering" id="14" type="Flag" description="YES if the sender is a voter that may have lost votes, or an observer whose event feed is incomplete"/>
     <field name="fitness" id="15" type="Fitness" description="Whether the sender works and is ready"/>
     <field name="foreignDisk" id="16" type="Flag" description="YES if the sender may vote or lead only with another data directory"/>
-    <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded, and could serve clients"/>
+    <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded"/>
     <field name="disconnectedSlots" id="18" type="int32" description="Bit mask of the slots of the other members to which the sender cannot send"/>
   </sbe:message>
 

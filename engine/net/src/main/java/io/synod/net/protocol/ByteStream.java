@@ -62,4 +62,9 @@ public interface ByteStream extends AutoCloseable {
 
   @Override
   void close();
+
+  /** Returns true if both ends are on one host. */
+  default boolean isLocal() {
+    return false;
+  }
 }

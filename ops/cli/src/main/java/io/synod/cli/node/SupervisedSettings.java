@@ -111,7 +111,7 @@ public final class SupervisedSettings {
 
   /**
    * Returns the settings with which this node would be restored, or null if it has data, is not in
-   * members, or finds a running member.
+   * members, or finds a member that has a history.
    */
   public NodeConfig founder() throws InterruptedException {
     if (self == null || ClusterBootstrap.hasBegun(joining, new Discovery(joining))) {

@@ -99,7 +99,7 @@ final class GroupMutants {
                   "shouldPassOverEitherFollowerIfItsDiskHangs")
               .edit(
                   "TransferCoordinator",
-                  "id -> candidates.contains(id) && probe.canLead(id)",
+                  "id -> candidates.contains(id) && !probe.isHandicapped(id)",
                   "id -> true"),
           mutant("preferred leader ignored", "a healthy preferred node gets the leadership")
               .edit("TransferCoordinator", "&& betterPreferred(id -> true) != ANY", "&& false"),

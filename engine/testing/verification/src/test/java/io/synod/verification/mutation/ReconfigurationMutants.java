@@ -175,6 +175,11 @@ final class ReconfigurationMutants {
           mutant("old introduction accepted", "an introduction does not outlast a known removal")
               .edit("Introductions", "each.number() > view.confirmed().number()", "true")
               .caughtBy("trusts the stranger"),
+          mutant("history of another disk entered", "a founder votes only with its own directory")
+              .edit("Founding", "return !isFounder ||", "return true ||")
+              .failsTest(
+                  "server.internal.node.startup.FoundingTest",
+                  "shouldEnterOnlyAHistoryThatNamesItsOwnDisk"),
           mutant("only leaderless nodes ask", "members with a leader look for a silent member")
               .edit("MembershipWatch", "intervals == 0 && latest.number() > 1", "false")
               .needs(Fault.ABSENT_MEMBER)

@@ -70,6 +70,10 @@ public final class ClientConnection {
   boolean isFlooding;
 
   Quota quota;
+
+  /** The bytes by which a long frame has exceeded the connection's turns so far. */
+  int turnDebt;
+
   private long penaltyEndNs;
 
   /** Null until the client is authenticated. */

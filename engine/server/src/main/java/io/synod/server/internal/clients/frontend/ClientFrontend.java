@@ -134,7 +134,10 @@ public final class ClientFrontend implements AutoCloseable {
     return connections.connectedCount() > 0 || ballot != 0;
   }
 
-  /** Returns true if no client has sent anything for longer than a connected one stays silent. */
+  /**
+   * Returns true if no client on another host has sent anything for longer than a connected one
+   * stays silent.
+   */
   public boolean hearsNoClient() {
     return limiter.hearsNoClient();
   }

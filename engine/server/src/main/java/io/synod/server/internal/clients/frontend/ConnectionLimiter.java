@@ -46,7 +46,7 @@ final class ConnectionLimiter {
    * with the weakest claim goes, so that a flood cannot lock out other clients.
    */
   void enforceLimits(final ClientConnection connection) {
-    hearsNoClient = false;
+    hearsNoClient &= connection.channel.stream().isLocal();
     if (connections.isOverPrincipalLimit(connection)) {
       refuse(
           connection,
@@ -95,7 +95,9 @@ final class ConnectionLimiter {
       // A client's keep-alives are not read while its commands wait for their turn.
       connection.lastHeardNs =
           connection.isWaiting ? nowNs : Math.min(nowNs, connection.lastHeardNs + stallNs);
-      hearsNoClient &= nowNs - connection.lastHeardNs > sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR;
+      hearsNoClient &=
+          connection.channel.stream().isLocal()
+              || nowNs - connection.lastHeardNs > sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR;
       connection.replies.onStall(nowNs, stallNs);
       if (!connection.isLive() && nowNs - connection.stateSinceNs > LINGER_NS) {
         connections.close(connection);
@@ -113,7 +115,10 @@ final class ConnectionLimiter {
     connections.releaseQuotas();
   }
 
-  /** Returns true if all connections were unusually silent at the last sweep, and none is newer. */
+  /**
+   * Returns true if all connections from other hosts were unusually silent at the last sweep, and
+   * none is newer.
+   */
   boolean hearsNoClient() {
     return hearsNoClient;
   }

@@ -122,16 +122,22 @@ final class IngressAdapter implements FrameChannel.Handler {
     while (turns-- > 0 && work < MAX_FRAMES_PER_CYCLE / 2 && room.hasRoom()) {
       connection = connections.waiting.remove();
       connection.isWaiting = false;
-      final long commandsBefore = counts.commands;
-      turnBytes = room.turnBytes();
-      work += connection.isLive() ? read() : 0;
-      turnBytes = 0;
-      if (connection.isWaiting && counts.commands == commandsBefore) {
-        // The window is full, which must not cost the connection its turn.
-        connections.waiting.addFirst(connections.waiting.removeLast());
-        break;
+      turnBytes = room.turnBytes() - connection.turnDebt;
+      if (turnBytes <= 0) {
+        awaitTurn();
+        work++;
+      } else if (connection.isLive()) {
+        final long commandsBefore = counts.commands;
+        work += read();
+        if (connection.isWaiting && counts.commands == commandsBefore) {
+          // The window is full, which must not cost the connection its turn.
+          connections.waiting.addFirst(connections.waiting.removeLast());
+          break;
+        }
       }
+      connection.turnDebt = Math.max(0, -turnBytes);
     }
+    turnBytes = 0;
     return work;
   }
 
@@ -231,7 +237,6 @@ final class IngressAdapter implements FrameChannel.Handler {
     if (turnBytes <= 0 && !(connections.waiting.isEmpty() && room.hasRoom())) {
       return awaitTurn();
     }
-    turnBytes = Math.max(0, turnBytes - length);
     run.identify(
         connection.sessionId,
         connection.request.epoch(),
@@ -245,6 +250,7 @@ final class IngressAdapter implements FrameChannel.Handler {
         (run.maxLength() > maxCommandLength || allowance != Quota.UNLIMITED)
             ? authoriser.offerEach(connection.principal, run, allowance)
             : authoriser.offerCommands(connection.principal, run);
+    turnBytes -= turnBytes > 0 && isAccepted ? length : 0;
     counts.commands += run.sequence() - first;
     counts.commandBytes += isAccepted ? run.payloadBytes() : 0;
     return onAccepted(isAccepted, first) || awaitTurn();

@@ -49,6 +49,7 @@ final class Forwarder extends SelectorLoop {
     private final Side member = new Side(this);
     private Greeting hello;
     private long origin;
+    private boolean isAnswered;
     private final long openedNs = System.nanoTime();
 
     /** Null once the member is connected. */
@@ -108,8 +109,9 @@ final class Forwarder extends SelectorLoop {
   protected void onTick(final long nowNs) {
     final long silenceNs = TimeUnit.MILLISECONDS.toNanos(port.limits.silenceTimeoutMs());
     for (final Pipe pipe : pipes.items()) {
+      probeUnlessAnswered(pipe);
       if (pipe.dialer != null && nowNs - pipe.activeNs >= CONNECT_TIMEOUT_NS) {
-        onUnreachable(pipe);
+        refuse(pipe, Status.UNREACHABLE);
       } else if (nowNs - pipe.activeNs >= silenceNs) {
         close(pipe);
       }
@@ -119,9 +121,9 @@ final class Forwarder extends SelectorLoop {
 
   @Override
   protected void onClose() {
-    probes.close();
     arrivals.forEach(this::close);
     pipes.items().forEach(this::close);
+    probes.close();
   }
 
   private void admit(final Pipe pipe) {
@@ -180,15 +182,8 @@ final class Forwarder extends SelectorLoop {
             });
       }
     } catch (final IOException e) {
-      onUnreachable(pipe);
+      refuse(pipe, Status.UNREACHABLE);
     }
-  }
-
-  private void onUnreachable(final Pipe pipe) {
-    if (pipe.dialer != null) {
-      probes.onFailed(pipe.hello.nodeId());
-    }
-    refuse(pipe, Status.UNREACHABLE);
   }
 
   private void onReady(final SelectionKey key) {
@@ -221,6 +216,7 @@ final class Forwarder extends SelectorLoop {
     if (from.channel.read(scratch.clear()) < 0) {
       throw new EOFException();
     }
+    from.pipe.isAnswered |= from == from.pipe.member;
     to.channel.write(scratch.flip());
     if (scratch.hasRemaining()) {
       to.unsent = to.unsent.capacity() == 0 ? ByteBuffer.allocate(BUFFER_LENGTH) : to.unsent;
@@ -234,6 +230,13 @@ final class Forwarder extends SelectorLoop {
             | (other.unsent.hasRemaining() ? 0 : SelectionKey.OP_READ));
   }
 
+  private void probeUnlessAnswered(final Pipe pipe) {
+    final Endpoint member = members.get(pipe.hello.nodeId());
+    if (!pipe.isAnswered && member != null) {
+      probes.onUnanswered(pipe.hello.nodeId(), member);
+    }
+  }
+
   private void refuse(final Pipe pipe, final Status status) {
     try {
       pipe.caller.channel.write(port.welcome(status).encode());
@@ -244,6 +247,7 @@ final class Forwarder extends SelectorLoop {
   }
 
   private void close(final Pipe pipe) {
+    probeUnlessAnswered(pipe);
     pipes.remove(pipe);
     resolving.remove(pipe);
     CloseHelper.quietClose(pipe.caller.channel);

@@ -35,7 +35,7 @@ final class Greeter extends SelectorLoop {
   private static final byte TLS_HANDSHAKE_RECORD = 22;
 
   /** The service is null before the hello and after a refusal. */
-  private record Party(long address, Service service) {}
+  private record Party(long address, Service service, boolean isForwarded) {}
 
   private final class Caller {
     private final SocketChannel channel;
@@ -285,7 +285,7 @@ final class Greeter extends SelectorLoop {
     final Caller victim =
         handshakes.total() >= port.limits.unfinished() ? victim(handshakes) : null;
     if (victim != null
-        && victim.party.equals(new Party(caller.party.address(), service))
+        && victim.party.equals(new Party(caller.party.address(), service, caller.isForwarded))
         && victim.origin == caller.origin
         && (runnable.isWaiting(victim.group())
             || victim.ageMs() < port.limits.handshakeTimeoutMs() / 4)) {
@@ -369,7 +369,11 @@ final class Greeter extends SelectorLoop {
   }
 
   private void join(final Caller caller, final Service service) {
-    caller.party = new Party(FairShare.partyOf(caller.channel.socket().getInetAddress()), service);
+    caller.party =
+        new Party(
+            FairShare.partyOf(caller.channel.socket().getInetAddress()),
+            service,
+            caller.isForwarded);
     final FairShare<Caller> stage = service == null ? greetings : handshakes;
     (service == null ? handshakes : greetings).remove(caller);
     stage.put(caller, caller.party, 1);

@@ -1,21 +1,32 @@
 package io.synod.server.internal.clients.listener;
 
 import io.synod.net.protocol.Endpoint;
-import io.synod.net.socket.Dialer;
-import java.io.IOException;
+import io.synod.net.protocol.Greeting;
+import io.synod.net.socket.SocketStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 
 /**
- * Remembers the members to which a connection could not be forwarded, and calls each of them until
- * its port answers. Only {@link #isFailing} may be called by another thread than the forwarder's.
+ * Calls the members that have not answered a forwarded connection, until they do. Only {@link
+ * #isFailing} may be called by another thread than the forwarder's.
  */
 final class PortProbes implements AutoCloseable {
   private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The call of one interval. The dialer is null if it has failed. */
-  private record Probe(Dialer dialer, long startNs) {}
+  /** A node refuses a hello without a service at once, and logs nothing. */
+  private static final Greeting HELLO =
+      new Greeting(
+          Greeting.VERSION, 0, Greeting.ANY_NODE, Greeting.ANY_CLUSTER, Greeting.ANY_HISTORY);
+
+  /**
+   * The call of one interval.
+   *
+   * @param isFailing whether the previous call got no welcome. The caller of a forwarded connection
+   *     proves nothing, because it may have left early.
+   */
+  private record Probe(SocketStream stream, long startNs, boolean isFailing) {}
 
   private final Map<Integer, Probe> probes = new HashMap<>();
   private volatile int[] failing = {};
@@ -29,8 +40,8 @@ final class PortProbes implements AutoCloseable {
     return false;
   }
 
-  void onFailed(final int nodeId) {
-    probes.putIfAbsent(nodeId, new Probe(null, System.nanoTime() - INTERVAL_NS));
+  void onUnanswered(final int nodeId, final Endpoint member) {
+    probes.computeIfAbsent(nodeId, id -> call(member, false));
   }
 
   /** Advances the calls. A node that is no longer a member is forgotten. */
@@ -39,35 +50,32 @@ final class PortProbes implements AutoCloseable {
       for (final int id : Map.copyOf(probes).keySet()) {
         probes.compute(id, (key, probe) -> advance(probe, members.get(id), nowNs));
       }
-      failing = probes.keySet().stream().mapToInt(Integer::intValue).toArray();
+      failing =
+          probes.keySet().stream()
+              .filter(id -> probes.get(id).isFailing)
+              .mapToInt(id -> id)
+              .toArray();
     }
   }
 
   @Override
   public void close() {
-    probes.values().forEach(PortProbes::abandon);
+    probes.values().forEach(probe -> CloseHelper.close(probe.stream));
   }
 
   /** Returns null if the member needs no further call. */
   private static Probe advance(final Probe probe, final Endpoint member, final long nowNs) {
-    try {
-      if (member == null || (probe.dialer != null && probe.dialer.poll())) {
-        abandon(probe);
-        return null;
-      }
-    } catch (final IOException e) {
-      return new Probe(null, probe.startNs);
-    }
-    if (nowNs - probe.startNs < INTERVAL_NS) {
+    probe.stream.advance();
+    final boolean isDone = member == null || probe.stream.welcome() != null;
+    if (!isDone && nowNs - probe.startNs < INTERVAL_NS) {
       return probe;
     }
-    abandon(probe);
-    return new Probe(new Dialer(member), nowNs);
+    probe.stream.close();
+    return isDone ? null : call(member, true);
   }
 
-  private static void abandon(final Probe probe) {
-    if (probe.dialer != null) {
-      probe.dialer.abandon();
-    }
+  private static Probe call(final Endpoint member, final boolean isFailing) {
+    final SocketStream stream = SocketStream.connect(member, HELLO, null, SocketStream.Owner.NONE);
+    return new Probe(stream, System.nanoTime(), isFailing);
   }
 }

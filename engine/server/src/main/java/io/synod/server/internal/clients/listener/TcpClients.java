@@ -8,6 +8,7 @@ import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.clients.frontend.ClientTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
@@ -186,6 +187,7 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
   /** Notes the reads of the frontend, which tell whether the selector must watch the socket. */
   private final class Socket implements ByteStream {
     private final SocketStream stream;
+    private final boolean isLocal;
     private SelectionKey key;
     private ClientConnection connection;
     private long inputNs = nowNs - BUSY_NS;
@@ -195,6 +197,13 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
 
     Socket(final SocketStream stream) {
       this.stream = stream;
+      final InetAddress remote = stream.channel().socket().getInetAddress();
+      isLocal = remote.equals(stream.channel().socket().getLocalAddress());
+    }
+
+    @Override
+    public boolean isLocal() {
+      return isLocal;
     }
 
     /** The selector would report a back-pressured socket again and again. */

@@ -589,7 +589,10 @@ public final class NodeConfig {
 
   /** The length of the longest value in the log. */
   public int maxValueLength() {
-    return BatchBuilder.maxLength(batchLength(), maxCommandLength());
+    // With TLS, a change of the configuration holds certificates.
+    return Math.max(
+        BatchBuilder.maxLength(batchLength(), maxCommandLength()),
+        tls() == null ? 0 : Configuration.MAX_LENGTH);
   }
 
   /** The admin token, or null if there is none. */

@@ -55,6 +55,7 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -171,7 +172,7 @@ public final class NodeAgent implements Agent {
       ballast.release();
       journal = journals.apply(journalSettings, this::onRecovering);
       safetyStop.reserve();
-      founding = new Founding(config.nodeId(), journal.origin(), journal.diskId());
+      founding = new Founding(config.nodeId(), journal.origin(), new SecureRandom().nextLong() | 1);
       countersFile = openCounters();
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
@@ -199,6 +200,10 @@ public final class NodeAgent implements Agent {
               logger);
       enterHistory();
       group.start(System.nanoTime());
+      if (!founding.origin().equals(journal.origin())) {
+        // The other founders must never learn a disk id that a crash could lose.
+        journal.recordFounders(founding.origin());
+      }
       recordFounders();
       journal.prepareSeal();
       ballast.restore(config.diskReserveBytes());

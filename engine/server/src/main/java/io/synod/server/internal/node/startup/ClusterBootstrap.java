@@ -5,14 +5,17 @@ import io.synod.server.internal.node.config.ClusterMember;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.peers.control.ControlMessage.Bootstrap;
 import io.synod.server.internal.peers.control.ControlMessage.Describe;
+import io.synod.server.internal.peers.control.ControlMessage.Description;
 import io.synod.server.internal.peers.control.ControlMessage.Ticket;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Creates a cluster from members that wait in {@code Standby}. It orders them to bootstrap only if
@@ -91,7 +94,7 @@ public final class ClusterBootstrap {
         onClosed(member, sinceNs == null ? System.nanoTime() : sinceNs);
       }
     }
-    if (tickets.values().stream().map(Ticket::agreed).distinct().count() > 1) {
+    if (!agree(tickets.values(), Discovery.descriptions(answers).toList())) {
       obstacles.add(
           "the members differ in their application, roles, quorums, durability, leases, maximum"
               + " lengths, format version or restored state, so give them the same settings, release and source");
@@ -101,6 +104,20 @@ public final class ClusterBootstrap {
       hasOrdered = true;
     }
     return obstacles.isEmpty() ? "the members are starting" : String.join("; ", obstacles);
+  }
+
+  /** The members that an earlier, interrupted bootstrap has started must fit the waiting ones. */
+  private static boolean agree(final Collection<Ticket> tickets, final List<Description> started) {
+    return tickets.stream().map(Ticket::agreed).distinct().count() <= 1
+        && started.stream().map(Discovery::fingerprint).distinct().count() <= 1
+        && tickets.stream()
+            .allMatch(ticket -> started.stream().allMatch(each -> fits(ticket, each)));
+  }
+
+  /** A waiting member has no application name unless its settings state one. */
+  private static boolean fits(final Ticket ticket, final Description started) {
+    return Stream.of(started.application(), "")
+        .anyMatch(name -> WaitingMember.checksum(started.origin(), name) == ticket.agreed());
   }
 
   private void onClosed(final Endpoint member, final long sinceNs) {

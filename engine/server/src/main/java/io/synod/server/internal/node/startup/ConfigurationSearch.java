@@ -102,7 +102,7 @@ public final class ConfigurationSearch implements AutoCloseable {
   private void found(final Discovery discovery) throws InterruptedException {
     final long startNs = System.nanoTime();
     String reported = "";
-    while (!hasEnded.getAsBoolean() && founding.historyId() == Founding.NO_HISTORY) {
+    while (!hasEnded.getAsBoolean() && !hasHistory()) {
       final List<Member> members = new ArrayList<>(group.membership().view().latest().peers());
       members.addAll(group.membership().nextToAsk(List.of()));
       founding.onAnswers(search(discovery, members));
@@ -137,7 +137,7 @@ public final class ConfigurationSearch implements AutoCloseable {
         }
       } else if (answer.message() instanceof Unlisted unlisted
           && unlisted.fingerprint() == config.fingerprint()) {
-        if (unlisted.isRemoved() && isMember(answer.sender())) {
+        if (unlisted.isRemoved() && isOfOwnHistory(answer) && isMember(answer.sender())) {
           membership.onReleased();
         }
       } else if ((answer.isRunning() || isOfOtherCluster(answer)) && strangers.add(answer.node())) {
@@ -150,6 +150,14 @@ public final class ConfigurationSearch implements AutoCloseable {
     return origins;
   }
 
+  private boolean hasHistory() {
+    return founding.historyId() != Founding.NO_HISTORY;
+  }
+
+  private boolean isOfOwnHistory(final Discovery.Answer answer) {
+    return hasHistory() && answer.welcome().historyId() == founding.historyId();
+  }
+
   private boolean isOfOtherCluster(final Discovery.Answer answer) {
     return answer.isOfOtherCluster(config)
         || (answer.welcome() != null && answer.welcome().isOfOtherHistory(founding.historyId()));
@@ -159,7 +167,10 @@ public final class ConfigurationSearch implements AutoCloseable {
   private boolean believe(final Discovery.Answer answer, final Description found) {
     final MembershipWatch membership = group.membership();
     final String sender = answer.sender() == null ? null : answer.sender().name();
-    if (membership.onDiscovered(sender, found.latest(), found.isSettled())) {
+    // A node without a history also gets answers from other histories.
+    if (isOfOwnHistory(answer)
+        ? membership.onDiscovered(sender, found.latest(), found.isSettled())
+        : membership.trusts(sender, found.latest())) {
       strangers.remove(answer.node());
       return true;
     }

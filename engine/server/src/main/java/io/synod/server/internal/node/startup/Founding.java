@@ -33,14 +33,18 @@ public final class Founding {
   private volatile String obstacle = "waits for the other members of the new cluster";
 
   /**
-   * Begins with the first configuration that a data directory records.
+   * Begins with the first configuration that a data directory records. The caller must record the
+   * {@link #origin} if that differs.
    *
-   * @param ownDiskId counts only if this node is a founder that has not entered the history.
+   * @param newDiskId a random number other than 0, which a founder takes at its first start. A
+   *     restored directory may have been copied before that.
    */
-  public Founding(final int nodeId, final Configuration recorded, final long ownDiskId) {
+  public Founding(final int nodeId, final Configuration recorded, final long newDiskId) {
     this.nodeId = nodeId;
     isFounder = Configuration.indexOf(founders(recorded), nodeId) >= 0;
     historyId = historyId(recorded);
+    final long recordedDiskId = isFounder ? recorded.member(nodeId).diskId() : newDiskId;
+    final long ownDiskId = recordedDiskId == Member.BOOTSTRAP_DISK ? newDiskId : recordedDiskId;
     origin =
         historyId != NO_HISTORY
             ? recorded
@@ -106,9 +110,9 @@ public final class Founding {
             .filter(each -> each.id() != nodeId && !origins.containsKey(each.id()))
             .map(each -> "node " + each.id() + " at " + each.address())
             .toList();
-    if (own != null) {
+    if (own != null && (isFounder || isUnanimous(origins))) {
       complete = withDisks(origin, each -> own.member(each.id()).diskId());
-    } else if (!histories.isEmpty()) {
+    } else if (isFounder && !histories.isEmpty()) {
       obstacle =
           "takes no part, because the other members have begun a cluster with another data directory"
               + " of this node. If that is the right cluster, "
@@ -126,6 +130,19 @@ public final class Founding {
               origin, each -> origins.getOrDefault(each.id(), origin).member(each.id()).diskId());
       complete = historyId(all) == NO_HISTORY ? null : all;
     }
+  }
+
+  /** A node that is no founder has no disk id by which to tell the right history. */
+  private boolean isUnanimous(final Map<Integer, Configuration> origins) {
+    return origins.entrySet().stream()
+            .filter(
+                each ->
+                    Configuration.indexOf(founders(origin), each.getKey()) >= 0
+                        || historyId(each.getValue()) != NO_HISTORY)
+            .map(each -> historyId(each.getValue()))
+            .distinct()
+            .count()
+        == 1;
   }
 
   private boolean admits(final Configuration history) {

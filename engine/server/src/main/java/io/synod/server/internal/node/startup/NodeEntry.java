@@ -272,13 +272,19 @@ public final class NodeEntry {
     }
     if (!isSameCluster(description, first)) {
       throw new IllegalArgumentException(
-          prefix + " belongs to another cluster than an earlier seed: correct join");
+          prefix
+              + " belongs to another cluster, bootstrap or restore than an earlier seed: correct join, or stop the node that is left over");
     }
   }
 
   private static boolean isSameCluster(final Description one, final Description other) {
+    final long history = Founding.historyId(one.origin());
+    final long otherHistory = Founding.historyId(other.origin());
     return one.clusterId() == other.clusterId()
-        && Discovery.fingerprint(one) == Discovery.fingerprint(other);
+        && Discovery.fingerprint(one) == Discovery.fingerprint(other)
+        && (history == otherHistory
+            || history == Founding.NO_HISTORY
+            || otherHistory == Founding.NO_HISTORY);
   }
 
   /** Returns the member whose id this node may take, or else reports why it waits. */

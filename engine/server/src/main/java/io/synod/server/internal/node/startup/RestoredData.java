@@ -34,7 +34,7 @@ import org.agrona.CloseHelper;
  * single node must never be restored from a copy, because the copy lacks its later promises and
  * votes. A whole cluster can be restored safely if it gets a new cluster id and all its nodes start
  * with the same state. The snapshot's instance and full hash are therefore part of the cluster's
- * fingerprint, and nodes that were restored differently drop each other's messages.
+ * fingerprint, and nodes that were restored differently do not begin a history together.
  *
  * <p>The result is the directory of a node that has cast no votes. It starts without {@code
  * bootstrap}, so a node that the operator forgot to restore cannot start with an empty state.

@@ -25,12 +25,7 @@ public final class WaitingMember implements ControlServer.Handler {
   /** Creates the ticket from the settings with which the member would bootstrap. */
   public WaitingMember(final NodeConfig config) {
     this.config = config;
-    // The application's version is omitted, because its default needs a state machine.
-    final Configuration origin = config.configuration();
-    final int agreed =
-        NodeConfig.fingerprint(
-            origin.withAgreedSettings(origin.agreed().withApplicationVersion(1)),
-            config.applicationName());
+    final int agreed = checksum(config.configuration(), config.applicationName());
     ticket = new Ticket(config.nodeId(), membersOf(config), agreed);
   }
 
@@ -53,6 +48,15 @@ public final class WaitingMember implements ControlServer.Handler {
   /** Returns true if the order has arrived within the timeout. */
   public boolean awaitOrder(final long timeoutMs) throws InterruptedException {
     return order.await(timeoutMs, TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Returns the value of {@link Ticket#agreed}. It omits the application's version, whose default
+   * needs a state machine.
+   */
+  static int checksum(final Configuration origin, final String application) {
+    return NodeConfig.fingerprint(
+        origin.withAgreedSettings(origin.agreed().withApplicationVersion(1)), application);
   }
 
   /** Returns the value of {@link Ticket#members}. */

@@ -143,6 +143,9 @@ public final class NodeHealth {
         || isSnapshotStuck()) {
       return Fitness.FAULTY;
     }
+    if (isCertificateRefused || isPortUnreachable) {
+      return Fitness.UNREACHABLE;
+    }
     return readiness.isReady() ? Fitness.READY : Fitness.NOT_READY;
   }
 

@@ -150,9 +150,12 @@ final class PeerPublication implements AutoCloseable {
 
   /** The number of bytes that the driver has yet to send, or the maximum if it sends none. */
   long unsentBytes() {
-    return isConnected()
-        ? publication.position() - aeron.countersReader().getCounterValue(sentCounterId)
-        : Long.MAX_VALUE;
+    if (!isConnected()) {
+      return Long.MAX_VALUE;
+    }
+    return sentCounterId == CountersReader.NULL_COUNTER_ID
+        ? 0
+        : publication.position() - aeron.countersReader().getCounterValue(sentCounterId);
   }
 
   /** The number of retransmission requests for the current stream. */

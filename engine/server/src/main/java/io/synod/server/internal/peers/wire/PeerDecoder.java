@@ -670,7 +670,7 @@ public final class PeerDecoder {
     final int flags = report.recoveringRaw() | report.foreignDiskRaw() | report.canLeadRaw();
 
     if (flags > Flag.YES.value()
-        || report.fitnessRaw() > Fitness.NOT_READY.value()
+        || report.fitnessRaw() > Fitness.UNREACHABLE.value()
         || report.diskId() == Member.BOOTSTRAP_DISK
         || report.configuration() < 1
         || !isThrough(report.storedThrough())

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * silence, as if it had no clients. But its clients ask other members to forward them, and a member
  * that fails to do so tells the node by datagram.
  *
- * <p>The fault may also be that member's. A node therefore counts as unreachable only while it
- * hears no client.
+ * <p>The fault may also be that member's. A node therefore believes it only as the leader, and only
+ * until it hears a client on another host.
  */
 final class PortCheck {
   private static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -42,7 +42,9 @@ final class PortCheck {
 
   /** Handles a member's report that it cannot reach this node's port. */
   void onReport() {
-    intervalsLeft = REPORT_INTERVALS;
+    if (replica.isLeader() || isUnreachable()) {
+      intervalsLeft = REPORT_INTERVALS;
+    }
   }
 
   /** Returns true if clients try to reach this node, and none does. */

@@ -622,7 +622,7 @@ public final class ReplicaGroup implements AutoCloseable {
                     : replica.status().isRecoveringVotes(),
                 health.fitness(),
                 replica.status().hasForeignDisk(),
-                isLearner && !replica.status().isApplyingPaused() && health.handicap().isEmpty(),
+                isLearner && !replica.status().isApplyingPaused(),
                 minVersion,
                 maxVersion,
                 capabilities.formatVersion(),

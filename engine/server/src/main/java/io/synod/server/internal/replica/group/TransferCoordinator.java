@@ -164,7 +164,10 @@ public final class TransferCoordinator {
     final Request request = probing;
     final ClusterHealth health = probe.poll(nowNs);
     final List<Integer> candidates = health.candidates();
-    final int successor = successor(request, id -> candidates.contains(id) && probe.canLead(id));
+    // A preferred node whose fault comes and goes must pass all checks again.
+    Arrays.stream(peers).filter(probe::isHandicapped).forEach(checks::remove);
+    final int successor =
+        successor(request, id -> candidates.contains(id) && !probe.isHandicapped(id));
     final boolean isFound = candidates.contains(successor);
     if (replica.status().isLeader()
         && !probe.isComplete()

@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.membership;
 
+import io.synod.codec.peer.Fitness;
 import io.synod.paxos.Configuration;
 
 /** Collects fresh reports for one decision about a successor. */
@@ -40,9 +41,11 @@ public final class HealthProbe {
     return reports.of(id) != null;
   }
 
-  /** Returns true if a node had answered at the last {@link #poll} that it could serve clients. */
-  public boolean canLead(final int id) {
-    return hasAnswered(id) && reports.of(id).canLead();
+  /** Returns true if a node had answered at the last {@link #poll} that it cannot serve clients. */
+  public boolean isHandicapped(final int id) {
+    return hasAnswered(id)
+        && (reports.of(id).fitness() == Fitness.FAULTY
+            || reports.of(id).fitness() == Fitness.UNREACHABLE);
   }
 
   /** Returns true if, at the last {@link #poll}, further answers were not worth waiting for. */

@@ -144,13 +144,18 @@ public final class MembershipWatch {
    */
   public boolean onDiscovered(
       final String sender, final Configuration configuration, final boolean isSettled) {
-    if (sender != null && !introductions.isTrusted(view, sender, configuration.introductions())) {
+    if (!trusts(sender, configuration)) {
       return false;
     }
     discovered.accumulateAndGet(
         new Discovered(configuration, isSettled),
         (old, found) -> old != null && NEWEST_LAST.compare(old, found) > 0 ? old : found);
     return true;
+  }
+
+  /** Returns true if {@link #onDiscovered} would believe a sender. Any thread may call this. */
+  public boolean trusts(final String sender, final Configuration configuration) {
+    return sender == null || introductions.isTrusted(view, sender, configuration.introductions());
   }
 
   /**

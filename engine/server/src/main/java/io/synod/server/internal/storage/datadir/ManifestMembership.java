@@ -27,8 +27,14 @@ public record ManifestMembership(
     return new ManifestMembership(enrollment, diskId, number, isRemoved);
   }
 
-  public ManifestMembership withOrigin(final Configuration origin) {
-    return new ManifestMembership(enrollment.withOrigin(origin), diskId, sealed, isRemoved);
+  /** Replaces the first configuration. A founder also takes the disk id that it has there. */
+  public ManifestMembership withOrigin(final Configuration origin, final int nodeId) {
+    final boolean isFounder = origin.indexOf(nodeId) >= 0 && origin.member(nodeId).takesPart();
+    return new ManifestMembership(
+        enrollment.withOrigin(origin),
+        isFounder ? origin.member(nodeId).diskId() : diskId,
+        sealed,
+        isRemoved);
   }
 
   public ManifestMembership removed() {

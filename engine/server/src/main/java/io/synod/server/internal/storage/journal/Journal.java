@@ -183,10 +183,14 @@ public final class Journal implements LogStore, AutoCloseable {
     return membership().enrollment().origin();
   }
 
-  /** Replaces the first configuration with one that has the founders' disk ids, and syncs it. */
+  /**
+   * Replaces the first configuration with one that has some or all founders' disk ids, and syncs
+   * it.
+   */
   public void recordFounders(final Configuration origin) {
     checkUsable();
-    directory.manifest(directory.manifest().with(membership().withOrigin(origin)));
+    directory.manifest(
+        directory.manifest().with(membership().withOrigin(origin, directory.manifest().nodeId())));
   }
 
   @Override

@@ -22,9 +22,11 @@ import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -168,6 +170,19 @@ class ForwarderTest {
     }
     leader.secure(honest, client).startHandshake();
     leader.take();
+  }
+
+  @Test
+  void shouldNoticeAMemberThatAcceptsButNeverWelcomes() throws Exception {
+    listen(false, ROOMY);
+    final ServerSocket mute = follower.own(new ServerSocket(0));
+    follower.listener.forwardTo(Map.of(2, new Endpoint("127.0.0.1", mute.getLocalPort())));
+    follower.socket(1).getOutputStream().write(HELLO.encode().array());
+    await(() -> follower.listener.cannotForwardTo(2));
+
+    follower.listener.forwardTo(Map.of(2, leader.endpoint()));
+    await(() -> !follower.listener.cannotForwardTo(2));
+    assertEquals(List.of(), List.copyOf(leader.warnings));
   }
 
   @Test
