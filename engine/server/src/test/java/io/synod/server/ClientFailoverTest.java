@@ -85,12 +85,14 @@ class ClientFailoverTest implements ConnectionListener {
   void shouldIntroduceItselfToANodeThatWasDownForLong() {
     try (TestCluster cluster =
         new TestCluster(directory, BASE_PORT, "server", "server", "server")) {
-      cluster.startAll(2);
+      cluster.startAll(3);
+      cluster.awaitLeader();
+      cluster.stop(3);
       final SynodClient client = connect(cluster, SHORT_MS);
       final long awayUntilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(15 * SHORT_MS);
       cluster.await("the client to give it up", () -> System.nanoTime() - awayUntilNs > 0);
 
-      cluster.start(3, true, new EchoMachine());
+      cluster.start(3, false, new EchoMachine());
 
       // The node's two peers hold one connection each.
       cluster.await("a standby connection", () -> cluster.metric(3, Metric.CONNECTIONS) > 2);

@@ -73,9 +73,8 @@ class DurabilityTest {
       cluster.start(1, true, new EchoMachine());
       level = Durability.REPLICATED;
       cluster.start(2, true, new EchoMachine());
-      final Metric dropped = Metric.PEER_MESSAGES_DROPPED;
-      cluster.await("refusals", () -> cluster.metric(1, dropped, "foreign_configuration") > 2);
-      cluster.await("refusals", () -> cluster.metric(2, dropped, "foreign_configuration") > 2);
+      cluster.await(
+          "a warning", () -> cluster.runner(1).events(0).toString().contains("settings differ"));
       assertEquals(0, cluster.leader());
       assertEquals(0, cluster.metric(1, Metric.ELECTIONS));
     }

@@ -23,7 +23,7 @@ class MembershipChangeTest {
   @Tag("slow")
   @Tag("essential")
   void shouldTakeBothStepsOfAReplacementInOneCall(@TempDir final Path directory) {
-    // Node 2 never starts. Node 1 is the only voter, so it leads however long the host pauses.
+    // Node 2 is lost. Node 1 is the only voter, so it leads however long the host pauses.
     try (TestCluster cluster =
         new TestCluster(
             directory,
@@ -32,8 +32,10 @@ class MembershipChangeTest {
             "server",
             "proposer")) {
       final SynodNode leader = cluster.start(1, true, new EchoMachine());
-      cluster.awaitLeader();
       final int lostId = 2;
+      cluster.start(lostId, true, new EchoMachine());
+      cluster.awaitLeader();
+      cluster.stop(lostId);
       final String address = cluster.endpoint(3);
 
       final MembershipChange change =

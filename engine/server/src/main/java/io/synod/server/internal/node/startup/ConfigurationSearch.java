@@ -12,7 +12,6 @@ import io.synod.server.internal.peers.control.ControlMessage.Description;
 import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.membership.MembershipWatch;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -103,9 +102,7 @@ public final class ConfigurationSearch implements AutoCloseable {
     final long startNs = System.nanoTime();
     String reported = "";
     while (!hasEnded.getAsBoolean() && !hasHistory()) {
-      final List<Member> members = new ArrayList<>(group.membership().view().latest().peers());
-      members.addAll(group.membership().nextToAsk(List.of()));
-      founding.onAnswers(search(discovery, members));
+      founding.onAnswers(search(discovery, group.membership().view().latest().peers()));
       final boolean isLate = System.nanoTime() - startNs >= FOUNDING_GRACE_NS;
       if (isLate && founding.toRecord() == null && !reported.equals(founding.obstacle())) {
         reported = founding.obstacle();
@@ -121,7 +118,7 @@ public final class ConfigurationSearch implements AutoCloseable {
     final MembershipWatch membership = group.membership();
     final Map<Integer, Configuration> origins = new HashMap<>();
     final Set<Endpoint> nodes = discovery.addresses(members);
-    if (membership.isLost()) {
+    if (membership.isLost() || !hasHistory()) {
       nodes.addAll(discovery.nodes(null));
     }
     final Describe request =

@@ -201,7 +201,8 @@ public final class ReplicaGroup implements AutoCloseable {
    * Makes the history id a part of the fingerprint, so that the messages of another history are
    * dropped.
    *
-   * @param id 0 keeps the group without links until the next call. It must precede {@link #start}.
+   * @param id 0 keeps the group without links and elections until the next call. It must precede
+   *     {@link #start}.
    */
   public void enterHistory(final long id) {
     isIsolated = id == 0;
@@ -246,7 +247,7 @@ public final class ReplicaGroup implements AutoCloseable {
       peers.flush();
     }
     work += store.doWork();
-    work += replica.doWork(nowNs);
+    work += isIsolated ? 0 : replica.doWork(nowNs);
     selectPeers(nowNs);
     work += changes.doWork(nowNs);
     work += answerQueries();

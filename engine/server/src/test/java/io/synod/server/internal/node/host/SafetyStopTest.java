@@ -18,8 +18,9 @@ import io.synod.server.internal.storage.datadir.SafetyStop;
 import io.synod.server.internal.storage.journal.FailingJournals;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -33,8 +34,8 @@ class SafetyStopTest {
   @Test
   @Tag("slow")
   @Tag("essential")
-  void shouldRefuseEveryRestartOfAWipedNodeThatHasStopped() throws Exception {
-    // Only the leader that has heard the second incarnation notices the wipe, so it must stay.
+  void shouldRefuseEveryRestartOfARolledBackNodeThatHasStopped() throws Exception {
+    // Only the leader that has heard the third incarnation notices the rollback, so it must stay.
     try (TestCluster cluster =
         new TestCluster(
             directory,
@@ -43,33 +44,39 @@ class SafetyStopTest {
             "server",
             "server",
             "server")) {
-      cluster.tap(1, 2, 3);
       cluster.startAll(3);
-      final int wiped = cluster.awaitLeader() % 3 + 1;
-      final int other = wiped % 3 + 1;
-      cluster.stop(wiped);
-      cluster.start(wiped, false, new EchoMachine());
+      final int victim = cluster.awaitLeader() % 3 + 1;
+      final int other = victim % 3 + 1;
+      cluster.stop(victim);
+      final Path data = cluster.context(victim).dataDirectory();
+      final Path image = directory.resolve("image");
+      try (Stream<Path> files = Files.walk(data)) {
+        for (final Path file : files.filter(each -> !each.endsWith("lock")).toList()) {
+          Files.copy(file, image.resolve(data.relativize(file)), LinkOption.NOFOLLOW_LINKS);
+        }
+      }
+      // The image will start as the second incarnation.
+      cluster.start(victim, false, new EchoMachine());
+      cluster.stop(victim);
+      cluster.start(victim, false, new EchoMachine());
       cluster.awaitLeader();
-      // With the third node down, a commit shows that the leader has heard the second incarnation.
+      // With the third node down, a commit shows that the leader has heard the third incarnation.
       cluster.stop(other);
       cluster.connect(cluster.clientContext(1, 2, 3));
-      cluster.await("a commit", () -> cluster.metric(wiped, Metric.SESSIONS) > 0);
+      cluster.await("a commit", () -> cluster.metric(victim, Metric.SESSIONS) > 0);
       cluster.start(other, false, new EchoMachine());
       cluster.awaitLeader();
-      cluster.stop(wiped);
-      Directories.delete(cluster.context(wiped).dataDirectory());
+      cluster.stop(victim);
+      Directories.delete(data);
+      Files.move(image, data);
 
-      // The bootstrap would be refused if another node answered.
-      final List<Integer> others = List.of(other, other % 3 + 1);
-      others.forEach(id -> cluster.isolate(id, true));
-      cluster.start(wiped, true, new EchoMachine());
-      others.forEach(id -> cluster.isolate(id, false));
+      cluster.start(victim, false, new EchoMachine());
       assertThrows(SafetyViolationException.class, () -> cluster.await("the stop", () -> false));
-      cluster.stop(wiped);
+      cluster.stop(victim);
 
       for (final boolean bootstrap : new boolean[] {true, false, false}) {
         assertRefused(
-            () -> cluster.start(wiped, bootstrap, new EchoMachine()),
+            () -> cluster.start(victim, bootstrap, new EchoMachine()),
             "later incarnation of this node",
             "synod members replace");
       }
