@@ -125,15 +125,21 @@ class LeadershipTransferSystemTest {
         "server");
   }
 
+  /** Founds the cluster, stops one node, and returns the leader of the others. */
+  private static int startWithout(final TestCluster cluster, final int absent) {
+    cluster.startAll(3);
+    cluster.awaitLeader();
+    cluster.stop(absent);
+    return cluster.awaitLeader();
+  }
+
   /**
    * Returns the leader, which is node 2 or 3. Node 1 starts last and has followed it only briefly.
    */
   private static int startTheFirstLast(final TestCluster cluster) {
-    cluster.start(2, true, new EchoMachine());
-    cluster.start(3, true, new EchoMachine());
-    final int leader = cluster.awaitLeader();
+    final int leader = startWithout(cluster, 1);
     drive(cluster, 2_500);
-    cluster.start(1, true, new EchoMachine());
+    cluster.start(1, false, new EchoMachine());
     cluster.await(
         "the new node",
         () ->
@@ -166,11 +172,8 @@ class LeadershipTransferSystemTest {
             "server",
             "server");
     try (cluster) {
-      cluster.start(1, true, new EchoMachine());
-      cluster.start(2, true, new EchoMachine());
-      final int first = cluster.awaitLeader();
-      assertTrue(first < 3);
-      cluster.start(3, true, new EchoMachine());
+      assertTrue(startWithout(cluster, 3) < 3);
+      cluster.start(3, false, new EchoMachine());
       cluster.await("the preferred leader", () -> cluster.leader() == 3);
     }
   }
