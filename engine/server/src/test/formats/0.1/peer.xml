@@ -43,7 +43,6 @@
       <validValue name="VOTE" description="The vote is intact">1</validValue>
       <validValue name="FAULTY" description="The record is corrupt and may have been a vote">2</validValue>
     </enum>
-    <type name="ApplicationName" primitiveType="char" length="128" description="ASCII, padded with zeros"/>
     <enum name="Flag" encodingType="uint8">
       <validValue name="NO">0</validValue>
       <validValue name="YES">1</validValue>
@@ -217,11 +216,6 @@
     <field name="originNs" id="2" type="int64" description="Monotonic time at which the request was sent; a reply echoes it"/>
     <field name="wallNs" id="3" type="int64" description="Wall clock of the sender, in nanoseconds since 1970"/>
     <field name="reply" id="4" type="Flag" description="NO for a request"/>
-  </sbe:message>
-
-  <sbe:message name="Hello" id="31" description="Sent periodically, so that a node can name the application of a peer whose messages it drops">
-    <field name="sender" id="1" type="Sender"/>
-    <field name="application" id="2" type="ApplicationName" description="The sender's application.name"/>
   </sbe:message>
 
   <sbe:message name="LatestConfiguration" id="32" description="Sent to a node whose latest configuration differs. The configuration and all earlier instances are chosen">

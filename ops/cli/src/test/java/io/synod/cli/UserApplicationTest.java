@@ -283,15 +283,12 @@ class UserApplicationTest {
             new Node(
                 writeSettings(temp, id, members), id == 3 ? SUM : jar, "--set=bootstrap=true"));
       }
-      try (SynodClient client = connect(endpoints.get(0))) {
-        client.call(SumMachine.command(1), 0, Long.BYTES, Duration.ofSeconds(60));
-      }
       awaitStatus(
           endpoints.get(0),
-          text -> text.contains("node 3 runs application SumMachine, but this node runs ledger"));
+          text -> text.contains("runs application SumMachine, but this node runs ledger"));
       awaitStatus(
           endpoints.get(2),
-          text -> text.contains("node 1 runs application ledger, but this node runs SumMachine"));
+          text -> text.contains("runs application ledger, but this node runs SumMachine"));
       assertFalse(succeed("journal", "dump", temp + "/node-3").contains("instance="));
     } finally {
       for (final Node node : nodes) {

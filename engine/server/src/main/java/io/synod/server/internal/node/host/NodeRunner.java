@@ -631,6 +631,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private void startServices() {
     NodeListener.followRevocations(config, () -> watch().view().revoked());
+    search =
+        new ConfigurationSearch(config, agent.founding(), agent.group(), ended::isDone, logger);
     warnings =
         new NodeWarnings(
             PackageSettings.health(config),
@@ -644,7 +646,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                 () -> List.of(agent.journal().queueViewWarning()),
                 agent.archiveProgress()::warnings,
                 agent.group()::clockWarnings,
-                agent.group()::applicationWarnings));
+                search::warnings));
     final MemberService service =
         new MemberService(
             config, agent.founding(), watch(), agent.peers(), () -> notReadyReason().isEmpty());
@@ -661,8 +663,6 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     if (config.hasHttp()) {
       adminServer.serve(this);
     }
-    search =
-        new ConfigurationSearch(config, agent.founding(), agent.group(), ended::isDone, logger);
   }
 
   private static String describe(final Throwable failure) {

@@ -13,13 +13,14 @@ import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.membership.MembershipWatch;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Asks other nodes for the membership, as {@link MembershipWatch#nextToAsk} directs. A node without
@@ -52,8 +53,8 @@ public final class ConfigurationSearch implements AutoCloseable {
   private final NodeLogger logger;
   private final ThreadWorker worker;
 
-  /** The ignored nodes that have been reported. */
-  private final Set<Endpoint> strangers = new HashSet<>();
+  /** The warnings about the ignored nodes. */
+  private final Map<Endpoint, String> strangers = new ConcurrentHashMap<>();
 
   /** Starts the thread, which runs until the node has ended or this object is closed. */
   public ConfigurationSearch(
@@ -69,6 +70,14 @@ public final class ConfigurationSearch implements AutoCloseable {
     this.logger = logger;
     worker = new ThreadWorker("synod-discovery-" + config.nodeId());
     worker.start(this::run);
+  }
+
+  /** Returns what may explain the lack of a history or a leader. Any thread may call this. */
+  public List<String> warnings() {
+    if (!hasHistory()) {
+      return Stream.concat(Stream.of(founding.obstacle()), strangers.values().stream()).toList();
+    }
+    return group.membership().isLost() ? List.copyOf(strangers.values()) : List.of();
   }
 
   @Override
@@ -137,14 +146,29 @@ public final class ConfigurationSearch implements AutoCloseable {
         if (unlisted.isRemoved() && isOfOwnHistory(answer) && isMember(answer.sender())) {
           membership.onReleased();
         }
-      } else if ((answer.isRunning() || isOfOtherCluster(answer)) && strangers.add(answer.node())) {
-        logger.onWarning(
-            "ignores the node at "
-                + answer.node()
-                + (answer.isRunning() ? OTHER_SETTINGS : OTHER_CLUSTER));
+      } else if (answer.isRunning() || isOfOtherCluster(answer)) {
+        warnOnce(answer, "ignores the node at " + answer.node() + difference(answer));
       }
     }
     return origins;
+  }
+
+  private String difference(final Discovery.Answer answer) {
+    final Description found = answer.description();
+    if (found != null && !found.application().equals(config.applicationName())) {
+      return ", which runs application "
+          + found.application()
+          + ", but this node runs "
+          + config.applicationName()
+          + ": run the same application with the same application.name";
+    }
+    return answer.isRunning() ? OTHER_SETTINGS : OTHER_CLUSTER;
+  }
+
+  private void warnOnce(final Discovery.Answer answer, final String warning) {
+    if (!warning.equals(strangers.put(answer.node(), warning))) {
+      logger.onWarning(warning);
+    }
   }
 
   private boolean hasHistory() {
@@ -171,9 +195,9 @@ public final class ConfigurationSearch implements AutoCloseable {
       strangers.remove(answer.node());
       return true;
     }
-    if (found.latest().number() > membership.view().latest().number()
-        && strangers.add(answer.node())) {
-      logger.onWarning(
+    if (found.latest().number() > membership.view().latest().number()) {
+      warnOnce(
+          answer,
           "ignores the newer configuration of "
               + sender
               + ", because no member that this node knows has vouched for that address with a"

@@ -121,8 +121,7 @@ public final class PackageSettings {
         config.preferredLeaders(),
         TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.MAX_CLOCK_SKEW_MS)),
         TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.STATE_HASH_INTERVAL_MS)),
-        TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.CALLBACK_TIMEOUT_MS)),
-        config.applicationName());
+        TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.CALLBACK_TIMEOUT_MS)));
   }
 
   public static FrontendSettings frontend(final NodeConfig config) {

@@ -7,7 +7,6 @@ import io.synod.codec.peer.FetchChosenDecoder;
 import io.synod.codec.peer.FetchSnapshotDecoder;
 import io.synod.codec.peer.FetchVotesDecoder;
 import io.synod.codec.peer.HeartbeatDecoder;
-import io.synod.codec.peer.HelloDecoder;
 import io.synod.codec.peer.LatestConfigurationDecoder;
 import io.synod.codec.peer.LearnDecoder;
 import io.synod.codec.peer.MemberProbeDecoder;
@@ -84,8 +83,6 @@ public enum MessageKind {
   /** The sender cannot forward clients to the receiver. */
   PORT_UNREACHABLE(
       PortUnreachableDecoder.TEMPLATE_ID, PortUnreachableDecoder.BLOCK_LENGTH, Tail.NONE),
-  /** The name of the sender's application. */
-  HELLO(HelloDecoder.TEMPLATE_ID, HelloDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The latest configuration that the sender knows. */
   LATEST_CONFIGURATION(
       LatestConfigurationDecoder.TEMPLATE_ID, LatestConfigurationDecoder.BLOCK_LENGTH, Tail.VALUE);

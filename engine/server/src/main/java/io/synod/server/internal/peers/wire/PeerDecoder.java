@@ -12,7 +12,6 @@ import io.synod.codec.peer.FetchVotesDecoder;
 import io.synod.codec.peer.Fitness;
 import io.synod.codec.peer.Flag;
 import io.synod.codec.peer.HeartbeatDecoder;
-import io.synod.codec.peer.HelloDecoder;
 import io.synod.codec.peer.LatestConfigurationDecoder;
 import io.synod.codec.peer.LearnDecoder;
 import io.synod.codec.peer.MemberProbeDecoder;
@@ -47,7 +46,6 @@ import io.synod.paxos.VoteRanges;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
-import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -113,14 +111,12 @@ public final class PeerDecoder {
   private final StateHashDecoder stateHash = new StateHashDecoder();
   private final SnapshotLoadedDecoder snapshotLoaded = new SnapshotLoadedDecoder();
   private final ClockProbeDecoder clockProbe = new ClockProbeDecoder();
-  private final HelloDecoder hello = new HelloDecoder();
   private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
   private final MemberProbeDecoder memberProbe = new MemberProbeDecoder();
   private final MemberReportDecoder memberReport = new MemberReportDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private MemberHandler members = MemberHandler.NONE;
 
-  private ObjIntConsumer<String> foreignHelloHandler = (application, from) -> {};
   private IntConsumer portHandler = from -> {};
   private Durability agreedDurability;
   private int latestNumber;
@@ -168,14 +164,6 @@ public final class PeerDecoder {
   /** Sets the level of the effective configuration. Until then it is this node's own level. */
   public void agreedDurability(final Durability level) {
     agreedDurability = level;
-  }
-
-  /**
-   * Sets the handler for the application name and the id of a peer whose fingerprint differs. The
-   * name is not validated.
-   */
-  public void foreignHelloHandler(final ObjIntConsumer<String> value) {
-    foreignHelloHandler = value;
   }
 
   /** Sets the handler for the id of a peer that cannot forward clients to this node. */
@@ -281,7 +269,7 @@ public final class PeerDecoder {
     } else if (sender.nodeId() != nodeIds[slot] || nodeIds[slot] == 0) {
       listener.onDropped(slot, DropReason.UNKNOWN_SENDER, sender.nodeId());
     } else if (sender.fingerprint() != fingerprint) {
-      onForeignConfiguration(kind, slot, buffer, body);
+      listener.onDropped(slot, DropReason.FOREIGN_CONFIGURATION, sender.fingerprint());
     } else if (sender.incarnation() < 0 || isInvalidDurability(sender.durabilityRaw())) {
       drop(slot, DropReason.MALFORMED);
     } else if (sender.durability() != agreedDurability && isTooWeak(kind)) {
@@ -292,15 +280,6 @@ public final class PeerDecoder {
       return true;
     }
     return false;
-  }
-
-  private void onForeignConfiguration(
-      final MessageKind kind, final int slot, final DirectBuffer buffer, final int body) {
-    listener.onDropped(slot, DropReason.FOREIGN_CONFIGURATION, sender.fingerprint());
-    if (kind == MessageKind.HELLO) {
-      hello.wrap(buffer, body, blockLength, version);
-      foreignHelloHandler.accept(hello.application(), nodeIds[slot]);
-    }
   }
 
   private static boolean isInvalidDurability(final short level) {
@@ -347,8 +326,6 @@ public final class PeerDecoder {
       case SNAPSHOT_LOADED -> onSnapshotLoaded(from, buffer, body);
 
       case LATEST_CONFIGURATION -> onLatestConfiguration(from, buffer, body);
-      // An equal fingerprint implies an equal application name.
-      case HELLO -> true;
     };
   }
 

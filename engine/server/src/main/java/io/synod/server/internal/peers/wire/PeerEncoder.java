@@ -11,7 +11,6 @@ import io.synod.codec.peer.FetchSnapshotEncoder;
 import io.synod.codec.peer.FetchVotesEncoder;
 import io.synod.codec.peer.Flag;
 import io.synod.codec.peer.HeartbeatEncoder;
-import io.synod.codec.peer.HelloEncoder;
 import io.synod.codec.peer.LatestConfigurationEncoder;
 import io.synod.codec.peer.LearnEncoder;
 import io.synod.codec.peer.MemberProbeEncoder;
@@ -76,7 +75,6 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   private final StateHashEncoder stateHash = new StateHashEncoder();
   private final SnapshotLoadedEncoder snapshotLoaded = new SnapshotLoadedEncoder();
   private final ClockProbeEncoder clockProbe = new ClockProbeEncoder();
-  private final HelloEncoder hello = new HelloEncoder();
   private final LatestConfigurationEncoder latestConfiguration = new LatestConfigurationEncoder();
 
   private final MemberProbeEncoder memberProbe = new MemberProbeEncoder();
@@ -467,15 +465,6 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   @Override
   public void flush() {
     output.flush();
-  }
-
-  /** Sends the name of this node's application, which must be at most 128 ASCII characters. */
-  public boolean hello(final int to, final String application) {
-    if (!claim(to, MessageKind.HELLO)) {
-      return false;
-    }
-    hello.wrapAndApplyHeader(buffer, offset, header).application((CharSequence) application);
-    return commit();
   }
 
   /** Asks a node for its {@link MemberReport}. */

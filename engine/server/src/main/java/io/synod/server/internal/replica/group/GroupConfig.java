@@ -29,5 +29,4 @@ public record GroupConfig(
     List<Integer> preferredLeaders,
     long maxClockSkewNs,
     long stateHashIntervalNs,
-    long callbackTimeoutNs,
-    String application) {}
+    long callbackTimeoutNs) {}

@@ -15,7 +15,6 @@ import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.node.config.Capabilities;
 import io.synod.server.internal.node.runtime.AdminCommandQueue;
 import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.observe.health.ApplicationCheck;
 import io.synod.server.internal.observe.health.NodeHealth;
 import io.synod.server.internal.observe.health.PeerMetrics;
 import io.synod.server.internal.observe.latency.CommitTracer;
@@ -107,7 +106,6 @@ public final class ReplicaGroup implements AutoCloseable {
   private final PeerDecoder decoder;
   private final PeerSelection peerSelection;
   private final MembershipWatch membership;
-  private final ApplicationCheck applicationCheck;
   private final CapabilityCheck capabilityCheck;
   private final ReplicaMetrics replicaMetrics;
   private final PeerMetrics peerMetrics;
@@ -172,9 +170,6 @@ public final class ReplicaGroup implements AutoCloseable {
             divergence,
             this::onClockProbe,
             peers.decoderListener());
-    applicationCheck =
-        new ApplicationCheck(config.application(), members, nodeId, encoder, logger::onWarning);
-    decoder.foreignHelloHandler(applicationCheck::onForeignHello);
     port = new PortCheck(replica.status(), env.clients(), frontend, encoder);
     decoder.portUnreachableHandler(from -> port.onReport());
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
@@ -282,7 +277,6 @@ public final class ReplicaGroup implements AutoCloseable {
     logReaders.doSlowWork();
     transfer.doSlowWork(nowNs);
     changes.doSlowWork(nowNs);
-    applicationCheck.doSlowWork(nowNs);
     peerSelection.doSlowWork(nowNs);
     membership.doSlowWork(nowNs);
     frontend.isCatchingUp(membership.isCatchingUp());
@@ -344,11 +338,6 @@ public final class ReplicaGroup implements AutoCloseable {
   /** The clock problems that this node sees. Any thread may call this. */
   public List<String> clockWarnings() {
     return clusterClock.warnings();
-  }
-
-  /** The peers that run another application. Any thread may call this. */
-  public List<String> applicationWarnings() {
-    return applicationCheck.warnings();
   }
 
   /** The instance of the newest snapshot, or 0. Any thread may call this. */
@@ -433,7 +422,6 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend.reconfigure(replica.status().confirmedConfiguration());
     clusterClock.reconfigure(latest);
     clusterClock.isConfirmed(isLatestConfirmed());
-    applicationCheck.reconfigure(latest);
     snapshots.reconfigure(latest);
     divergence.reconfigure(latest);
 

@@ -10,7 +10,6 @@ import io.synod.codec.peer.FetchVotesEncoder;
 import io.synod.codec.peer.Fitness;
 import io.synod.codec.peer.Flag;
 import io.synod.codec.peer.HeartbeatEncoder;
-import io.synod.codec.peer.HelloEncoder;
 import io.synod.codec.peer.LatestConfigurationEncoder;
 import io.synod.codec.peer.LearnEncoder;
 import io.synod.codec.peer.MemberProbeEncoder;
@@ -194,11 +193,6 @@ public final class Messages {
           case MEMBER_REPORT -> memberReport();
           case PORT_UNREACHABLE ->
               new PortUnreachableEncoder().wrapAndApplyHeader(buffer, 0, header).encodedLength();
-          case HELLO -> {
-            final var message = new HelloEncoder().wrapAndApplyHeader(buffer, 0, header);
-            message.application("ledger");
-            yield message.encodedLength();
-          }
           case SNAPSHOT_LOADED ->
               new SnapshotLoadedEncoder()
                   .wrapAndApplyHeader(buffer, 0, header)

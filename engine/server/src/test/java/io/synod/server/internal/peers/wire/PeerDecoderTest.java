@@ -68,7 +68,7 @@ class PeerDecoderTest {
     deliver(bytes, 0);
     deliver(bytes, 5);
     assertEquals(2, counts.received(kind));
-    assertEquals(kind == MessageKind.HELLO ? 0 : 2, handler.calls());
+    assertEquals(2, handler.calls());
     assertEquals(2L * bytes.length, counts.bytes());
     assertEquals(0, counts.allDropped());
   }
@@ -270,7 +270,7 @@ class PeerDecoderTest {
       assertEquals(!others.contains(reason), counts.dropped(reason) > 0, reason + ": seed=" + seed);
     }
     assertEquals(FUZZ_RUNS, counts.allReceived() + counts.allDropped());
-    assertEquals(counts.allReceived() - counts.received(MessageKind.HELLO), handler.calls());
+    assertEquals(counts.allReceived(), handler.calls());
     assertTrue(handler.sum() != 0);
   }
 

@@ -114,7 +114,7 @@ class PeerEncoderTest {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
     decoder.onMessage(0, buffer, offset, length);
-    assertEquals(1, handler.calls() + listener.received(MessageKind.HELLO));
+    assertEquals(1, handler.calls());
     assertEquals(1, listener.allReceived());
   }
 
@@ -159,7 +159,6 @@ class PeerEncoderTest {
       case MEMBER_PROBE -> encoder.memberProbe(2, -8);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
-      case HELLO -> encoder.hello(2, "ledger");
       case SNAPSHOT_LOADED -> encoder.snapshotLoaded(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1);
     };

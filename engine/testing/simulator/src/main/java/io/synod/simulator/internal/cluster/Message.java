@@ -283,12 +283,4 @@ public sealed interface Message {
           + ")";
     }
   }
-
-  /** Tells a peer the application's name. */
-  public record Hello() implements Message {
-    @Override
-    public String toString() {
-      return "Hello";
-    }
-  }
 }

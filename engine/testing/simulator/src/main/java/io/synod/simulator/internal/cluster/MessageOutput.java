@@ -170,7 +170,6 @@ public abstract class MessageOutput implements PeerOutput {
         yield new Message.MemberReport(m.nonce(), m.configuration(), m.storedThrough());
       }
       case PORT_UNREACHABLE -> new Message.PortUnreachable();
-      case HELLO -> new Message.Hello();
       case LATEST_CONFIGURATION ->
           new Message.LatestConfiguration(ConfigurationCodec.decode(value));
       case CLOCK_PROBE -> {

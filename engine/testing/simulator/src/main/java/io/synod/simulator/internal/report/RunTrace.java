@@ -67,7 +67,7 @@ public final class RunTrace {
             (from, to, message, fate) -> {
               // Clock probes and hellos never stop, and would crowd out the messages that explain a
               // failure.
-              if (!(message instanceof Message.ClockProbe || message instanceof Message.Hello)) {
+              if (!(message instanceof Message.ClockProbe)) {
                 add(new TraceEvent.Sent(cluster.nowNs(), from, to, message, fate));
               }
             });
