@@ -153,7 +153,7 @@ void fake_bytes(struct peer *peer, const void *data, size_t length)
 
 void fake_welcome(struct peer *peer, int node_id)
 {
-    char welcome[16] = {'S', 'Y', 'N', 'D', 1, 1, (char)node_id, 0, FAKE_CLUSTER_ID};
+    char welcome[24] = {'S', 'Y', 'N', 'D', 1, 1, (char)node_id, 0, FAKE_CLUSTER_ID, [16] = 5};
     fake_bytes(peer, welcome, sizeof welcome);
 }
 

@@ -235,7 +235,7 @@ class SegmentReuseTest {
     for (int round = 1; round <= 3; round++) {
       try (Journal journal = recovered(roomy.withBootstrap(false))) {
         assertTrue(journal.outOfSpaceReason().contains("the disk is full"));
-        final long ballot = Ballot.of(2 * round, Held.NODE);
+        final long ballot = Ballot.of(2L * round, Held.NODE);
         while (journal.vote(instance, ballot, value, 0, VALUE_LENGTH) != VoteStore.REFUSED) {
           instance++;
         }
