@@ -101,7 +101,7 @@ class ScriptedNode:
                 self.peers.put(self._admit(Peer(connection)))
 
     def _admit(self, peer):
-        service = peer.read(16)[5]
+        service = peer.read(wire.GREETING.size)[5]
         peer.send(wire.GREETING.pack(b"SYND", 1, 1, 1, 7, 5))
         members = f"1={self.address}".encode()
         if service == wire.FEED_SERVICE:
