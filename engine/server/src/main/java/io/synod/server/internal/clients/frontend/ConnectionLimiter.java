@@ -14,6 +14,9 @@ final class ConnectionLimiter {
   /** A client sends something four times in the timeout, so this fraction is an unusual silence. */
   private static final int SILENCE_TIMEOUT_DIVISOR = 3;
 
+  /** A long session timeout must not delay the handover of a leader that has lost TCP. */
+  private static final long MAX_SILENCE_NS = TimeUnit.SECONDS.toNanos(3);
+
   /** The time for which a client can read its rejection before the connection is closed. */
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -24,6 +27,7 @@ final class ConnectionLimiter {
   private final Consumer<String> warnings;
   private final long sessionTimeoutNs;
   private final long electionTimeoutNs;
+  private final long silenceNs;
   private boolean hearsNoClient;
 
   ConnectionLimiter(
@@ -38,6 +42,7 @@ final class ConnectionLimiter {
     this.counts = counts;
     this.warnings = warnings;
     sessionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
+    silenceNs = Math.min(sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR, MAX_SILENCE_NS);
     electionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
   }
 
@@ -96,8 +101,7 @@ final class ConnectionLimiter {
       connection.lastHeardNs =
           connection.isWaiting ? nowNs : Math.min(nowNs, connection.lastHeardNs + stallNs);
       hearsNoClient &=
-          connection.channel.stream().isLocal()
-              || nowNs - connection.lastHeardNs > sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR;
+          connection.channel.stream().isLocal() || nowNs - connection.lastHeardNs > silenceNs;
       connection.replies.onStall(nowNs, stallNs);
       if (!connection.isLive() && nowNs - connection.stateSinceNs > LINGER_NS) {
         connections.close(connection);
