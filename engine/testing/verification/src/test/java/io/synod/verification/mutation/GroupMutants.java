@@ -108,7 +108,7 @@ final class GroupMutants {
               .needs(Fault.HUNG_DISK)
               .caughtBy("has not handed over"),
           mutant("failed forwarding not reported", "a leader that has lost TCP hands over")
-              .edit("PortCheck", "intervalsLeft = REPORT_INTERVALS;", "")
+              .edit("PortCheck", "intervalsLeft[index] = REPORT_INTERVALS;", "")
               .needs(Fault.PROTOCOL_CUT)
               .caughtBy("the leader lost TCP"),
           mutant("commands fill the links", "a heartbeat waits behind few Accepts")

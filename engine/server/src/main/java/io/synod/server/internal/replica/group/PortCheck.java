@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.group;
 
+import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
@@ -13,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * silence, as if it had no clients. But its clients ask other members to forward them, and a member
  * that fails to do so tells the node by datagram.
  *
- * <p>The fault may also be that member's. A node therefore believes it only as the leader, and only
- * until it hears a client on another host.
+ * <p>The fault may also be that member's. Only a leader begins to believe a report, and it needs
+ * those of two members if it still hears a client on another host.
  */
 final class PortCheck {
   private static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -26,8 +27,9 @@ final class PortCheck {
   private final ClientTransport clients;
   private final ClientFrontend frontend;
   private final PeerEncoder encoder;
+  private final int[] intervalsLeft = new int[Configuration.MAX_MEMBERS];
   private long checkedNs;
-  private int intervalsLeft;
+  private boolean isUnreachable;
 
   PortCheck(
       final ReplicaStatus replica,
@@ -41,24 +43,29 @@ final class PortCheck {
   }
 
   /** Handles a member's report that it cannot reach this node's port. */
-  void onReport() {
-    if (replica.isLeader() || isUnreachable()) {
-      intervalsLeft = REPORT_INTERVALS;
+  void onReport(final int from) {
+    final int index = replica.configuration().indexOf(from);
+    if (index >= 0 && (replica.isLeader() || isUnreachable)) {
+      intervalsLeft[index] = REPORT_INTERVALS;
     }
   }
 
-  /** Returns true if clients try to reach this node, and none does. */
+  /** Returns true if clients try to reach this node in vain. */
   boolean isUnreachable() {
-    return intervalsLeft > 0;
+    return isUnreachable;
   }
 
   void doSlowWork(final long nowNs) {
-    intervalsLeft = frontend.hearsNoClient() ? intervalsLeft : 0;
     if (Math.abs(nowNs - checkedNs) < REPORT_INTERVAL_NS) {
       return;
     }
     checkedNs = nowNs;
-    intervalsLeft = Math.max(0, intervalsLeft - 1);
+    int reporters = 0;
+    for (int i = 0; i < intervalsLeft.length; i++) {
+      intervalsLeft[i] = Math.max(0, intervalsLeft[i] - 1);
+      reporters += intervalsLeft[i] > 0 ? 1 : 0;
+    }
+    isUnreachable = reporters >= (frontend.hearsNoClient() ? 1 : 2);
     final List<Member> members = replica.configuration().members();
     for (int i = 0; i < members.size(); i++) {
       if (clients.cannotForwardTo(members.get(i).id())) {

@@ -171,7 +171,7 @@ public final class ReplicaGroup implements AutoCloseable {
             this::onClockProbe,
             peers.decoderListener());
     port = new PortCheck(replica.status(), env.clients(), frontend, encoder);
-    decoder.portUnreachableHandler(from -> port.onReport());
+    decoder.portUnreachableHandler(port::onReport);
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes =
