@@ -49,7 +49,7 @@ public final class Introductions {
    *
    * @throws io.synod.server.common.MembershipChangeException if the change is too long even so.
    */
-  List<Introduction> sign(final Configuration current, final Configuration next) {
+  public List<Introduction> sign(final Configuration current, final Configuration next) {
     final List<Introduction> kept = new ArrayList<>(next.introductions());
     for (final Member member : next.members()) {
       final String address = member.address();

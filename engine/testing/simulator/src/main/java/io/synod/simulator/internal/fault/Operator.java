@@ -7,12 +7,14 @@ import io.synod.paxos.Replica;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.replica.membership.Edit;
+import io.synod.server.internal.replica.membership.Introductions;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.client.SimulatedClients;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
+import io.synod.simulator.internal.node.SimulatedSigner;
 import io.synod.simulator.internal.node.VersionedMachine;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
@@ -210,7 +212,13 @@ public final class Operator {
     if (!leads.getAsBoolean() || !replica.mayProposeChange() || !allows(draft)) {
       return false;
     }
-    final Configuration next = draft.build(replica.status().appliedThrough() + 1, ++lastRequestId);
+    final Configuration drafted =
+        draft.build(replica.status().appliedThrough() + 1, ++lastRequestId);
+    final Introductions introductions =
+        new Introductions(
+            plan.membersUseTls() ? new SimulatedSigner(leader::address) : null, member -> member);
+    final Configuration next =
+        drafted.withIntroductions(introductions.sign(replica.status().configuration(), drafted));
     final int successor = SimulationPlan.draw(next, Member::isProposer, random);
     budget.onRequested(next);
     clients.supply(COMMANDS_PER_CHANGE);
