@@ -10,6 +10,7 @@ import io.synod.cli.process.ProcessCluster;
 import io.synod.cli.status.ClusterFinder;
 import io.synod.cli.status.ClusterView;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.tls.TlsContext;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
@@ -18,36 +19,32 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
- * The hosts on which {@link RunbookTest} executes commands. An address such as 10.0.0.1:9000 stands
- * for a range of loopback ports, and /etc and /var for directories of the host. {@code synod node}
- * starts a process in the background, and {@code systemctl} starts and stops that process. Other
- * {@code synod} commands run in this JVM, and all remaining commands in a shell.
+ * The hosts on which {@link RunbookTest} executes commands. They have the settings and certificates
+ * of {@code synod init}. An address such as 10.0.0.1:9000 stands for 127.0.0.1:29000, and /etc and
+ * /var for directories of the host. {@code synod node} starts a process in the background, and
+ * {@code systemctl} starts and stops that process. Other {@code synod} commands run in this JVM,
+ * and all remaining commands in a shell.
  */
 final class RunbookHosts extends ProcessCluster {
   /** The host that runs the blocks that name none. */
   static final String OPERATOR = "operator";
 
-  private static final int FIRST_PORT = 29_000;
-  private static final int PORTS_PER_NODE = 16;
-
   private static final int STATUS_ATTEMPTS = 300;
-  private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.[0-9]+\\.[0-9]+:[0-9]+");
+  private static final Pattern ADDRESS = Pattern.compile("10(\\.0\\.[0-9]+\\.[0-9]+):(9[0-9]{3})");
   private static final Pattern DIRECTORY = Pattern.compile("(?<=[ =])/(?=etc/|var/)");
   private static final String SERVICE = "synod node /etc/synod/node.properties";
   private static final List<String> JVM =
       List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
   private static final String SETTINGS =
       """
-      data.dir=/var/lib/synod
       idle.strategy=back-off
       election.timeout.ms=500
       session.timeout.ms=60000
@@ -56,13 +53,14 @@ final class RunbookHosts extends ProcessCluster {
       """;
 
   private final Path directory;
-  private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+  private final Path cluster;
   private final List<String> names = new ArrayList<>();
   private final Set<String> started = new HashSet<>();
   private int release = 1;
 
   RunbookHosts(final Path directory) {
     this.directory = directory;
+    cluster = directory.resolve("cluster");
   }
 
   /** Returns the commands that were run with their output, and the logs of the nodes. */
@@ -78,13 +76,10 @@ final class RunbookHosts extends ProcessCluster {
   }
 
   void bootstrap() throws IOException, InterruptedException {
+    run(OPERATOR, "synod init " + cluster + " --hosts 10.0.0.1:9000,10.0.0.2:9000,10.0.0.3:9000");
     for (int id = 1; id <= 3; id++) {
       final String host = "10.0.0." + id;
-      final String identity =
-          "cluster.id=1\nnode.id="
-              + id
-              + "\nmembers=1=10.0.0.1:9000,2=10.0.0.2:9000,3=10.0.0.3:9000\n";
-      Files.writeString(settings(host), translate(host, identity), StandardOpenOption.APPEND);
+      installNode(host, cluster.resolve("node-" + id));
       run(host, SERVICE + " --set bootstrap=true");
     }
     awaitMembers();
@@ -92,7 +87,6 @@ final class RunbookHosts extends ProcessCluster {
 
   /** Runs one line of a runbook, which must succeed. */
   void run(final String host, final String line) throws IOException, InterruptedException {
-    settings(host);
     // Fail before the test's own timeout, which would not say what the command was waiting for.
     final boolean waits = line.matches("synod members (wait|ok-to-stop|promote|replace) .*");
     final String command = translate(host, waits ? line + " --timeout 3m" : line);
@@ -110,9 +104,13 @@ final class RunbookHosts extends ProcessCluster {
         run(host, SERVICE + " --supervised");
       }
     } else if (words.get(0).equals("synod")) {
-      final Stream<String> more =
-          line.startsWith("synod restore") ? Stream.of(application()) : Stream.empty();
-      final String[] arguments = Stream.concat(words.stream().skip(1), more).toArray(String[]::new);
+      final List<String> all = new ArrayList<>(words.subList(1, words.size()));
+      if (line.startsWith("synod restore")) {
+        all.add(application());
+      } else if (line.contains(" --nodes ")) {
+        all.add("--identity=" + cluster.resolve(OPERATOR));
+      }
+      final String[] arguments = all.toArray(String[]::new);
       CommandRun result = CommandRun.of(arguments);
       // A cluster is degraded until a node that has just started is ready.
       for (int i = 0;
@@ -138,10 +136,27 @@ final class RunbookHosts extends ProcessCluster {
 
   /** Starts a new node with the settings that {@code synod cert issue member} gives it. */
   void join(final String host) throws IOException, InterruptedException {
-    final String seeds = String.join(",", started.stream().map(each -> each + ":9000").toList());
-    final String identity = "join=" + seeds + "\naddress=" + host + ":9000\n";
-    Files.writeString(settings(host), translate(host, identity), StandardOpenOption.APPEND);
+    installNode(host, issue(host + ":9000"));
+    run(host, "sed -i 's/^join=.*/join=" + seeds() + "/' /etc/synod/node.properties");
     run(host, "systemctl start synod");
+  }
+
+  /** Gives a host the certificate of another address. */
+  void certify(final String host, final String address) throws IOException, InterruptedException {
+    run(host, "cp " + issue(address) + "/tls.* /etc/synod");
+  }
+
+  /** Gives the operator and the clients the id and the addresses of a restored cluster. */
+  void moveClients(final String clusterId) throws IOException, InterruptedException {
+    final String edit = "s/^cluster.id=.*/cluster.id=" + clusterId + "/";
+    run(OPERATOR, "sed -i '" + edit + "' " + cluster + "/*/*.properties");
+    run(
+        OPERATOR,
+        "sed -i 's/^members=.*/members=" + seeds() + "/' " + clientDirectory() + "/*.properties");
+  }
+
+  Path clientDirectory() {
+    return cluster.resolve("client-app");
   }
 
   /** Makes the nodes that start from now on run another release of the application. */
@@ -175,28 +190,25 @@ final class RunbookHosts extends ProcessCluster {
   }
 
   void awaitMembers() throws IOException, InterruptedException {
-    final String seeds = String.join(",", endpoints.keySet());
-    run(OPERATOR, "synod members wait --nodes " + seeds);
+    run(OPERATOR, "synod members wait --nodes " + seeds());
   }
 
   /** Waits until every member has applied all that the leader has. Clients must have stopped. */
   void awaitSameInstance() throws IOException, InterruptedException {
+    final AdminClient admin = new AdminClient(TlsContext.of(cluster.resolve(OPERATOR)), null, null);
+    final Endpoint node = Endpoint.parse(translate(OPERATOR, started.iterator().next() + ":9000"));
     Membership membership;
     do {
-      membership = ClusterView.probe(AdminClient.PLAIN, cluster().endpoint()).membership();
+      membership =
+          ClusterView.probe(
+                  admin, new ClusterFinder(admin, List.of(node.adminApi())).find().endpoint())
+              .membership();
     } while (membership.statuses().size() < membership.members().size()
         || membership.statuses().values().stream()
                 .map(Membership.Status::appliedThrough)
                 .distinct()
                 .count()
             > 1);
-  }
-
-  /** Returns the cluster that is running now. */
-  ClusterView cluster() throws InterruptedException {
-    return new ClusterFinder(
-            AdminClient.PLAIN, endpoints.values().stream().map(Endpoint::adminApi).toList())
-        .find();
   }
 
   @Override
@@ -218,25 +230,29 @@ final class RunbookHosts extends ProcessCluster {
     return names.indexOf(host);
   }
 
-  /** Returns a host's settings file. It is created with the settings that all hosts share. */
-  private Path settings(final String host) throws IOException {
-    final Path file = directory.resolve(host + "/etc/synod/node.properties");
-    if (!Files.exists(file)) {
-      Files.createDirectories(file.getParent());
-      Files.writeString(file, translate(host, SETTINGS));
-    }
-    return file;
+  private String seeds() {
+    return started.stream().map(host -> host + ":9000").collect(Collectors.joining(","));
+  }
+
+  private Path issue(final String address) throws IOException, InterruptedException {
+    run(OPERATOR, "synod cert issue member " + address + " --dir " + cluster);
+    return cluster.resolve("node-" + translate(OPERATOR, address).replace(':', '-'));
+  }
+
+  /** Copies a node's directory to its host, and adds the settings for a small machine. */
+  private void installNode(final String host, final Path node)
+      throws IOException, InterruptedException {
+    run(host, "mkdir -p /etc/synod && cp " + node + "/* /etc/synod");
+    run(host, "sed -i 's|^data.dir=.*|data.dir=/var/lib/synod|' /etc/synod/node.properties");
+    Files.writeString(
+        directory.resolve(host + "/etc/synod/node.properties"),
+        SETTINGS,
+        StandardOpenOption.APPEND);
   }
 
   private String translate(final String host, final String text) {
-    final String local =
-        ADDRESS.matcher(text).replaceAll(address -> endpoint(address.group()).toString());
+    final String local = ADDRESS.matcher(text).replaceAll("127$1:2$2");
     return DIRECTORY.matcher(local).replaceAll(directory.resolve(host) + "/");
-  }
-
-  private Endpoint endpoint(final String address) {
-    final int port = FIRST_PORT + endpoints.size() * PORTS_PER_NODE;
-    return endpoints.computeIfAbsent(address, each -> new Endpoint("127.0.0.1", port));
   }
 
   private void record(final String text) throws IOException {

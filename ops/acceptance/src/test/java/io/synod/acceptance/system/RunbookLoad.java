@@ -3,44 +3,50 @@ package io.synod.acceptance.system;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.cli.status.ClusterView;
-import io.synod.client.AsyncClient;
-import io.synod.client.ClientContext;
-import io.synod.server.common.Membership;
+import io.synod.acceptance.conformance.Adapter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 
 /**
- * A client that deposits one dollar at a time into the example account, in a single session. Each
- * reply must show exactly as many dollars as there were deposits, so a lost or repeated command
- * fails the load, and so does the end of the session.
+ * Clients that take turns to deposit one dollar into the example account, each in a single session.
+ * Each reply must show exactly as many dollars as there were deposits, so a lost or repeated
+ * command fails the load, and so does the end of a session.
+ *
+ * <p>The Java client always takes part. The property {@code synod.test.adapters} adds the commands
+ * of other clients' conformance adapters, separated by commas.
  */
 final class RunbookLoad implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long PAUSE_MS = 5;
+  private static final String DOLLAR = "0100000000000000";
   private static final Pattern REPLY =
       Pattern.compile("version=([0-9]+) (?:dollars=([0-9]+)|cents=([0-9]+) fees=([0-9]+))");
 
+  private final List<List<String>> commands = adapterCommands();
   private final AtomicLong deposits = new AtomicLong();
   private volatile boolean isRunning;
   private volatile int version;
   private FutureTask<Void> task;
 
-  /** Waits for a command that is sent after this call. A load that is stopped starts a session. */
+  /** Waits for a command that each client sends after this call. A stopped load starts again. */
   void awaitProgress(final RunbookHosts hosts) throws InterruptedException, ExecutionException {
     if (task == null) {
-      final ClusterView cluster = hosts.cluster();
+      final Path client = hosts.clientDirectory();
       isRunning = true;
-      task = new FutureTask<>(() -> deposit(cluster));
+      task = new FutureTask<>(() -> deposit(client));
       new Thread(task, "runbook-load").start();
     }
-    final long target = deposits.get() + 2;
+    final long target = deposits.get() + 1 + commands.size();
     while (deposits.get() < target) {
       if (task.isDone()) {
         stop();
@@ -53,7 +59,7 @@ final class RunbookLoad implements AutoCloseable {
     assertEquals(expected, version);
   }
 
-  /** Ends the session, and throws if the load has failed. */
+  /** Ends the sessions, and throws if the load has failed. */
   void stop() throws InterruptedException, ExecutionException {
     final FutureTask<Void> running = task;
     task = null;
@@ -72,26 +78,45 @@ final class RunbookLoad implements AutoCloseable {
     }
   }
 
-  private Void deposit(final ClusterView cluster) throws InterruptedException {
-    final UnsafeBuffer dollar = new UnsafeBuffer(new byte[Long.BYTES]);
-    dollar.putLong(0, 1);
-    final String[] endpoints =
-        cluster.membership().members().stream()
-            .map(Membership.Member::address)
-            .toArray(String[]::new);
-    try (AsyncClient client =
-        AsyncClient.launch(
-            new ClientContext().clusterId(cluster.clusterId()).ingressEndpoints(endpoints))) {
-      while (isRunning) {
-        check(client.call(dollar, 0, Long.BYTES, TIMEOUT));
+  private static List<List<String>> adapterCommands() {
+    return Stream.concat(
+            Stream.of(Adapter.javaCommand()),
+            Stream.of(System.getProperty("synod.test.adapters", "").split(","))
+                .filter(command -> !command.isEmpty())
+                .map(command -> List.of(command.split(" "))))
+        .toList();
+  }
+
+  private Void deposit(final Path client) throws InterruptedException {
+    final List<Adapter> adapters = new ArrayList<>();
+    try {
+      for (final List<String> command : commands) {
+        final Adapter adapter = new Adapter(command, client.resolve("../../adapters.log"));
+        adapters.add(adapter);
+        adapter.send("connect " + client);
+        expect("connected", adapters.size() - 1, adapter);
+      }
+      for (int turn = 0; isRunning; turn++) {
+        final int index = turn % adapters.size();
+        adapters.get(index).send("command " + (turn + 1) + " 0 " + DOLLAR);
+        final String reply = expect("reply", index, adapters.get(index))[3];
+        check(new String(Adapter.bytes(reply), StandardCharsets.US_ASCII));
         Thread.sleep(PAUSE_MS);
       }
+    } finally {
+      CloseHelper.closeAll(adapters);
     }
     return null;
   }
 
-  private void check(final DirectBuffer reply) {
-    final String text = reply.getStringWithoutLengthAscii(0, reply.capacity());
+  private String[] expect(final String kind, final int index, final Adapter adapter)
+      throws InterruptedException {
+    final String line = adapter.poll(TIMEOUT);
+    assertTrue(line != null && line.startsWith(kind), commands.get(index).get(0) + ": " + line);
+    return line.split(" ");
+  }
+
+  private void check(final String text) {
     final Matcher fields = REPLY.matcher(text);
     assertTrue(fields.matches(), text);
     final long cents =

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Executes every {@code sh} block of the runbooks against node processes, while a client checks
- * that each acknowledged command is applied exactly once and that its session survives.
+ * Executes every {@code sh} block of the runbooks against node processes, while clients check that
+ * each acknowledged command is applied exactly once and that their sessions survive.
  *
  * <p>Each page starts with three servers at 10.0.0.1 to 10.0.0.3. A block has one command per line,
  * and each must succeed. Two kinds of HTML comment direct the test:
@@ -106,7 +106,10 @@ class RunbookTest {
           hosts.join(host);
         }
       }
-      case "await" -> {
+      case "await" -> hosts.awaitMembers();
+      case "certify" -> hosts.certify(words.get(1), words.get(2));
+      case "restored" -> {
+        hosts.moveClients(words.get(1));
         hosts.awaitMembers();
         isClusterLost = false;
       }
