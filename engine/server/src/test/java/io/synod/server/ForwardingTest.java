@@ -12,6 +12,7 @@ import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.socket.TestDns;
@@ -215,10 +216,9 @@ class ForwardingTest {
             (endpoint, nodeId) ->
                 SocketStream.connect(
                     Endpoint.parse(routes.getOrDefault(endpoint, endpoint)),
-                    Service.SESSION,
-                    nodeId,
-                    cluster.clusterId(),
-                    tls),
+                    Greeting.hello(Service.SESSION, nodeId, cluster.clusterId()),
+                    tls,
+                    SocketStream.Owner.NONE),
             SystemNanoClock.INSTANCE,
             new SystemEpochNanoClock(),
             new Random(1));

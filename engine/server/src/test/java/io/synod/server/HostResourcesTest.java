@@ -12,6 +12,7 @@ import io.aeron.exceptions.RegistrationException;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity.Role;
@@ -143,7 +144,10 @@ class HostResourcesTest {
       for (int i = 0; i < 100; i++) {
         final SocketStream subscriber =
             SocketStream.connect(
-                Endpoint.parse(cluster.endpoint(1)), Service.FEED, 0, cluster.clusterId(), eve);
+                Endpoint.parse(cluster.endpoint(1)),
+                Greeting.hello(Service.FEED, 0, cluster.clusterId()),
+                eve,
+                SocketStream.Owner.NONE);
         held.add(subscriber);
         cluster.await("a handshake", () -> subscriber.advance() || subscriber.failure() != null);
       }

@@ -13,6 +13,7 @@ import io.synod.codec.client.RejectedDecoder;
 import io.synod.net.protocol.BufferBudget;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.FrameChannel;
+import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
@@ -42,7 +43,11 @@ public final class RawClient implements AutoCloseable {
     final BufferBudget budget = new BufferBudget(Long.MAX_VALUE, null);
     channel =
         new FrameChannel(
-            SocketStream.connect(node, Service.SESSION, 0, cluster.clusterId(), tls),
+            SocketStream.connect(
+                node,
+                Greeting.hello(Service.SESSION, 0, cluster.clusterId()),
+                tls,
+                SocketStream.Owner.NONE),
             new FrameChannel.Scratch(ByteBuffer.allocate(MAX_FRAME_LENGTH)),
             MAX_FRAME_LENGTH,
             budget,

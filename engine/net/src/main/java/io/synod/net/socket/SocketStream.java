@@ -4,7 +4,6 @@ import io.synod.net.protocol.ByteStream;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
-import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
 import java.io.EOFException;
@@ -88,21 +87,9 @@ public final class SocketStream implements ByteStream {
   /**
    * Begins to connect to a node. It never blocks, and a fault ends the stream.
    *
-   * @param nodeId {@link Greeting#ANY_NODE}, or the member to which the node at the endpoint shall
-   *     forward the connection if it is not that member.
-   * @param clusterId may be {@link Greeting#ANY_CLUSTER}.
+   * @param hello if it names another member, the node at the endpoint forwards the connection.
    * @param tls null to connect without TLS.
    */
-  public static SocketStream connect(
-      final Endpoint endpoint,
-      final Service service,
-      final int nodeId,
-      final long clusterId,
-      final TlsContext tls) {
-    return connect(endpoint, Greeting.hello(service, nodeId, clusterId), tls, Owner.NONE);
-  }
-
-  /** Begins to connect on behalf of an owner. */
   public static SocketStream connect(
       final Endpoint endpoint, final Greeting hello, final TlsContext tls, final Owner owner) {
     final SocketStream stream = new SocketStream(endpoint.host(), tls, owner);

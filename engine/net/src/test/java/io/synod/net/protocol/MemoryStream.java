@@ -10,6 +10,7 @@ public final class MemoryStream implements ByteStream {
 
   public int maxRead = Integer.MAX_VALUE;
   public boolean isConnecting;
+  public boolean isLocal;
 
   private final ArrayDeque<Byte> received = new ArrayDeque<>();
   private final MemoryStream other;
@@ -35,6 +36,11 @@ public final class MemoryStream implements ByteStream {
 
   public boolean isClosed() {
     return isClosed;
+  }
+
+  @Override
+  public boolean isLocal() {
+    return isLocal;
   }
 
   /** Ends the stream as a failed handshake does. */

@@ -24,9 +24,9 @@ public final class ChaosNodeCommand extends NodeCommand {
   @Option(names = "--sync-delay")
   private Path syncDelay;
 
-  /** The number of entries in the {@link Ballast}. */
-  @Option(names = "--ballast")
-  private int ballast;
+  /** The number of entries in the {@link BulkState}. */
+  @Option(names = "--bulk-entries")
+  private int bulkEntries;
 
   @Override
   protected Application application(final ApplicationLoader loader, final String configuredName) {
@@ -45,7 +45,7 @@ public final class ChaosNodeCommand extends NodeCommand {
           return new RecordingMachine(
               new LineFile.Writer(applied),
               Integer.parseInt(Files.readString(release)),
-              new Ballast(ballast));
+              new BulkState(bulkEntries));
         } catch (final IOException e) {
           throw new UncheckedIOException(e);
         }

@@ -20,16 +20,16 @@ final class RecordingMachine implements StateMachine {
   private final KeyValueMachine store = new KeyValueMachine();
   private final LineFile.Writer log;
   private final int release;
-  private final Ballast ballast;
+  private final BulkState bulk;
   private long nextSerial;
   private long instance;
   private int position;
 
   /** Creates the old code, which supports only version 1, or release 2, which supports both. */
-  RecordingMachine(final LineFile.Writer log, final int release, final Ballast ballast) {
+  RecordingMachine(final LineFile.Writer log, final int release, final BulkState bulk) {
     this.log = log;
     this.release = release;
-    this.ballast = ballast;
+    this.bulk = bulk;
   }
 
   @Override
@@ -54,7 +54,7 @@ final class RecordingMachine implements StateMachine {
     final long serial = isNumbered ? nextSerial++ : 0;
     final Payload payload = Payload.decode(buffer, offset, length, context.sequence());
     log.append(AppliedCommands.format(context, position, serial, payload));
-    ballast.add(payload.text());
+    bulk.add(payload.text());
     final String result = store.execute(Text.encode(payload.text()));
     final byte[] reply =
         Text.encode(isNumbered ? result + UpgradeCheck.SEPARATOR + serial : result);
@@ -73,13 +73,13 @@ final class RecordingMachine implements StateMachine {
       output.writeLong(nextSerial);
     }
     store.saveSnapshot(output);
-    ballast.save(output);
+    bulk.save(output);
   }
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
     nextSerial = input.applicationVersion() >= 2 ? input.readLong() : 0;
     store.loadSnapshot(input);
-    ballast.load(input);
+    bulk.load(input);
   }
 }

@@ -303,7 +303,7 @@ final class Testbed extends ProcessCluster {
     arguments.addAll(
         List.of("--applied=" + AppliedCommands.file(output, id), "--release=" + releaseFile()));
     if (plan.isLargeState()) {
-      arguments.add("--ballast=" + LargeStateScenario.ENTRIES);
+      arguments.add("--bulk-entries=" + LargeStateScenario.ENTRIES);
     }
     if (plan.kind() == RoundPlan.Kind.FAULTS
         && plan.faults().stream()

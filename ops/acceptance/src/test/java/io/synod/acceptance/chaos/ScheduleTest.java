@@ -58,8 +58,9 @@ class ScheduleTest {
     for (final Topology topology : Topology.values()) {
       for (final ChaosFault fault : ALL) {
         for (final Disruption phase : phases(topology, fault)) {
-          assertEquals(
-              !OF_ALL_NODES.contains(fault), phase.leavesQuorum(topology), topology + " " + phase);
+          final boolean isOfAll =
+              OF_ALL_NODES.contains(fault) || phase.description().equals("no UDP at all nodes");
+          assertEquals(!isOfAll, phase.leavesQuorum(topology), topology + " " + phase);
           assertFalse(phase.hosts().isEmpty() && phase.links().isEmpty(), phase::toString);
         }
       }
@@ -114,8 +115,9 @@ class ScheduleTest {
   }
 
   @Test
-  void shouldNeverPartitionTheSecondWriter() {
-    for (final ChaosFault fault : EnumSet.complementOf(EnumSet.of(ChaosFault.PACKET_LOSS))) {
+  void shouldPartitionTheSecondWriterOnlyFromALeaderThatLosesTcp() {
+    for (final ChaosFault fault :
+        EnumSet.complementOf(EnumSet.of(ChaosFault.PACKET_LOSS, ChaosFault.TCP_CUT))) {
       for (final Disruption phase : phases(Topology.FIVE, fault)) {
         for (final Link link : phase.links()) {
           assertFalse(link.from() == Schedule.SECOND_WRITER || link.to() == Schedule.SECOND_WRITER);

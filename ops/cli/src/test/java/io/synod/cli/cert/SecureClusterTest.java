@@ -11,6 +11,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
@@ -243,7 +244,11 @@ class SecureClusterTest {
 
   private void assertRefused(final int id, final TlsContext party) {
     final SocketStream stream =
-        SocketStream.connect(Endpoint.parse(cluster.endpoint(id)), Service.MEMBER, 0, 1, party);
+        SocketStream.connect(
+            Endpoint.parse(cluster.endpoint(id)),
+            Greeting.hello(Service.MEMBER, 0, 1),
+            party,
+            SocketStream.Owner.NONE);
     resources.add(stream);
     cluster.await("a refusal", () -> stream.read(ByteBuffer.allocate(1024)) < 0);
     assertContains("rejects this side's certificate", stream.failure());

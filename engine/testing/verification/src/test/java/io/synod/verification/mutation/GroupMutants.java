@@ -111,6 +111,16 @@ final class GroupMutants {
               .edit("PortCheck", "intervalsLeft[index] = REPORT_INTERVALS;", "")
               .needs(Fault.PROTOCOL_CUT)
               .caughtBy("the leader lost TCP"),
+          mutant("one report always believed", "a member with a fault of its own deposes no leader")
+              .edit("PortCheck", "hearsNoClient() ? 1 : 2", "hearsNoClient() ? 1 : 1")
+              .failsTest(
+                  "server.internal.replica.group.PortCheckTest",
+                  "shouldNeedTwoReportersWhileItHearsAClient"),
+          mutant("long frame not repaid", "a client with long frames gets no larger share")
+              .edit("IngressAdapter", "Math.max(0, -turnBytes)", "0")
+              .failsTest(
+                  "server.internal.clients.frontend.TurnsTest",
+                  "shouldMakeAClientRepayAFrameThatIsLongerThanItsTurn"),
           mutant("commands fill the links", "a heartbeat waits behind few Accepts")
               .edit("LinkRoom", "missing <= 0 ||", "true ||")
               .failsTest(FULL_LINK, "shouldServeReadsAndShortCommandsWhileTheLinksAreFull"),

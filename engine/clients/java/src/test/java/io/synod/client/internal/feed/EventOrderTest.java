@@ -150,7 +150,12 @@ class EventOrderTest {
         new FeedNodes(
             nodes,
             new FeedAccess(
-                (node, id) -> SocketStream.connect(node, Service.FEED, id, CLUSTER_ID, null),
+                (node, id) ->
+                    SocketStream.connect(
+                        node,
+                        Greeting.hello(Service.FEED, id, CLUSTER_ID),
+                        null,
+                        SocketStream.Owner.NONE),
                 "",
                 false)));
   }

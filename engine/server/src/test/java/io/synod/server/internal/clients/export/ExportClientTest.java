@@ -391,7 +391,11 @@ class ExportClientTest {
   }
 
   private SocketStream dial(final Service service, final TlsContext tls) {
-    return SocketStream.connect(seed(), service, Greeting.ANY_NODE, Greeting.ANY_CLUSTER, tls);
+    return SocketStream.connect(
+        seed(),
+        Greeting.hello(service, Greeting.ANY_NODE, Greeting.ANY_CLUSTER),
+        tls,
+        SocketStream.Owner.NONE);
   }
 
   private ExportConnection open() throws IOException {

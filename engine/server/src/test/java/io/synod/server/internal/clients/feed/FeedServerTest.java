@@ -15,6 +15,7 @@ import io.synod.client.FeedListener;
 import io.synod.client.FeedReader;
 import io.synod.client.FeedSubscriber;
 import io.synod.codec.frame.FeedFrame;
+import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.BlockingStream;
 import io.synod.net.socket.SocketStream;
@@ -385,7 +386,11 @@ class FeedServerTest {
     final BlockingStream stream =
         node.port.own(
             new BlockingStream(
-                SocketStream.connect(node.port.endpoint(), Service.FEED, 0, CLUSTER, tls)));
+                SocketStream.connect(
+                    node.port.endpoint(),
+                    Greeting.hello(Service.FEED, 0, CLUSTER),
+                    tls,
+                    SocketStream.Owner.NONE)));
     stream.awaitOpen(TIMEOUT_MS);
     return stream;
   }

@@ -119,11 +119,8 @@ class SocketStreamTest {
   @Test
   void shouldNameTheNodesCluster() throws Exception {
     listen(false);
-    assertRefused(
-        port.own(SocketStream.connect(port.endpoint(), SESSION, 0, 8, null)),
-        "belongs to cluster 7, not to cluster 8");
-    final SocketStream any =
-        port.own(SocketStream.connect(port.endpoint(), SESSION, 0, Greeting.ANY_CLUSTER, null));
+    assertRefused(connectTo(port.endpoint(), 8), "belongs to cluster 7, not to cluster 8");
+    final SocketStream any = connectTo(port.endpoint(), Greeting.ANY_CLUSTER);
     await(any::advance);
     assertEquals(CLUSTER, any.welcome().clusterId());
   }
@@ -166,9 +163,7 @@ class SocketStreamTest {
   @Test
   void shouldSuggestACertificateToACallerThatAlsoLacksTheClusterId() throws Exception {
     listen(true);
-    assertRefused(
-        port.own(SocketStream.connect(port.endpoint(), SESSION, 0, 1, null)),
-        "if it uses TLS, give this side a certificate");
+    assertRefused(connectTo(port.endpoint(), 1), "if it uses TLS, give this side a certificate");
   }
 
   @Test
@@ -183,17 +178,18 @@ class SocketStreamTest {
     listen(false);
     final Endpoint named = new Endpoint("node.test", port.endpoint().port());
     try (TestDns dns = TestDns.install()) {
-      assertTrue(
-          awaitFailure(port.own(SocketStream.connect(named, SESSION, 0, CLUSTER, null)))
-              .contains("does not resolve"));
+      assertTrue(awaitFailure(connectTo(named, CLUSTER)).contains("does not resolve"));
       dns.put("node.test", "127.0.0.2", "127.0.0.1", "127.0.0.3");
-      await(port.own(SocketStream.connect(named, SESSION, 0, CLUSTER, null))::advance);
+      await(connectTo(named, CLUSTER)::advance);
       dns.remove("node.test");
-      await(port.own(SocketStream.connect(named, SESSION, 0, CLUSTER, null))::advance);
+      await(connectTo(named, CLUSTER)::advance);
 
       final Endpoint slow = new Endpoint(TestDns.SLOW, named.port());
       final BlockingStream waiting =
-          port.own(new BlockingStream(SocketStream.connect(slow, SESSION, 0, CLUSTER, null)));
+          port.own(
+              new BlockingStream(
+                  SocketStream.connect(
+                      slow, Greeting.hello(SESSION, 0, CLUSTER), null, SocketStream.Owner.NONE)));
       assertThrows(SocketTimeoutException.class, () -> waiting.awaitOpen(20));
     }
   }
@@ -205,18 +201,15 @@ class SocketStreamTest {
     final Endpoint slow = new Endpoint(TestDns.SLOW, port.endpoint().port());
     try (TestDns dns = TestDns.install();
         ServerSocket mute = new ServerSocket(0)) {
-      assertTrue(port.own(SocketStream.connect(slow, SESSION, 0, CLUSTER, null)).isConnecting());
+      assertTrue(connectTo(slow, CLUSTER).isConnecting());
 
       dns.put("mute.test", "127.0.0.1");
       final SocketStream stream =
-          port.own(
-              SocketStream.connect(
-                  new Endpoint("mute.test", mute.getLocalPort()), SESSION, 0, CLUSTER, null));
+          connectTo(new Endpoint("mute.test", mute.getLocalPort()), CLUSTER);
       await(() -> !stream.advance() && stream.channel() != null && stream.channel().isConnected());
       assertTrue(stream.isConnecting(), "only the kernel has answered");
 
-      final SocketStream greeted =
-          port.own(SocketStream.connect(port.endpoint(), SESSION, 0, CLUSTER, null));
+      final SocketStream greeted = connectTo(port.endpoint(), CLUSTER);
       await(greeted::advance);
       assertFalse(greeted.isConnecting());
     }
@@ -283,6 +276,11 @@ class SocketStreamTest {
     await(() -> port.listener.connections() == 1000);
     System.out.println(
         "1,000 TLS handshakes took " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
+  }
+
+  private SocketStream connectTo(final Endpoint node, final long clusterId) {
+    final Greeting hello = Greeting.hello(SESSION, 0, clusterId);
+    return port.own(SocketStream.connect(node, hello, null, SocketStream.Owner.NONE));
   }
 
   private static void assertRefused(final SocketStream stream, final String reason) {

@@ -105,7 +105,9 @@ public final class TestPort implements ErrorLogger, AutoCloseable {
   }
 
   SocketStream connect(final Service service, final int nodeId, final TlsContext tls) {
-    return own(SocketStream.connect(endpoint(), service, nodeId, CLUSTER, tls));
+    return own(
+        SocketStream.connect(
+            endpoint(), Greeting.hello(service, nodeId, CLUSTER), tls, SocketStream.Owner.NONE));
   }
 
   SocketStream open(final Service service, final int nodeId, final TlsContext tls)

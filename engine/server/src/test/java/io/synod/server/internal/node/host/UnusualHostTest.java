@@ -3,6 +3,7 @@ package io.synod.server.internal.node.host;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.client.SynodClient;
 import io.synod.paxos.SafetyViolationException;
 import io.synod.server.ChildJvm;
 import io.synod.server.EchoMachine;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,6 +108,16 @@ class UnusualHostTest {
     assertTrue(output.contains(DONE), output);
   }
 
+  @Test
+  @Tag("slow")
+  void shouldHandOverBeforeTheLeadersDiskStopsItsVotes() throws Exception {
+    final String mounts =
+        "for id in 1 2 3; do mkdir node-$id && mount -t tmpfs -o size=400m small node-$id; done";
+    final String output = run(FullLeader.class, mounts);
+
+    assertTrue(output.contains(DONE), output);
+  }
+
   /** Runs a main class, after shell commands in a private mount namespace if there are any. */
   private String run(final Class<?> main, final String mounts, final String... flags)
       throws IOException, InterruptedException {
@@ -156,15 +168,39 @@ class UnusualHostTest {
       }
       System.out.println(DONE);
     }
+  }
 
-    private static void fill(final Path file) {
-      try (OutputStream filler = Files.newOutputStream(file)) {
-        while (true) {
-          filler.write(new byte[1 << 20]);
-        }
-      } catch (final IOException ignored) {
-        // The disk is full.
+  /** Fills the leader's disk, and commits until its next segment is due. */
+  static final class FullLeader {
+    private FullLeader() {}
+
+    public static void main(final String[] arguments) {
+      final Path directory = Path.of(arguments[0]);
+      try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 3)) {
+        final int old = cluster.awaitLeader();
+        final SynodClient client = cluster.connect(cluster.clientContext(1, 2, 3));
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[1024]);
+        fill(directory.resolve("node-" + old).resolve("filler"));
+        cluster.await(
+            "a lack of space",
+            () -> {
+              client.offer(command, 0, command.capacity());
+              return cluster.node(old).notReadyReason().contains("space");
+            });
+        cluster.await("another leader", () -> cluster.leader() > 0 && cluster.leader() != old);
+        assertTrue(cluster.runner(old).events(0).toString().contains("transferring leadership"));
       }
+      System.out.println(DONE);
+    }
+  }
+
+  private static void fill(final Path file) {
+    try (OutputStream filler = Files.newOutputStream(file)) {
+      while (true) {
+        filler.write(new byte[1 << 20]);
+      }
+    } catch (final IOException ignored) {
+      // The disk is full.
     }
   }
 

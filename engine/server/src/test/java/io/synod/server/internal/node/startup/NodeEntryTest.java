@@ -225,6 +225,27 @@ class NodeEntryTest {
     }
   }
 
+  @Test
+  void shouldRefuseSeedsOfTwoHistories() {
+    try (TestService first = seedOfHistory(11);
+        TestService second = seedOfHistory(12)) {
+      final String seeds = first.endpoint() + "," + second.endpoint();
+      final NodeConfig joiner = common().set("join", seeds).set("address", ADDRESS).build();
+
+      final Exception problem =
+          assertThrows(IllegalArgumentException.class, () -> NodeEntry.resolve(joiner, log::add));
+      assertTrue(problem.getMessage().contains("than an earlier seed"), problem.getMessage());
+    }
+  }
+
+  private TestService seedOfHistory(final long diskId) {
+    final Configuration unused = bootstrap().build().configuration();
+    final Configuration origin =
+        unused.withMembers(unused.members().stream().map(each -> each.withDiskId(diskId)).toList());
+    return new TestService(
+        7, null, (request, caller) -> new Description(7, "test", origin, origin, true, true));
+  }
+
   private void assertWaitsUntilInterrupted(final NodeConfig config, final String expected)
       throws InterruptedException {
     final FutureTask<NodeConfig> entry =

@@ -52,7 +52,11 @@ public final class TestService implements AutoCloseable {
   public static BlockingStream connect(final Endpoint node, final TlsContext tls)
       throws IOException {
     return new BlockingStream(
-        SocketStream.connect(node, Service.MEMBER, Greeting.ANY_NODE, Greeting.ANY_CLUSTER, tls));
+        SocketStream.connect(
+            node,
+            Greeting.hello(Service.MEMBER, Greeting.ANY_NODE, Greeting.ANY_CLUSTER),
+            tls,
+            SocketStream.Owner.NONE));
   }
 
   public int port() {

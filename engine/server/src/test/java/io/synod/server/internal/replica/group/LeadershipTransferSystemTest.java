@@ -9,6 +9,9 @@ import io.synod.server.EchoMachine;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.storage.datadir.NodeManifest;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +86,19 @@ class LeadershipTransferSystemTest {
             cluster.metric(next, Metric.PRE_VOTES),
             "the transfer must not need a pre-vote");
       }
+    }
+  }
+
+  @Test
+  void shouldHandOverIfItsStorageFails() throws IOException {
+    try (TestCluster cluster = prepare(Mode.OWN_THREADS)) {
+      cluster.startAll(3);
+      final int old = cluster.awaitLeader();
+
+      Files.delete(directory.resolve("node-" + old).resolve(NodeManifest.FILE_NAME));
+
+      cluster.await("another leader", () -> cluster.leader() > 0 && cluster.leader() != old);
+      assertTrue(cluster.runner(old).events(0).toString().contains("because it"));
     }
   }
 

@@ -38,25 +38,26 @@ import org.agrona.DirectBuffer;
  * Node 1 of three with its production frontend. A test plays node 2 and the clients step by step.
  * Time passes only for the frontend and the sessions.
  */
-final class ScriptedNode implements ReplicaListener {
+public final class ScriptedNode implements ReplicaListener {
   static final int LENGTH = 1024;
   static final int WINDOW = 16;
 
   final List<String> warnings = new ArrayList<>();
-  final Replica replica;
-  final ClientFrontend frontend;
+  public final Replica replica;
+  public final ClientFrontend frontend;
   final CommandApplier applier;
-  long nowNs = 1;
+  public long nowNs = 1;
+  boolean hasRoom = true;
 
   private final List<Client> clients = new ArrayList<>();
   private final CommandProposer proposer;
   private final QueryApplier queries;
   private long heartbeatSequence;
 
-  private record Unlimited() implements ProposalRoom {
+  private final class Room implements ProposalRoom {
     @Override
     public boolean hasRoom() {
-      return true;
+      return hasRoom;
     }
 
     @Override
@@ -66,7 +67,7 @@ final class ScriptedNode implements ReplicaListener {
   }
 
   /** Starts the node as the leader. */
-  ScriptedNode(final UnaryOperator<NodeConfig.Builder> settings) {
+  public ScriptedNode(final UnaryOperator<NodeConfig.Builder> settings) {
     this(new EchoMachine(), settings);
   }
 
@@ -118,7 +119,7 @@ final class ScriptedNode implements ReplicaListener {
             () -> false,
             LENGTH,
             LENGTH);
-    frontend.start(applier, proposer, new Unlimited(), queries, () -> nowNs);
+    frontend.start(applier, proposer, new Room(), queries, () -> nowNs);
     replica.start(0, 0, null);
     lead();
     choose();
@@ -139,7 +140,7 @@ final class ScriptedNode implements ReplicaListener {
   }
 
   /** Returns a client that has been admitted to a new session. */
-  Client admitted(final String certifiedName, final long clientId) {
+  public Client admitted(final String certifiedName, final long clientId) {
     final Client client = client(certifiedName).connect(clientId, 0, 1);
     choose();
     assertEquals(List.of("connected"), client.take());
@@ -172,7 +173,7 @@ final class ScriptedNode implements ReplicaListener {
   }
 
   /** Lets time pass in steps of 100 ms, and runs an action before each. */
-  void pass(final long ms, final Runnable action) {
+  public void pass(final long ms, final Runnable action) {
     for (long i = 0; i < ms; i += 100) {
       action.run();
       nowNs += TimeUnit.MILLISECONDS.toNanos(100);
@@ -220,10 +221,11 @@ final class ScriptedNode implements ReplicaListener {
   }
 
   /** One connection, which records the responses as text. */
-  final class Client implements EgressHandler {
-    final MemoryStream stream = new MemoryStream();
-    final HostileClient wire = new HostileClient(stream, this);
+  public final class Client implements EgressHandler {
+    public final MemoryStream stream = new MemoryStream();
+    public final HostileClient wire = new HostileClient(stream, this);
     final List<String> responses = new ArrayList<>();
+    final List<Long> instances = new ArrayList<>();
     final ClientConnection connection;
     ConnectResponse admission;
     String rejection;
@@ -311,6 +313,7 @@ final class ScriptedNode implements ReplicaListener {
         final int length) {
       payload = buffer.getStringWithoutLengthAscii(offset, length);
       responses.add(kind + " " + number);
+      instances.add(instance);
     }
 
     @Override

@@ -9,12 +9,12 @@ import java.util.Map;
  * Makes a state large with a fixed number of small objects. Every command replaces the oldest
  * entry. No reply depends on them, so only a comparison of whole states finds a difference.
  */
-final class Ballast {
+final class BulkState {
   private final Map<Integer, String> entries = new LinkedHashMap<>();
   private final int size;
   private int nextKey;
 
-  Ballast(final int size) {
+  BulkState(final int size) {
     this.size = size;
     while (nextKey < size) {
       add("entry " + nextKey);
