@@ -56,14 +56,13 @@ public final class Archiver {
   private static final int OVERLAP = 16;
 
   private final Supplier<ObjectStore> stores;
-  private final Supplier<ExportClient> subscribers;
+  private final ExportClient log;
   private final Settings settings;
   private final ExecutorService uploader = Executors.newSingleThreadExecutor(Archiver::thread);
   private final ScheduledExecutorService chores =
       Executors.newScheduledThreadPool(3, Archiver::thread);
   private final AtomicInteger uploads = new AtomicInteger();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
-  private ExportClient log;
   private Archive archive;
   private Chunk chunk;
   private long chunkStartNs;
@@ -81,22 +80,19 @@ public final class Archiver {
   /**
    * Prepares an archiver, which runs once.
    *
-   * @param subscribers creates a subscriber for the log, and one for each snapshot.
+   * @param log is closed when the run ends.
    */
   public Archiver(
       final String location,
       final StoreOptions options,
-      final Supplier<ExportClient> subscribers,
+      final ExportClient log,
       final Settings settings) {
-    this(() -> ObjectStore.at(location, options), subscribers, settings);
+    this(() -> ObjectStore.at(location, options), log, settings);
   }
 
-  Archiver(
-      final Supplier<ObjectStore> stores,
-      final Supplier<ExportClient> subscribers,
-      final Settings settings) {
+  Archiver(final Supplier<ObjectStore> stores, final ExportClient log, final Settings settings) {
     this.stores = stores;
-    this.subscribers = subscribers;
+    this.log = log;
     this.settings = settings;
   }
 
@@ -107,14 +103,13 @@ public final class Archiver {
    * @throws ArchiveException if waiting would not help.
    */
   public void run() {
-    try (ExportClient subscriber = subscribers.get()) {
-      log = subscriber;
+    try (log) {
       // The nodes must show a lag even if this archiver never reaches its store.
       report(0);
       try (ObjectStore store = stores.get()) {
         archiveTo(store);
       } catch (final ArchiveException e) {
-        subscriber.awaitMembers();
+        log.awaitMembers();
         throw e;
       }
     }
@@ -309,7 +304,7 @@ public final class Archiver {
       return null;
     }
     final Path file = newWorkFile();
-    try (ExportClient source = subscribers.get()) {
+    try (ExportClient source = log.another()) {
       final long instance = source.downloadSnapshot(stored, file, done -> {});
       // A restart continues after the newest snapshot, so the log before it must be stored.
       while (stored < instance) {

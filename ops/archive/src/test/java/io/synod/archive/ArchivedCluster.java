@@ -121,7 +121,7 @@ final class ArchivedCluster implements AutoCloseable {
     final Archiver archiver =
         new Archiver(
             store,
-            this::subscriber,
+            subscriber(),
             new Archiver.Settings(snapshotInterval, Duration.ofMillis(500), work));
     final List<Thread> threads = new ArrayList<>();
     final CompletableFuture<Void> end =

@@ -91,12 +91,14 @@ public final class ArchiveCommand {
     }
 
     private int archive() throws Exception {
+      final Archiver.Settings settings =
+          new Archiver.Settings(snapshotInterval, MERGE_INTERVAL, source.workDirectory());
       final Archiver archiver =
           new Archiver(
               location,
               store.options(),
-              source.subscribers(cluster, identity, LoggerFactory.getLogger(Archiver.class)::info),
-              new Archiver.Settings(snapshotInterval, MERGE_INTERVAL, source.workDirectory()));
+              source.subscribe(cluster, identity, LoggerFactory.getLogger(Archiver.class)::info),
+              settings);
       return Termination.guard(
           () -> {
             archiver.run();

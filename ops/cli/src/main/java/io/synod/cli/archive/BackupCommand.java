@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -62,14 +61,13 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     final boolean isStream = location.equals(Archive.STREAM);
     final PrintWriter err = spec.commandLine().getErr();
-    final Supplier<ExportClient> subscribers =
-        cluster.subscribers(seeds.cluster(), seeds.identity(), err::println);
     final Path workDirectory = cluster.workDirectory();
     return Termination.guard(
         () -> {
           final Path file = Files.createTempFile(workDirectory, "synod-snapshot-", "");
-          try (Backup backup = new Backup(location, store.options(), workDirectory);
-              ExportClient log = subscribers.get()) {
+          try (ExportClient log =
+                  cluster.subscribe(seeds.cluster(), seeds.identity(), err::println);
+              Backup backup = new Backup(location, store.options(), workDirectory)) {
             final ExportClient.Cluster source = log.cluster();
             if (source.appliedThrough() == 0) {
               throw new UserException("the cluster has committed nothing yet, so it has no state");

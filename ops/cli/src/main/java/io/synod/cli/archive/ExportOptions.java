@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -38,7 +37,7 @@ final class ExportOptions {
       description = "A directory with room for one snapshot (default: the temporary directory).")
   private Path workDirectory;
 
-  Supplier<ExportClient> subscribers(
+  ExportClient subscribe(
       final ClusterOptions cluster, final IdentityOption identity, final Consumer<String> logger) {
     final List<Endpoint> seeds = cluster.endpoints();
     final long id =
@@ -52,7 +51,7 @@ final class ExportOptions {
       throw new UserException(
           "this certificate does not allow reading the log: name an archiver's or an operator's directory with --identity");
     }
-    return () -> new ExportClient(seeds, id, tls, logger);
+    return new ExportClient(seeds, id, tls, logger);
   }
 
   Path workDirectory() {

@@ -2,6 +2,8 @@ package io.synod.server.internal.clients.export;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
+import io.synod.net.protocol.Service;
+import io.synod.net.socket.ClusterConnector;
 import io.synod.net.tls.TlsContext;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.clients.export.ExportMessage.ExportStatus;
@@ -84,8 +86,17 @@ public final class ExportClient implements AutoCloseable {
       final long clusterId,
       final TlsContext tls,
       final Consumer<String> logger) {
+    this(new MemberWatch(seeds, new ClusterConnector(Service.EXPORT, clusterId, tls)), logger);
+  }
+
+  private ExportClient(final MemberWatch watch, final Consumer<String> logger) {
+    this.watch = watch;
     this.logger = logger;
-    watch = new MemberWatch(seeds, clusterId, tls);
+  }
+
+  /** Creates a client of the same history for another thread, which may call this method. */
+  public ExportClient another() {
+    return new ExportClient(watch.another(), logger);
   }
 
   /** Describes the cluster, or throws if no member with a state machine answers. */

@@ -2,9 +2,7 @@ package io.synod.server.internal.clients.export;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
-import io.synod.net.protocol.Service;
 import io.synod.net.socket.ClusterConnector;
-import io.synod.net.tls.TlsContext;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.internal.clients.export.ExportMessage.ArchiveReport;
@@ -125,18 +123,21 @@ final class MemberWatch implements AutoCloseable {
   private final List<Endpoint> seeds;
   private final ClusterConnector connector;
   private final List<Node> nodes = new CopyOnWriteArrayList<>();
-  private volatile long clusterId;
   private volatile Configuration latest;
   private volatile ArchiveReport report = new ArchiveReport(-1, 0);
   private boolean isClosed;
 
-  MemberWatch(final List<Endpoint> seeds, final long clusterId, final TlsContext tls) {
+  MemberWatch(final List<Endpoint> seeds, final ClusterConnector connector) {
     this.seeds = List.copyOf(seeds);
-    this.clusterId = clusterId;
-    connector = new ClusterConnector(Service.EXPORT, clusterId, tls);
+    this.connector = connector;
     synchronized (this) {
       seeds.forEach(seed -> add(Greeting.ANY_NODE, seed));
     }
+  }
+
+  /** Begins a second watch, which accepts only the same history. */
+  MemberWatch another() {
+    return new MemberWatch(seeds, connector);
   }
 
   void report(final long archivedThrough, final int gaps) {
@@ -192,14 +193,10 @@ final class MemberWatch implements AutoCloseable {
     return nodes.stream().filter(node -> !node.isSeed());
   }
 
-  private synchronized void onDescription(final Description description) throws IOException {
-    if (latest != null && description.clusterId() != clusterId) {
-      throw new ProtocolException("it belongs to cluster " + description.clusterId());
-    }
+  private synchronized void onDescription(final Description description) {
     if (isClosed || (latest != null && description.latest().number() <= latest.number())) {
       return;
     }
-    clusterId = description.clusterId();
     latest = description.latest();
     for (final Node node : members().toList()) {
       if (latest.indexOf(node.id) < 0 || !addressOf(latest.member(node.id)).equals(node.address)) {
