@@ -260,6 +260,12 @@ SYNOD_API int synod_feed_open(synod_feed_t **feed, const synod_options_t *option
 /** Returns the number of the next event, or 0 while it is unknown. Save it to continue later. */
 SYNOD_API int64_t synod_feed_next(const synod_feed_t *feed);
 
+/**
+ * Returns the id of the history to which the events belong, or 0 until a node has answered. Save
+ * it with the event number, because every bootstrap and every restore begins another history.
+ */
+SYNOD_API int64_t synod_feed_history(const synod_feed_t *feed);
+
 /* These work like the client's functions with the same names. */
 SYNOD_API void synod_feed_close(synod_feed_t *feed);
 SYNOD_API int synod_feed_poll(synod_feed_t *feed);

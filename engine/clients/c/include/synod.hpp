@@ -240,6 +240,7 @@ public:
 
     void interest(synod_interest_t &result) { synod_feed_interest(get(), &result); }
     int64_t next() const { return synod_feed_next(get()); }
+    int64_t history() const { return synod_feed_history(get()); }
     const char *problem() const { return synod_feed_problem(get()); }
     synod_feed_t *get() const noexcept { return state_->handle; }
 

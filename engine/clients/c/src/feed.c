@@ -497,6 +497,11 @@ int64_t synod_feed_next(const synod_feed_t *feed)
     return feed->next;
 }
 
+int64_t synod_feed_history(const synod_feed_t *feed)
+{
+    return feed->cluster.history;
+}
+
 const char *synod_feed_problem(const synod_feed_t *feed)
 {
     return feed->live ? "" : feed->problem.message;

@@ -80,7 +80,7 @@ static void delivers_events_until_some_are_lost()
         for (int i = 0; i < 10; i++)
             feed.poll();
     }));
-    CHECK(events == "one" && feed.next() == 2);
+    CHECK(events == "one" && feed.next() == 2 && feed.history() == 5);
 }
 
 int main()

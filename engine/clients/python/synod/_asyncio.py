@@ -175,6 +175,11 @@ class AsyncSubscriber:
     def __init__(self, cluster: Cluster, start: int = 0) -> None:
         self._feed = Feed(cluster, start)
 
+    @property
+    def history_id(self) -> int:
+        """The id of the events' history. Save it with an event number, and compare it later."""
+        return self._feed.history_id
+
     async def close(self) -> None:
         """Closes the connections. The iteration ends after the events that have arrived."""
         await self._feed.close()

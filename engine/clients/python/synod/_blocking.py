@@ -235,6 +235,11 @@ class Subscriber:
         self._worker = _Worker(lambda: Feed(cluster, start))
         self._events = self._worker.protocol.events
 
+    @property
+    def history_id(self) -> int:
+        """The id of the events' history. Save it with an event number, and compare it later."""
+        return self._worker.protocol.history_id
+
     def get(self, timeout: float | None = None) -> Event:
         """Returns the next event. Raises TimeoutError after `timeout` seconds, or ClosedError."""
         self._worker.check_process()

@@ -180,6 +180,7 @@ def test_the_iteration_continues_after_lost_events(node):
             next(events)
         assert (raised.value.first, raised.value.count) == (1, 2)
         assert next(events) == synod.Event(b"c", 5, 3)
+        assert events.history_id == 5
     assert not list(events)
 
 

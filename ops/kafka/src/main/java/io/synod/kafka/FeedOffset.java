@@ -6,9 +6,10 @@ import org.apache.kafka.connect.errors.ConnectException;
 /**
  * The source offset that Connect stores.
  *
+ * @param historyId the history that published the event, or 0 if an operator has left it out.
  * @param event the number of the last event that was written to the topic, or 0 if none was.
  */
-public record FeedOffset(long clusterId, long event) {
+public record FeedOffset(long clusterId, long historyId, long event) {
   /**
    * The only source partition. It does not name the cluster, because the task must find the offset
    * of another cluster in order to refuse it.
@@ -16,6 +17,7 @@ public record FeedOffset(long clusterId, long event) {
   public static final Map<String, String> PARTITION = Map.of("synod", "feed");
 
   private static final String CLUSTER = "cluster";
+  private static final String HISTORY = "history";
   static final String EVENT = "event";
 
   /** Reads an offset that the task or an operator has stored. */
@@ -24,12 +26,14 @@ public record FeedOffset(long clusterId, long event) {
     if (event < 0 || event == Long.MAX_VALUE) {
       throw invalid(offset);
     }
-    return new FeedOffset(number(offset, CLUSTER), event);
+    final long historyId = offset.containsKey(HISTORY) ? number(offset, HISTORY) : 0;
+    return new FeedOffset(number(offset, CLUSTER), historyId, event);
   }
 
-  /** The id is a string, because many JSON tools round large numbers. */
+  /** The ids are strings, because many JSON tools round large numbers. */
   Map<String, ?> toMap() {
-    return Map.of(CLUSTER, Long.toString(clusterId), EVENT, event);
+    return Map.of(
+        CLUSTER, Long.toString(clusterId), HISTORY, Long.toString(historyId), EVENT, event);
   }
 
   /** Returns the requests to Connect's REST API that store an offset. */

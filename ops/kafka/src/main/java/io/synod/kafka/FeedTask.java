@@ -43,6 +43,7 @@ public final class FeedTask extends SourceTask {
 
   private SourceSettings settings;
   private String connector;
+  private FeedOffset stored;
   private FeedSubscriber subscriber;
   private List<SourceRecord> batch;
   private int batchBytes;
@@ -58,7 +59,8 @@ public final class FeedTask extends SourceTask {
   public synchronized void start(final Map<String, String> taskSettings) {
     settings = new SourceSettings(taskSettings);
     connector = taskSettings.get("name");
-    committed.set(storedEvent());
+    stored = readOffset();
+    committed.set(stored.event());
     subscriber = FeedSubscriber.connect(settings.context(), committed.get() + 1, new Listener());
     warningDueNs = System.nanoTime() + WARNING_INTERVAL_NS;
     LOG.info("Copying cluster {} from event {}", settings.clusterId(), committed.get() + 1);
@@ -102,12 +104,12 @@ public final class FeedTask extends SourceTask {
     failure = null;
   }
 
-  private long storedEvent() {
-    final Map<String, Object> stored = context.offsetStorageReader().offset(FeedOffset.PARTITION);
-    if (stored == null) {
-      return 0;
+  private FeedOffset readOffset() {
+    final Map<String, Object> fields = context.offsetStorageReader().offset(FeedOffset.PARTITION);
+    if (fields == null) {
+      return new FeedOffset(settings.clusterId(), 0, 0);
     }
-    final FeedOffset offset = FeedOffset.parse(stored);
+    final FeedOffset offset = FeedOffset.parse(fields);
     if (offset.clusterId() != settings.clusterId()) {
       throw new ConnectException(
           ("the stored offset is event %s of cluster %s, but %s is %s. Correct the setting if it"
@@ -120,12 +122,31 @@ public final class FeedTask extends SourceTask {
                   settings.clusterId(),
                   FeedOffset.howToStore(connector, settings.clusterId(), "NUMBER")));
     }
-    return offset.event();
+    return offset;
+  }
+
+  private void checkHistory() {
+    final long historyId = subscriber.historyId();
+    if (historyId != 0 && stored.historyId() != 0 && historyId != stored.historyId()) {
+      throw new ConnectException(
+          ("the stored offset is event %s of another history of cluster %s, which was bootstrapped"
+                  + " or restored again with the same id. To continue after event NUMBER of the"
+                  + " running cluster: %s")
+              .formatted(
+                  stored.event(),
+                  stored.clusterId(),
+                  FeedOffset.howToStore(connector, settings.clusterId(), "NUMBER")));
+    }
   }
 
   private int pollSubscriber() {
+    if (subscriber == null || failure != null) {
+      return 0;
+    }
     try {
-      return subscriber == null || failure != null ? 0 : subscriber.poll();
+      // The other history may never reach the stored number, and then delivers no event.
+      checkHistory();
+      return subscriber.poll();
     } catch (final ConnectException lost) {
       failure = lost;
     } catch (final IllegalStateException refused) {
@@ -159,13 +180,14 @@ public final class FeedTask extends SourceTask {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
+      checkHistory();
       final byte[] payload = new byte[length];
       buffer.getBytes(offset, payload);
       batchBytes += length;
       batch.add(
           new SourceRecord(
               FeedOffset.PARTITION,
-              new FeedOffset(settings.clusterId(), number).toMap(),
+              new FeedOffset(settings.clusterId(), subscriber.historyId(), number).toMap(),
               settings.topic(),
               TOPIC_PARTITION,
               Schema.INT64_SCHEMA,
@@ -180,6 +202,7 @@ public final class FeedTask extends SourceTask {
 
     @Override
     public void onLost(final long from, final long through) {
+      checkHistory();
       throw new ConnectException(
           ("no reachable node retains events %s to %s. If a node is down, start it and restart the"
                   + " task. Otherwise raise the nodes' feed.max.bytes for the future, and continue"

@@ -2,6 +2,7 @@ package io.synod.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -133,6 +134,12 @@ class SynodSourceConnectorTest {
 
       start(third.sourceOffset());
       take(4, 5);
+
+      assertNotEquals(0, FeedOffset.parse(third.sourceOffset()).historyId());
+      for (final long event : new long[] {3, 100}) {
+        start(Map.of("cluster", "" + cluster.clusterId(), "history", "5", "event", event));
+        assertContains("event " + event + " of another history", awaitFailure());
+      }
     }
   }
 

@@ -18,7 +18,7 @@ public final class FeedReader {
   private final EventPages pages;
 
   private FeedReader(final ClientContext context) {
-    pages = new EventPages(FeedSubscriber.nodesOf(context));
+    pages = new EventPages(FeedSubscriber.nodesOf(context, FeedSubscriber.connectorOf(context)));
     CLEANER.register(this, pages::close);
   }
 

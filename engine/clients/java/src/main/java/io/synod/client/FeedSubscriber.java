@@ -10,7 +10,6 @@ import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.ClusterConnector;
-import io.synod.net.tls.TlsContext;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -40,6 +39,7 @@ public final class FeedSubscriber implements AutoCloseable {
   /** The interval of these requests while no node is followed, unless all have failed. */
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  private final ClusterConnector cluster;
   private final FeedNodes nodes;
   private final EventRequests requests;
   private final EventRequests probes;
@@ -63,7 +63,8 @@ public final class FeedSubscriber implements AutoCloseable {
 
   private FeedSubscriber(
       final ClientContext context, final long from, final FeedListener listener) {
-    nodes = nodesOf(context);
+    cluster = connectorOf(context);
+    nodes = nodesOf(context, cluster);
     requests = new EventRequests(nodes);
     probes = new EventRequests(nodes);
     order = new EventOrder(from, requests, TIMEOUT_NS, new Listener(listener));
@@ -72,15 +73,15 @@ public final class FeedSubscriber implements AutoCloseable {
     order.ask(true);
   }
 
-  static FeedNodes nodesOf(final ClientContext context) {
+  static ClusterConnector connectorOf(final ClientContext context) {
+    return new ClusterConnector(
+        Service.FEED, context.validate(true).clusterId(), context.tlsContext());
+  }
+
+  static FeedNodes nodesOf(final ClientContext context, final ClusterConnector cluster) {
     final ClientConfig config = context.validate(true);
-    final TlsContext tls = context.tlsContext();
     return new FeedNodes(
-        config.endpoints(),
-        new FeedAccess(
-            new ClusterConnector(Service.FEED, config.clusterId(), tls)::connect,
-            config.name(),
-            false));
+        config.endpoints(), new FeedAccess(cluster::connect, config.name(), false));
   }
 
   /**
@@ -126,6 +127,15 @@ public final class FeedSubscriber implements AutoCloseable {
   /** Returns the number of the next event, or 0 while it is unknown. Save it to resume later. */
   public long nextEventNumber() {
     return order.next();
+  }
+
+  /**
+   * Returns the positive id of the history to which the events belong, or 0 until a node has
+   * answered. Every bootstrap and every restore begins another history. Save the id with the event
+   * number, and compare it before you process the first event after a restart.
+   */
+  public long historyId() {
+    return cluster.historyId();
   }
 
   /**
