@@ -3,8 +3,12 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
+import io.synod.net.protocol.Endpoint;
+import io.synod.server.internal.clients.export.ExportClient;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
@@ -12,6 +16,7 @@ import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.storage.datadir.StoredMembership;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -72,11 +77,36 @@ class HistoryTest {
     assertEquals(-1, cluster.metric(3, Metric.LEADER_ID));
   }
 
+  /** An archiver reads the log with one client, and each snapshot with another. */
+  @Test
+  void shouldGiveAnArchiverOfTheFirstNoSnapshotOfTheSecond() throws IOException {
+    List.of(1, 2, 3).forEach(id -> launch(id, FIRST, false));
+    cluster.awaitLeader();
+    final List<Endpoint> seeds = List.of(Endpoint.parse(cluster.endpoint(1)));
+    try (ExportClient log = new ExportClient(seeds, cluster.clusterId(), null, line -> {})) {
+      log.cluster();
+      List.of(1, 2, 3).forEach(cluster::stop);
+      List.of(1, 2, 3).forEach(id -> launch(id, SECOND, true));
+      cluster.awaitLeader();
+
+      try (ExportClient snapshots = log.another()) {
+        final Path file = cluster.directory().resolve("snapshot");
+        final Exception refusal =
+            assertThrows(IOException.class, () -> snapshots.downloadSnapshot(0, file, done -> {}));
+        assertTrue(refusal.getMessage().contains("another history"), refusal::getMessage);
+      }
+    }
+  }
+
   @Test
   void shouldNotBeginTheSecondWithADirectoryOfTheFirst() {
     launch(1, SECOND, true);
     launch(2, SECOND, true);
     awaitObstacle(1, "waits for node 3");
+    cluster.await(
+        "several election timeouts",
+        () -> cluster.runner(1).events(0).toString().contains("waits for node 3"));
+    assertFalse(cluster.runner(1).warnings().toString().contains("has no quorum"));
 
     launch(3, FIRST, false);
 

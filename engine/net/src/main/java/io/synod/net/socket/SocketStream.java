@@ -58,7 +58,7 @@ public final class SocketStream implements ByteStream {
 
   private static final String OTHER_HISTORY =
       "the node belongs to another history of the cluster, which was bootstrapped or restored again"
-          + " with the same id; discard what this side has learned from the former one, and restart it";
+          + " with the same id; restart a client, or replace whichever node is left from the former one";
 
   private final String remoteHost;
   private final TlsContext tlsContext;

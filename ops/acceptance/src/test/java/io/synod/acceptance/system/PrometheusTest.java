@@ -185,8 +185,8 @@ class PrometheusTest {
         final String expression = rule.get("query").getAsString();
         query(expression);
         for (final String metric : find("(synod_\\w+(\\{[^}]*})?)", expression)) {
-          if (metric.contains("_expiry_")) {
-            // This cluster has no certificates.
+          if (metric.contains("_expiry_") || metric.contains("_archive_room_")) {
+            // This cluster has no certificates, and keeps no log for its archive.
             assertTrue(Files.readString(METRICS).contains("`" + metric + "`"), metric);
           } else {
             await(metric, () -> !query(metric).isEmpty());

@@ -107,7 +107,9 @@ final class NodeListener {
           "tls.certificate.file is for cluster "
               + own.clusterId()
               + ", but cluster.id="
-              + config.clusterId());
+              + config.clusterId()
+              + ": correct cluster.id, or run synod init for a new cluster. Only a restored cluster"
+              + " keeps the certificates of another id");
     }
     if (!own.name().equalsIgnoreCase(address)) {
       throw new IllegalArgumentException(

@@ -414,7 +414,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   @Override
   public List<String> warnings() {
     final List<String> links = agent.peers().warnings();
-    return warnings.list(hostState(), links, id -> PeerTransport.reportsDown(links, id));
+    final boolean hasHistory = agent.founding().historyId() != Founding.NO_HISTORY;
+    return warnings.list(
+        hostState(), hasHistory, links, id -> PeerTransport.reportsDown(links, id));
   }
 
   @Override

@@ -100,7 +100,7 @@ public final class RestoredData {
       throw new IllegalArgumentException(
           "cluster.id="
               + formerClusterId
-              + " is the id of the cluster that is restored, whose nodes and clients would mistake the new cluster for their own: set another id for all nodes and clients, such as cluster.id="
+              + " is the id of the cluster that is restored, whose restarted clients would mistake the new cluster for their own: set another id for all nodes and clients, such as cluster.id="
               + (formerClusterId + 1));
     }
     // Certificates are checked against each other and not against cluster.id, so they stay valid.

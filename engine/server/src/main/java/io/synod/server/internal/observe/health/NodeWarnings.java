@@ -70,11 +70,15 @@ public final class NodeWarnings {
   /**
    * Returns the current warnings.
    *
+   * @param hasHistory false while the node waits for the other founders, and so has no links.
    * @param links the transport's warnings about the links to other nodes.
    * @param isExplained tells by id whether those warnings already say that a member is down.
    */
   public List<String> list(
-      final HostState host, final List<String> links, final IntPredicate isExplained) {
+      final HostState host,
+      final boolean hasHistory,
+      final List<String> links,
+      final IntPredicate isExplained) {
     final List<String> warnings = atStart(settings);
     addResources(warnings);
     if (host.phase() == HostState.Phase.REMOVED) {
@@ -82,7 +86,7 @@ public final class NodeWarnings {
     } else {
       addMembership(warnings, membership.view());
 
-      if (host.failure() == null) {
+      if (host.failure() == null && hasHistory) {
         warnings.addAll(health.readiness().warnings(isExplained));
       }
     }

@@ -200,10 +200,10 @@ final class PeerMonitor implements AutoCloseable {
           GRACE_INTERVALS);
     } else if (settings.isEncrypted() && !connection.failure().isEmpty()) {
       onFault(
-          "keeps its present keys for node "
+          "cannot open a control connection to node "
               + peerId
-              + ", because it cannot open a control connection"
-              + describeControlFailure(),
+              + describeControlFailure()
+              + "; it keeps its present keys, but clients may not reach that node either",
           GRACE_INTERVALS);
     } else if (activity.isSending || hasAnswered) {
       isFaulty = false;
@@ -258,7 +258,7 @@ final class PeerMonitor implements AutoCloseable {
           ? ""
           : String.format(
               Locale.ROOT,
-              "%s answer at UDP %s: it is down, or a firewall drops the traffic",
+              "%s answer at UDP %s: it is down or hangs, as on a frozen disk, or a firewall drops the traffic",
               downPrefix(peerId),
               describeTarget());
     } catch (final PortUnreachableException e) {

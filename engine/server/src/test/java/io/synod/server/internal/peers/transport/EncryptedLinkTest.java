@@ -234,7 +234,7 @@ class EncryptedLinkTest {
       } while (!tls.reload());
     }
 
-    awaitWarning(1, "keeps its present keys for node 2");
+    awaitWarning(1, "cannot open a control connection to node 2");
     exchange(1, 2);
     exchange(2, 1);
   }
