@@ -191,12 +191,10 @@ final class Chunk {
     }
     final int limit = HEADER_LENGTH + compressBound(entry.length()) + 1;
     final byte[] bytes =
-        store
-            .getIntact(
-                entry.name(),
-                input -> ByteBuffer.wrap(input.readNBytes(limit)),
-                read -> ObjectDigest.of(read.array()).equals(entry.checksum()))
-            .array();
+        store.getIntact(
+            entry.name(),
+            input -> input.readNBytes(limit),
+            read -> ObjectDigest.of(read).equals(entry.checksum()));
     if (bytes.length < HEADER_LENGTH) {
       throw ArchiveException.damaged(object, "no chunk is that short");
     }

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -60,7 +61,7 @@ interface ObjectStore extends AutoCloseable {
       if (isIntact.test(result)) {
         return result;
       }
-      if (result.equals(previous)) {
+      if (Objects.deepEquals(result, previous)) {
         throw ArchiveException.damaged(locate(name), "its checksum is wrong");
       }
       previous = result;
