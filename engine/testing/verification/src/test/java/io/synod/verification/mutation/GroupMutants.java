@@ -100,7 +100,8 @@ final class GroupMutants {
               .edit(
                   "TransferCoordinator",
                   "id -> candidates.contains(id) && !probe.isHandicapped(id)",
-                  "id -> true"),
+                  "id -> true")
+              .edit("TransferCoordinator", "filter(probe::isHandicapped)", "filter(id -> false)"),
           mutant("preferred leader ignored", "a healthy preferred node gets the leadership")
               .edit("TransferCoordinator", "&& betterPreferred(id -> true) != ANY", "&& false"),
           mutant("leader stays with a hung disk", "a leader that cannot store hands over")

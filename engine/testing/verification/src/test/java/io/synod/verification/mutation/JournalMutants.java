@@ -82,7 +82,13 @@ final class JournalMutants {
           mutant("name of the manifest not synced", "an earlier promise is not forgotten")
               .edit("Directories", "disk.sync(file.getParent());", ""),
           mutant("name of a directory not synced", "a directory's name is synced before its files")
-              .edit("Directories", "disk.sync(parent);", ""),
+              .edit("Directories", "throw ex; } } disk.sync(parent);", "throw ex; } }")
+              .edit("Directories", "parent != null &&", "false &&"),
+          mutant("name of a left directory not synced", "a start repeats an interrupted creation")
+              .failsTest(
+                  "server.internal.storage.datadir.DirectoriesTest",
+                  "shouldSyncTheEntryOfADirectoryThatADeadProcessHasLeft")
+              .edit("Directories", "parent != null &&", "false &&"),
           mutant("incarnation used again", "every start has an incarnation of its own")
               .edit("NodeManifest", "incarnation + 1,", "Math.max(1, incarnation),"),
           mutant("older copy accepted", "a manifest older than its segments is refused")

@@ -127,12 +127,18 @@ public final class Directories {
 
   /**
    * Creates a directory and any missing parents with owner-only access, and syncs their entries.
+   * The entry of an existing directory is synced too, because the process that created it may have
+   * died before it did so.
    */
   public static void create(final Disk disk, final Path directory) throws IOException {
+    final Path parent = directory.toAbsolutePath().getParent();
     if (Files.isDirectory(directory)) {
+      // A mount point in a read-only image has a parent that may not support fsync.
+      if (parent != null && Files.isWritable(parent) && Files.isReadable(parent)) {
+        disk.sync(parent);
+      }
       return;
     }
-    final Path parent = directory.toAbsolutePath().getParent();
     create(disk, parent);
     try {
       createForOwner(directory);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,17 @@ class DirectoriesTest {
     // The parent is missing at the check, but exists by the time that it is created.
     Directories.create(onSyncOf(temp, () -> Files.createDirectory(shared)), own);
     assertTrue(Files.isDirectory(own));
+  }
+
+  @Test
+  void shouldSyncTheEntryOfADirectoryThatADeadProcessHasLeft() throws IOException {
+    final Path left = Files.createDirectory(temp.resolve("left"));
+    final AtomicInteger syncs = new AtomicInteger();
+
+    Directories.create(onSyncOf(temp, syncs::incrementAndGet), left);
+    Directories.create(onSyncOf(temp, syncs::incrementAndGet), left.resolve("data"));
+
+    assertEquals(2, syncs.get());
   }
 
   @Test
