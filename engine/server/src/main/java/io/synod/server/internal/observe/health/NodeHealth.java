@@ -107,7 +107,7 @@ public final class NodeHealth {
     isCertificateRefused = value;
   }
 
-  /** Sets whether clients try to connect to this node in vain. */
+  /** Sets whether clients try to connect to this node and fail. */
   public void isPortUnreachable(final boolean value) {
     isPortUnreachable = value;
   }

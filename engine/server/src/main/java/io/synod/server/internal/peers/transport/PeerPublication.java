@@ -39,7 +39,6 @@ final class PeerPublication implements AutoCloseable {
   private int maxPayloadLength;
   private int halfWindowLength;
   private int nakCounterId;
-  private int sentCounterId;
 
   /**
    * Creates a publication that refuses messages until it is opened.
@@ -148,16 +147,6 @@ final class PeerPublication implements AutoCloseable {
     return isOpen() && publication.availableWindow() >= halfWindowLength;
   }
 
-  /** The number of bytes that the driver has yet to send, or the maximum if it sends none. */
-  long unsentBytes() {
-    if (!isConnected()) {
-      return Long.MAX_VALUE;
-    }
-    return sentCounterId == CountersReader.NULL_COUNTER_ID
-        ? 0
-        : publication.position() - aeron.countersReader().getCounterValue(sentCounterId);
-  }
-
   /** The number of retransmission requests for the current stream. */
   long naks() {
     return publication == null || nakCounterId == CountersReader.NULL_COUNTER_ID
@@ -250,14 +239,11 @@ final class PeerPublication implements AutoCloseable {
     problem = "";
     maxPayloadLength = opened.maxPayloadLength();
     halfWindowLength = PeerChannels.windowLength(opened.termBufferLength()) / 2;
-    nakCounterId = counterId(AeronCounters.DRIVER_SENDER_NAKS_RECEIVED_TYPE_ID);
-    sentCounterId = counterId(AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID);
-  }
-
-  private int counterId(final int typeId) {
-    return aeron
-        .countersReader()
-        .findByTypeIdAndRegistrationId(typeId, publication.registrationId());
+    nakCounterId =
+        aeron
+            .countersReader()
+            .findByTypeIdAndRegistrationId(
+                AeronCounters.DRIVER_SENDER_NAKS_RECEIVED_TYPE_ID, opened.registrationId());
   }
 
   private void onFailed(final Throwable cause, final long nowNs) {

@@ -268,12 +268,6 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
   }
 
   @Override
-  public long unsentBytes(final int nodeId) {
-    final PeerLink link = linksById.get(nodeId);
-    return link == null ? Long.MAX_VALUE : link.broadcast().unsentBytes();
-  }
-
-  @Override
   public int takeCrashHint() {
     for (final PeerLink link : links) {
       if (link.connection().takeHint()) {

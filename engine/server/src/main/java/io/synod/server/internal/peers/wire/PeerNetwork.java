@@ -37,12 +37,6 @@ public interface PeerNetwork extends PeerOutput {
   boolean isConnected(int nodeId);
 
   /**
-   * Returns the number of broadcast bytes that wait for the link to a peer, or {@link
-   * Long#MAX_VALUE} if the link carries nothing.
-   */
-  long unsentBytes(int nodeId);
-
-  /**
    * Returns the id of a peer whose process seems to have died, or {@link #NO_HINT}. Each hint is
    * returned once. A hint may be false, forged, late or missing.
    */

@@ -50,7 +50,7 @@ final class PortCheck {
     }
   }
 
-  /** Returns true if clients try to reach this node in vain. */
+  /** Returns true if clients try to reach this node and fail. */
   boolean isUnreachable() {
     return isUnreachable;
   }

@@ -100,7 +100,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final NodeHealth health;
   private final RoleLogger roles;
   private final CrashDetector crashes;
-  private final LinkRoom links;
+  private final CongestionWindow window;
   private final PortCheck port;
   private final PeerEncoder encoder;
   private final PeerDecoder decoder;
@@ -185,8 +185,8 @@ public final class ReplicaGroup implements AutoCloseable {
     transfer = createTransferCoordinator(survey);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
-    links = new LinkRoom(config.replica(), replica.status(), peers);
-    frontend.start(applier, proposer, links, queries, clusterClock);
+    window = new CongestionWindow(config.replica(), replica.status());
+    frontend.start(applier, proposer, window, queries, clusterClock);
     replicaMetrics = new ReplicaMetrics(metrics, replica.status());
     peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());
     registerMetrics();
@@ -250,6 +250,7 @@ public final class ReplicaGroup implements AutoCloseable {
     work += frontend.doWork();
     work += peers.doWork(nowNs);
     work += logReaders.doWork();
+    window.doWork(nowNs);
     return work;
   }
 
@@ -428,7 +429,6 @@ public final class ReplicaGroup implements AutoCloseable {
     health.reconfigure(latest);
     peerMetrics.reconfigure();
     transfer.onReconfigured();
-    links.onReconfigured();
   }
 
   private void selectPeers(final long nowNs) {
@@ -715,6 +715,7 @@ public final class ReplicaGroup implements AutoCloseable {
     @Override
     public void onLeading(final long ballot) {
       tracer.onRole(true);
+      window.reset();
       frontend.onLeading(ballot);
       roles.onLeading(ballot);
     }

@@ -246,11 +246,6 @@ public final class PeerEndpoint extends MessageOutput
     return statusNs != null && node.monotonicNs() - statusNs < CONNECTION_TIMEOUT_NS;
   }
 
-  @Override
-  public long unsentBytes(final int nodeId) {
-    return network.unsentBytes(nodeId(), nodeId, PeerStream.BROADCAST);
-  }
-
   /** Tells the node that a peer's process has died, whether or not it has. */
   public void hintCrashOf(final int nodeId) {
     crashHint = nodeId == nodeId() ? NO_HINT : nodeId;

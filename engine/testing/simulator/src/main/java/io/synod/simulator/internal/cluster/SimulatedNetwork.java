@@ -364,22 +364,14 @@ public final class SimulatedNetwork {
     return node != nodeWithoutTcp;
   }
 
-  /** Returns the number of bytes that a narrow link has yet to send. */
-  long unsentBytes(final int from, final int to, final PeerStream stream) {
-    return nsPerByte == 0 ? 0 : queuedNs(List.of(from, to, stream)) / nsPerByte;
-  }
-
-  private long queuedNs(final List<Object> stream) {
-    return Math.max(0, drainedNs.getOrDefault(stream, 0L) - clock.getAsLong());
-  }
-
   /** Queues bytes, and returns the time until the last of them leaves. */
   private long enqueue(final int from, final int to, final PeerStream stream, final int length) {
     if (nsPerByte == 0) {
       return 0;
     }
     final List<Object> key = List.of(from, to, stream);
-    final long waitNs = queuedNs(key) + length * nsPerByte;
+    final long waitNs =
+        Math.max(0, drainedNs.getOrDefault(key, 0L) - clock.getAsLong()) + length * nsPerByte;
     drainedNs.put(key, clock.getAsLong() + waitNs);
     return waitNs;
   }

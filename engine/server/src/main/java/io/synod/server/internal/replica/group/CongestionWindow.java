@@ -1,0 +1,103 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.paxos.ReplicaSettings;
+import io.synod.paxos.ReplicaStatus;
+import io.synod.server.internal.clients.frontend.ProposalRoom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Bounds the bytes that the leader has proposed and that are not yet chosen. Heartbeats and the
+ * confirmations of reads follow the Accepts in their stream. They would wait behind the queue of a
+ * full link, and behind the retransmissions once that queue overflows. Commands therefore wait in
+ * their clients' sockets instead.
+ *
+ * <p>The window times one proposal after another, and adapts until a proposal takes a little longer
+ * than on empty links (Kumar et al., "Swift: Delay is Simple and Effective for Congestion Control
+ * in the Datacenter", 2020). Distance and slow disks therefore do not limit throughput.
+ */
+final class CongestionWindow implements ProposalRoom {
+  /** This many bytes are assumed to build no queue. */
+  private static final int MIN_BYTES = 16 << 10;
+
+  private static final int INITIAL_BYTES = 128 << 10;
+
+  /** The transport sends half of this ahead of a receiver. The other half may await an fsync. */
+  private static final int MAX_BYTES = 4 << 20;
+
+  private static final long MAX_QUEUE_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(25);
+  private static final int QUEUE_DELAYS_PER_ELECTION_TIMEOUT = 8;
+
+  /** A turn has 16 KiB with production's settings. */
+  private static final int TURNS_PER_WINDOW = 1024;
+
+  private static final long NO_INSTANCE = 0;
+
+  private final ReplicaStatus replica;
+  private final long queueDelayNs;
+  private final int turnBytes;
+
+  private int bytes = INITIAL_BYTES;
+  private long baseDelayNs = Long.MAX_VALUE;
+
+  /** Whether a command has had to wait since the last proposal was timed. */
+  private boolean hasRefused;
+
+  private long timedInstance = NO_INSTANCE;
+  private long timedSinceNs;
+  private boolean isTimingBaseDelay;
+
+  CongestionWindow(final ReplicaSettings settings, final ReplicaStatus replica) {
+    this.replica = replica;
+    queueDelayNs =
+        Math.min(
+            MAX_QUEUE_DELAY_NS, settings.electionTimeoutNs() / QUEUE_DELAYS_PER_ELECTION_TIMEOUT);
+    turnBytes = Math.max(1, settings.windowBytes() / TURNS_PER_WINDOW);
+  }
+
+  /** Forgets what was learned about the links, which may have ended the last leadership. */
+  void reset() {
+    bytes = INITIAL_BYTES;
+    baseDelayNs = Long.MAX_VALUE;
+    hasRefused = false;
+    timedInstance = NO_INSTANCE;
+  }
+
+  /** Starts or ends the timing of a proposal. The group calls this in every duty cycle. */
+  void doWork(final long nowNs) {
+    if (timedInstance == NO_INSTANCE && replica.inFlightInstances() > 0) {
+      timedInstance = replica.chosenThrough() + replica.inFlightInstances();
+      timedSinceNs = nowNs;
+      isTimingBaseDelay = Math.min(bytes, replica.inFlightBytes()) <= MIN_BYTES;
+    } else if (timedInstance != NO_INSTANCE && replica.chosenThrough() >= timedInstance) {
+      timedInstance = NO_INSTANCE;
+      adapt(nowNs - timedSinceNs);
+    }
+  }
+
+  @Override
+  public boolean hasRoom() {
+    if (replica.inFlightBytes() < bytes) {
+      return true;
+    }
+    hasRefused = true;
+    return false;
+  }
+
+  @Override
+  public int turnBytes() {
+    return turnBytes;
+  }
+
+  /** The window grows only while it is the limit, so that it holds no more than the links carry. */
+  private void adapt(final long delayNs) {
+    // The base delay can also rise, for example when a nearer voter fails.
+    baseDelayNs = isTimingBaseDelay ? delayNs : Math.min(baseDelayNs, delayNs);
+    // A vote may wait for the previous fsync, which doubles its delay.
+    final long targetNs = baseDelayNs + Math.max(queueDelayNs, baseDelayNs);
+    if (hasRefused || delayNs > targetNs) {
+      final double factor = Math.max(0.5, Math.min(2, (double) targetNs / delayNs));
+      bytes = Math.max(MIN_BYTES, Math.min(MAX_BYTES, (int) (factor * bytes)));
+    }
+    hasRefused = false;
+  }
+}
