@@ -123,8 +123,14 @@ final class GroupMutants {
                   "server.internal.clients.frontend.TurnsTest",
                   "shouldMakeAClientRepayAFrameThatIsLongerThanItsTurn"),
           mutant("commands fill the links", "a heartbeat waits behind few Accepts")
-              .edit("LinkRoom", "missing <= 0 ||", "true ||")
+              .edit("CongestionWindow", "replica.inFlightBytes() < bytes", "true")
               .failsTest(FULL_LINK, "shouldServeReadsAndShortCommandsWhileTheLinksAreFull"),
+          mutant("congestion window never shrinks", "a queue reduces the congestion window")
+              .edit("CongestionWindow", "Math.max(0.5,", "Math.max(1,")
+              .failsTest(FULL_LINK, "shouldServeReadsAndShortCommandsWhileTheLinksAreFull"),
+          mutant("distance taken for a queue", "the base delay follows the path")
+              .edit("CongestionWindow", "2 * baseDelayNs", "baseDelayNs")
+              .failsTest(FULL_LINK, "shouldFillLinksThatHaveBecomeLong"),
           mutant("one client takes every turn", "waiting clients share the links")
               .edit("IngressAdapter", "waiting.add(connection)", "waiting.addFirst(connection)")
               .failsTest(FULL_LINK, "shouldServeReadsAndShortCommandsWhileTheLinksAreFull"),

@@ -31,13 +31,16 @@ final class CongestionWindow implements ProposalRoom {
   private static final int TURNS_PER_WINDOW = 1024;
 
   private static final long NO_INSTANCE = 0;
+  private static final long UNKNOWN_DELAY_NS = Long.MAX_VALUE / 2;
 
   private final ReplicaStatus replica;
   private final long queueDelayNs;
   private final int turnBytes;
 
   private int bytes = INITIAL_BYTES;
-  private long baseDelayNs = Long.MAX_VALUE;
+
+  /** The time from proposal to choice on empty links. */
+  private long baseDelayNs = UNKNOWN_DELAY_NS;
 
   /** Whether a command has had to wait since the last proposal was timed. */
   private boolean hasRefused;
@@ -57,7 +60,7 @@ final class CongestionWindow implements ProposalRoom {
   /** Forgets what was learned about the links, which may have ended the last leadership. */
   void reset() {
     bytes = INITIAL_BYTES;
-    baseDelayNs = Long.MAX_VALUE;
+    baseDelayNs = UNKNOWN_DELAY_NS;
     hasRefused = false;
     timedInstance = NO_INSTANCE;
   }
@@ -90,8 +93,8 @@ final class CongestionWindow implements ProposalRoom {
 
   /** The window grows only while it is the limit, so that it holds no more than the links carry. */
   private void adapt(final long delayNs) {
-    // The base delay can also rise, for example when a nearer voter fails.
-    baseDelayNs = isTimingBaseDelay ? delayNs : Math.min(baseDelayNs, delayNs);
+    // The base delay rises when a nearer voter fails, but one pause must hardly move it.
+    baseDelayNs = Math.max(1, Math.min(delayNs, isTimingBaseDelay ? 2 * baseDelayNs : baseDelayNs));
     // A vote may wait for the previous fsync, which doubles its delay.
     final long targetNs = baseDelayNs + Math.max(queueDelayNs, baseDelayNs);
     if (hasRefused || delayNs > targetNs) {

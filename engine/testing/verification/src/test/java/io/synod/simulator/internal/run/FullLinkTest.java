@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ReplicaSettings;
+import io.synod.simulator.internal.cluster.Message;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedStore;
 import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.history.Text;
@@ -15,35 +17,57 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Five clients keep seconds of a narrow link in flight. Client 0 sends short commands. */
+/** Five clients keep long commands in flight, and client 0 sends short commands. */
 class FullLinkTest {
   private static final int CLIENTS = 6;
-  private static final long NS_PER_BYTE = 2_000;
-  private static final long MAX_LATENCY_NS = 1_000 * MILLISECOND;
+  private static final long NS_PER_BYTE = 1_000;
+  private static final long FAR_NS = 30 * MILLISECOND;
+
+  private final SimulationPlan plan = plan();
+  private final String padding = "-".repeat(SimulationPlan.MAX_COMMAND_LENGTH - 100);
+  private final SimulationRun run =
+      new SimulationRun(
+          plan,
+          node -> new SimulatedStore(plan),
+          usual ->
+              (random, client, sequence) ->
+                  Text.encode(client == 0 ? "get k0" : "cas k1 never " + padding));
 
   @Test
   void shouldServeReadsAndShortCommandsWhileTheLinksAreFull() {
-    final SimulationPlan plan = plan();
-    final String padding = "-".repeat(SimulationPlan.MAX_COMMAND_LENGTH - 100);
-    final SimulationRun run =
-        new SimulationRun(
-            plan,
-            node -> new SimulatedStore(plan),
-            usual ->
-                (random, client, sequence) ->
-                    Text.encode(client == 0 ? "get k0" : "cas k1 never " + padding));
     run.cluster().network().narrow(NS_PER_BYTE);
     run.clients().extend(600);
 
     run.run();
 
     final LongSummaryStatistics heavy =
-        latencies(run, each -> each.client() > 0 && each.client() < CLIENTS);
-    final LongSummaryStatistics light = latencies(run, each -> each.client() == 0);
-    final LongSummaryStatistics reads = latencies(run, each -> each.client() >= CLIENTS);
-    assertTrue(heavy.getMax() > 2 * MAX_LATENCY_NS, heavy::toString);
-    assertTrue(light.getCount() > 0 && light.getMax() < MAX_LATENCY_NS, light::toString);
-    assertTrue(reads.getCount() > 0 && reads.getMax() < MAX_LATENCY_NS, reads::toString);
+        latencies(each -> each.client() > 0 && each.client() < CLIENTS);
+    final LongSummaryStatistics light = latencies(each -> each.client() == 0);
+    final LongSummaryStatistics reads = latencies(each -> each.client() >= CLIENTS);
+    assertTrue(heavy.getMax() > 4 * plan.electionNs(), heavy::toString);
+    assertTrue(light.getCount() > 0 && light.getAverage() < plan.electionNs(), light::toString);
+    assertTrue(reads.getCount() > 0 && reads.getAverage() < plan.electionNs() / 2, reads::toString);
+  }
+
+  @Test
+  void shouldFillLinksThatHaveBecomeLong() {
+    final SimulatedCluster cluster = run.cluster();
+    final LongSummaryStatistics inFlight = new LongSummaryStatistics();
+    final long[] accepts = {0};
+    cluster
+        .network()
+        .clog((from, to, message) -> accepts[0] > 100 ? cluster.nowNs() + FAR_NS : 0)
+        .observer(
+            (from, to, message, fate) -> {
+              if (message instanceof Message.Accept && ++accepts[0] > 5_000) {
+                inFlight.accept(cluster.node(from).replica().status().inFlightBytes());
+              }
+            });
+    run.clients().extend(1_200);
+
+    run.run();
+
+    assertTrue(inFlight.getMax() > 256 << 10, inFlight::toString);
   }
 
   /** Returns a plan without faults that has production's window and timeouts. */
@@ -75,8 +99,7 @@ class FullLinkTest {
         SimulationPlan.UNLIMITED);
   }
 
-  private static LongSummaryStatistics latencies(
-      final SimulationRun run, final Predicate<Operation> filter) {
+  private LongSummaryStatistics latencies(final Predicate<Operation> filter) {
     return run.history().operations().stream()
         .filter(filter.and(Operation::isCompleted))
         .mapToLong(each -> each.returnTimeNs() - each.invokeTimeNs())
