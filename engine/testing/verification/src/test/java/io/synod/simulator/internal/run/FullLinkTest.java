@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Five clients keep long commands in flight, and client 0 sends short commands. */
 class FullLinkTest {
   private static final int CLIENTS = 6;
-  private static final long NS_PER_BYTE = 1_000;
+  private static final long NS_PER_BYTE = 2_000;
+  private static final long MAX_LATENCY_NS = 1_000 * MILLISECOND;
   private static final long FAR_NS = 30 * MILLISECOND;
 
   private final SimulationPlan plan = plan();
@@ -33,41 +34,51 @@ class FullLinkTest {
               (random, client, sequence) ->
                   Text.encode(client == 0 ? "get k0" : "cas k1 never " + padding));
 
+  private final SimulatedCluster cluster = run.cluster();
+
+  /** The leader's bytes in flight at each Accept, once the window has had time to adapt. */
+  private final LongSummaryStatistics inFlight = new LongSummaryStatistics();
+
+  private int accepts;
+
   @Test
   void shouldServeReadsAndShortCommandsWhileTheLinksAreFull() {
-    run.cluster().network().narrow(NS_PER_BYTE);
-    run.clients().extend(600);
+    cluster.network().narrow(NS_PER_BYTE);
 
-    run.run();
+    runWith(() -> {});
 
     final LongSummaryStatistics heavy =
         latencies(each -> each.client() > 0 && each.client() < CLIENTS);
     final LongSummaryStatistics light = latencies(each -> each.client() == 0);
     final LongSummaryStatistics reads = latencies(each -> each.client() >= CLIENTS);
-    assertTrue(heavy.getMax() > 4 * plan.electionNs(), heavy::toString);
-    assertTrue(light.getCount() > 0 && light.getAverage() < plan.electionNs(), light::toString);
-    assertTrue(reads.getCount() > 0 && reads.getAverage() < plan.electionNs() / 2, reads::toString);
+    assertTrue(heavy.getMax() > 2 * MAX_LATENCY_NS, heavy::toString);
+    assertTrue(light.getCount() > 0 && light.getMax() < MAX_LATENCY_NS, light::toString);
+    assertTrue(reads.getCount() > 0 && reads.getMax() < MAX_LATENCY_NS, reads::toString);
+    assertTrue(inFlight.getCount() > 0 && inFlight.getAverage() < 96 << 10, inFlight::toString);
   }
 
   @Test
   void shouldFillLinksThatHaveBecomeLong() {
-    final SimulatedCluster cluster = run.cluster();
-    final LongSummaryStatistics inFlight = new LongSummaryStatistics();
-    final long[] accepts = {0};
+    runWith(() -> cluster.network().clog((from, to, message) -> cluster.nowNs() + FAR_NS));
+
+    assertTrue(inFlight.getAverage() > 128 << 10, inFlight::toString);
+  }
+
+  /** Runs the plan, and calls {@code action} at every Accept except the first ones. */
+  private void runWith(final Runnable action) {
     cluster
         .network()
-        .clog((from, to, message) -> accepts[0] > 100 ? cluster.nowNs() + FAR_NS : 0)
         .observer(
             (from, to, message, fate) -> {
-              if (message instanceof Message.Accept && ++accepts[0] > 5_000) {
-                inFlight.accept(cluster.node(from).replica().status().inFlightBytes());
+              if (message instanceof Message.Accept && ++accepts > 100) {
+                action.run();
+                if (accepts > 1_500 && accepts < 2_500) {
+                  inFlight.accept(cluster.node(from).replica().status().inFlightBytes());
+                }
               }
             });
-    run.clients().extend(1_200);
-
+    run.clients().extend(600);
     run.run();
-
-    assertTrue(inFlight.getMax() > 256 << 10, inFlight::toString);
   }
 
   /** Returns a plan without faults that has production's window and timeouts. */
