@@ -31,6 +31,10 @@ public record Handover(
       cluster.network().cutTcp(leader.id(), false);
       load.commit(1, "the leader lost TCP");
       cluster.network().cutTcp(0, false);
+      final NodeHealth health = GroupProcess.of(leader).group().health();
+      if (!cluster.runUntil(() -> health.handicap().isEmpty(), TIMEOUT_NS)) {
+        throw new SimulationFailure("a node whose TCP has returned " + health.handicap());
+      }
       stable.awaitLastingLeader();
     }
   }
