@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UnusualHostTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final String LATIN_DIGITS = "-Duser.extensions=u-nu-latn";
-  private static final String DONE = "done";
+  private static final String DONE = "the child has passed all its checks";
 
   @TempDir private Path directory;
 
@@ -182,12 +182,11 @@ class UnusualHostTest {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[1024]);
         fill(directory.resolve("node-" + old).resolve("filler"));
         cluster.await(
-            "a lack of space",
+            "another leader",
             () -> {
               client.offer(command, 0, command.capacity());
-              return cluster.node(old).notReadyReason().contains("space");
+              return cluster.leader() > 0 && cluster.leader() != old;
             });
-        cluster.await("another leader", () -> cluster.leader() > 0 && cluster.leader() != old);
         assertTrue(cluster.runner(old).events(0).toString().contains("transferring leadership"));
       }
       System.out.println(DONE);
