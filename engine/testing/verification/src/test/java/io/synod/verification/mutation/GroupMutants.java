@@ -107,7 +107,7 @@ final class GroupMutants {
           mutant("leader stays with a hung disk", "a leader that cannot store hands over")
               .edit("TransferCoordinator", "&& !handicap.get().isEmpty()", "&& false")
               .needs(Fault.HUNG_DISK)
-              .caughtBy("has not handed over"),
+              .caughtBy("has not transferred leadership"),
           mutant("failed forwarding not reported", "a leader that has lost TCP hands over")
               .edit("PortCheck", "intervalsLeft[index] = REPORT_INTERVALS;", "")
               .needs(Fault.PROTOCOL_CUT)

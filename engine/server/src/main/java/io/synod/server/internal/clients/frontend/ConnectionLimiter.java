@@ -14,7 +14,7 @@ final class ConnectionLimiter {
   /** A client sends something four times in the timeout, so this fraction is an unusual silence. */
   private static final int SILENCE_TIMEOUT_DIVISOR = 3;
 
-  /** A long session timeout must not delay the handover of a leader that has lost TCP. */
+  /** A long session timeout must not delay the transfer from a leader that has lost TCP. */
   private static final long MAX_SILENCE_NS = TimeUnit.SECONDS.toNanos(3);
 
   /** The time for which a client can read its rejection before the connection is closed. */

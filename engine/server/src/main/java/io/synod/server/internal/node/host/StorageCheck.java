@@ -82,8 +82,8 @@ public final class StorageCheck implements AutoCloseable {
   }
 
   /**
-   * Returns the fault in words that follow the node's name, or an empty string. This neither blocks
-   * nor allocates.
+   * Returns the fault as a phrase that follows the node's name, or an empty string. This neither
+   * blocks nor allocates.
    */
   public String fault() {
     return Math.max(clock.nanoTime() - dueNs, journalPendingNs.getAsLong()) >= HUNG_NS

@@ -22,7 +22,7 @@ public final class SideFunction implements AutoCloseable {
   /**
    * Makes the first attempt on the calling thread.
    *
-   * @param name the function, in words that follow "runs without".
+   * @param name the function, as a phrase that follows "runs without".
    * @param opener leaves nothing open if it throws. Its message names the cause and the remedy.
    */
   public SideFunction(final String name, final Runnable opener, final Consumer<String> warnings) {

@@ -76,7 +76,9 @@ public final class Founding {
     return origin;
   }
 
-  /** Returns what the node waits for, in words that follow its name, while it has no history. */
+  /**
+   * Returns what the node waits for, as a phrase that follows its name, while it has no history.
+   */
   public String obstacle() {
     return obstacle;
   }

@@ -48,7 +48,8 @@ public final class NodeEntry {
   /**
    * Returns the settings with the node's identity and the cluster's agreed settings.
    *
-   * @param logger is told what a joining node is waiting for, in words that follow the node's name.
+   * @param logger is told what a joining node is waiting for, as a phrase that follows the node's
+   *     name.
    * @throws NodeRemovedException if the directory records the node's removal.
    * @throws IllegalArgumentException if the settings contradict the cluster.
    * @throws IllegalStateException if the thread is interrupted, or the node must not bootstrap.

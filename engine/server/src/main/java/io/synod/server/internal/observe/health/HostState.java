@@ -20,7 +20,7 @@ public record HostState(Phase phase, Throwable failure, long stalledNs, String s
     STOPPING("is stopping"),
     DIVERGED("has diverged from the other nodes, and is saving the evidence");
 
-    /** Describes the phase in words that follow the node's name. */
+    /** Describes the phase as a phrase that follows the node's name. */
     public final String text;
 
     Phase(final String text) {

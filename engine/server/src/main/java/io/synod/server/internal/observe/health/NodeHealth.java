@@ -113,7 +113,7 @@ public final class NodeHealth {
   }
 
   /**
-   * Returns why this node should not lead although it may still vote, in words that follow its
+   * Returns why this node should not lead although it may still vote, as a phrase that follows its
    * name, or an empty string.
    */
   public String handicap() {

@@ -22,7 +22,7 @@ public record ClusterHealth(Membership membership, Map<Integer, Condition> condi
   /**
    * The condition of one member.
    *
-   * @param problem why it is not ready, in words that follow its name, or an empty string.
+   * @param problem why it is not ready, as a phrase that follows its name, or an empty string.
    * @param unreachable the members that it has no contact with.
    */
   public record Condition(String problem, Set<Integer> unreachable) {

@@ -73,7 +73,7 @@ record Reports(Map<Integer, Answer> byId, boolean isComplete, long maxLag) {
     return new ClusterHealth(Memberships.of(configuration, Replica.NO_LEADER), conditions);
   }
 
-  /** Returns why a node could not vote, in words that follow its name, or null if it could. */
+  /** Returns why a node could not vote, as a phrase that follows its name, or null if it could. */
   String problem(final Member member) {
     final int id = member.id();
     final MemberReport report = of(id);

@@ -11,7 +11,7 @@ public final class MessageCorruptor {
   /**
    * A message that its receiver must drop.
    *
-   * @param flaw describes the defect, in words that follow "it is".
+   * @param flaw describes the defect, as a phrase that follows "it is".
    */
   public record Flawed(byte[] bytes, String flaw) {}
 

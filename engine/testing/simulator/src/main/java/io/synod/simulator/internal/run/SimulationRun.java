@@ -23,7 +23,7 @@ import io.synod.simulator.internal.fault.CrashHints;
 import io.synod.simulator.internal.fault.DivergedNode;
 import io.synod.simulator.internal.fault.ElectionFaults;
 import io.synod.simulator.internal.fault.FaultInjector;
-import io.synod.simulator.internal.fault.Handover;
+import io.synod.simulator.internal.fault.LeadershipTransferCheck;
 import io.synod.simulator.internal.fault.Operator;
 import io.synod.simulator.internal.fault.PartialPartition;
 import io.synod.simulator.internal.fault.SlowCallbacks;
@@ -447,7 +447,7 @@ public final class SimulationRun {
     stableLeader.awaitLastingLeader();
     unreachableLeader.attempt(dead, this::commit, checker.executions()::isTerminated);
     stableLeader.isolate(random);
-    new Handover(plan, cluster, stableLeader, this::commit).attempt();
+    new LeadershipTransferCheck(plan, cluster, stableLeader, this::commit).attempt();
     awaitTimers();
     crashHints.check(dead, this::commit);
     new SlowCallbacks(plan, cluster, clients, stableLeader, this::commit)

@@ -9,8 +9,8 @@ import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SimulationPlan;
 
-/** Checks that a leader which cannot serve hands over. The other faults must have stopped. */
-public record Handover(
+/** Checks that a leader which cannot serve transfers leadership. Other faults must have stopped. */
+public record LeadershipTransferCheck(
     SimulationPlan plan, SimulatedCluster cluster, StableLeaderCheck stable, ClientLoad load) {
   private static final long TIMEOUT_NS = 20_000 * SimulationPlan.MILLISECOND;
 
@@ -46,15 +46,15 @@ public record Handover(
       return;
     }
     final NodeHealth health = GroupProcess.of(leader).group().health();
-    final boolean hasHandedOver =
+    final boolean hasTransferred =
         cluster.runUntil(
             () -> {
               health.onStorageFault("has a disk that hangs");
               return cluster.leader() != null && cluster.leader() != leader;
             },
             TIMEOUT_NS);
-    if (!hasHandedOver) {
-      throw new SimulationFailure("a leader whose disk hangs has not handed over");
+    if (!hasTransferred) {
+      throw new SimulationFailure("a leader whose disk hangs has not transferred leadership");
     }
     health.onStorageFault("");
     load.commit(1, "the leader's disk hung");
