@@ -1,5 +1,6 @@
 package io.synod.api;
 
+import java.util.Optional;
 import org.agrona.DirectBuffer;
 
 /**
@@ -191,4 +192,20 @@ public interface StateMachine {
    * the replicated state.
    */
   default void registerMetrics(final MetricRegistry registry) {}
+
+  /**
+   * Returns the throttle for clients' requests. A node calls this method once, when it starts. By
+   * default only the node's settings limit the rate.
+   */
+  default Optional<Throttle> throttle() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the filter for the event feed. A node calls this method once, when it starts. By
+   * default every subscriber reads every event.
+   */
+  default Optional<EventFilter> eventFilter() {
+    return Optional.empty();
+  }
 }

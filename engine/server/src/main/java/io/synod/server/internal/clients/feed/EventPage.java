@@ -1,8 +1,10 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.Predicate;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /**
@@ -11,6 +13,7 @@ import org.agrona.ExpandableDirectByteBuffer;
  */
 final class EventPage implements AutoCloseable {
   private final EventQueue.Cursor cursor;
+  private final EventMessage event = new EventMessage();
   private final ExpandableDirectByteBuffer frames = new ExpandableDirectByteBuffer();
 
   /** The queue has no events from this number until the first of the page. */
@@ -33,6 +36,28 @@ final class EventPage implements AutoCloseable {
     from = wanted;
     first = length == 0 ? limit : cursor.first();
     end = length == 0 ? limit : cursor.end();
+  }
+
+  /** Copies another page from an event that it covers, without the payloads that are not visible. */
+  EventPage redact(
+      final EventPage source, final long wanted, final Predicate<EventMessage> visibility) {
+    from = first = Math.max(wanted, source.first);
+    end = source.end;
+    length = 0;
+    for (int offset = source.offsetOf(first); offset < source.length; ) {
+      offset += event.wrap(source.frames, offset, source.length - offset);
+      final int kept = visibility.test(event) ? event.payloadLength() : 0;
+      event.encode(
+          frames,
+          length,
+          event.number(),
+          event.clusterTimeNs(),
+          source.frames,
+          event.payloadOffset(),
+          kept);
+      length += EventMessage.lengthOf(kept);
+    }
+    return this;
   }
 
   boolean covers(final long number) {

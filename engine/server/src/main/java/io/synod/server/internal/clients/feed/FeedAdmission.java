@@ -1,6 +1,8 @@
 package io.synod.server.internal.clients.feed;
 
 import io.synod.api.Authoriser;
+import io.synod.api.EventFilter;
+import io.synod.codec.frame.EventMessage;
 import io.synod.net.protocol.ClientName;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.node.runtime.ErrorLogger;
@@ -19,6 +21,7 @@ public final class FeedAdmission {
   private static final int MAX_WAITING = 1024;
 
   private final Authoriser authoriser;
+  private final EventFilter filter;
   private final Predicate<Identity> isAccepted;
   private final ErrorLogger logger;
   private final Queue<Runnable> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
@@ -30,11 +33,13 @@ public final class FeedAdmission {
    * Creates the gate.
    *
    * @param authoriser null if every client may read.
+   * @param filter null if a client may read every event.
    * @param isAccepted false for a revoked certificate or a removed member. Any thread may call it.
    */
   public FeedAdmission(
-      final Authoriser authoriser, final Predicate<Identity> isAccepted, final ErrorLogger logger) {
+      final Authoriser authoriser, final EventFilter filter, final Predicate<Identity> isAccepted, final ErrorLogger logger) {
     this.authoriser = authoriser;
+    this.filter = filter;
     this.isAccepted = isAccepted;
     this.logger = logger;
   }
@@ -71,15 +76,33 @@ public final class FeedAdmission {
   CompletableFuture<Optional<String>> decide(
       final Identity peer, final boolean claimsMembership, final String statedName) {
     final Optional<String> refusal = checkIdentity(peer, statedName);
-    final boolean isMember = peer == null ? claimsMembership : peer.role() == Identity.Role.MEMBER;
-    if (refusal.isPresent() || isMember || authoriser == null) {
+    if (refusal.isPresent() || isMember(peer, claimsMembership) || authoriser == null) {
       return CompletableFuture.completedFuture(refusal);
     }
-    final String principal = peer == null ? statedName : peer.principal();
+    final String principal = principal(peer, statedName);
     final CompletableFuture<Optional<String>> verdict = new CompletableFuture<>();
     final boolean isQueued = waiting.offer(() -> verdict.complete(authorise(principal)));
     hasWaiting = true;
     return isQueued ? verdict : null;
+  }
+
+  /** Returns the test for the events that a subscriber may read, or null if it may read all. */
+  Predicate<EventMessage> visibility(
+      final Identity peer, final boolean claimsMembership, final String statedName) {
+    if (filter == null || isMember(peer, claimsMembership)) {
+      return null;
+    }
+    final String principal = principal(peer, statedName);
+    return event ->
+        filter.isVisible(principal, event.buffer(), event.payloadOffset(), event.payloadLength());
+  }
+
+  private static boolean isMember(final Identity peer, final boolean claimsMembership) {
+    return peer == null ? claimsMembership : peer.role() == Identity.Role.MEMBER;
+  }
+
+  private static String principal(final Identity peer, final String statedName) {
+    return peer == null ? statedName : peer.principal();
   }
 
   private Optional<String> checkIdentity(final Identity peer, final String statedName) {

@@ -46,6 +46,7 @@ final class FeedServer extends SelectorLoop {
   private final int limit;
   private final EventPage live;
   private final EventPage history;
+  private final EventPage redacted;
   private final Queue<SocketStream> arrivals = new ConcurrentLinkedQueue<>();
   private final FairShare<Subscriber> shares = new FairShare<>();
   private final List<Subscriber> subscribers = new ArrayList<>();
@@ -86,6 +87,7 @@ final class FeedServer extends SelectorLoop {
     this.logger = logger;
     live = new EventPage(queue);
     history = new EventPage(queue);
+    redacted = new EventPage(queue);
   }
 
   /** Starts the thread, and takes connections from the listener. */
@@ -226,6 +228,9 @@ final class FeedServer extends SelectorLoop {
       refuse(subscriber, RefusalCode.DENIED, refusal.get());
     } else {
       subscriber.isAdmitted = true;
+      subscriber.visibility =
+          admission.visibility(
+              subscriber.stream.peer(), subscriber.claimsMembership, subscriber.statedName);
       begin(subscriber);
     }
   }
@@ -323,17 +328,22 @@ final class FeedServer extends SelectorLoop {
   }
 
   private void send(final Subscriber subscriber, final EventPage page) {
+    final EventPage visible;
     try {
       if (!page.covers(subscriber.next)) {
         page.load(subscriber.next, servedEnd);
       }
-    } catch (final IllegalStateException e) {
+      visible =
+          subscriber.visibility == null
+              ? page
+              : redacted.redact(page, subscriber.next, subscriber.visibility);
+    } catch (final RuntimeException e) {
       refuse(subscriber, RefusalCode.UNAVAILABLE, "the node cannot read its events; see its log");
-      logger.onWarning(e.getMessage());
+      logger.onWarning(e instanceof IllegalStateException ? e.getMessage() : "cannot filter events: " + e);
       return;
     }
     subscriber.pageEnd = subscriber.pageEnd == 0 ? page.end() : subscriber.pageEnd;
-    if (!subscriber.sendEvents(page, Math.max(page.first(), limitOf(subscriber)))) {
+    if (!subscriber.sendEvents(visible, Math.max(visible.first(), limitOf(subscriber)))) {
       close(subscriber);
     }
   }

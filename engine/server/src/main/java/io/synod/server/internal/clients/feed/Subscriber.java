@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
 import io.synod.net.protocol.BufferBudget;
 import io.synod.net.protocol.FrameChannel;
@@ -7,6 +8,7 @@ import io.synod.net.socket.SocketStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** One connection to a node's feed: what it has asked for, and how much of that has been sent. */
 final class Subscriber {
@@ -33,6 +35,9 @@ final class Subscriber {
   CompletableFuture<Optional<String>> verdict;
 
   boolean isAdmitted;
+
+  /** Selects the events that this subscriber may read, or is null if it may read all. */
+  Predicate<EventMessage> visibility;
 
   /** True while the socket takes no more bytes. */
   boolean isBlocked;

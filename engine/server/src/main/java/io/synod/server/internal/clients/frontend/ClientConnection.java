@@ -76,6 +76,14 @@ public final class ClientConnection {
 
   private long penaltyEndNs;
 
+  /** The requests that have passed the throttle and have not been accepted yet. */
+  long passedRequests;
+
+  /** True if the throttle has held back a request since the input was last read to its end. */
+  boolean isHeldBack;
+
+  long heldBackSinceNs;
+
   /** Null until the client is authenticated. */
   String principal;
 
@@ -129,6 +137,13 @@ public final class ClientConnection {
 
   void onCommandFailed(final long nowNs) {
     penaltyEndNs = nowNs + Math.max(0, penaltyEndNs - nowNs) + FAILURE_PENALTY_NS;
+  }
+
+  /** Stops reading for a time that the application's throttle has chosen. */
+  void holdBack(final long nowNs, final long delayNs) {
+    heldBackSinceNs = isHeldBack ? heldBackSinceNs : nowNs;
+    isHeldBack = true;
+    penaltyEndNs = nowNs + delayNs;
   }
 
   boolean isPenalised(final long nowNs) {

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
+import io.synod.api.Throttle;
 import io.synod.codec.client.Durability;
 import io.synod.codec.client.RejectCode;
 import io.synod.net.protocol.ByteStream;
@@ -76,13 +77,15 @@ public final class ClientFrontend implements AutoCloseable {
    * @param queries a query applier that sends its output to {@link #answers}.
    * @param room limits the commands that are passed to the proposer.
    * @param clusterClock the source of cluster time.
+   * @param throttle the state machine's throttle, or null.
    */
   public void start(
       final CommandApplier applier,
       final CommandProposer proposer,
       final ProposalRoom room,
       final QueryApplier queries,
-      final EpochNanoClock clusterClock) {
+      final EpochNanoClock clusterClock,
+      final Throttle throttle) {
     this.applier = applier;
     admission =
         new SessionAdmission(settings, connections, control, batcher, diversion, applier, proposer);
@@ -102,7 +105,8 @@ public final class ClientFrontend implements AutoCloseable {
             queries,
             clock,
             counts,
-            applier.gate());
+            applier.gate(),
+            throttle);
   }
 
   /** Returns the sink for the replies to commands. */

@@ -110,6 +110,10 @@ final class ConnectionLimiter {
         connections.close(connection);
       } else if (connection.replies.isStuck(nowNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR)) {
         evict(connection, "does not read its replies");
+      } else if (connection.isHeldBack
+          && nowNs - connection.heldBackSinceNs > sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR) {
+        // Otherwise the queued requests of a client that has died would keep its session alive.
+        evict(connection, "sends faster than the application's throttle allows");
       } else if (connection.isAuthenticated()) {
         checkInput(connection, nowNs);
         checkLeader(connection, hasLeader, nowNs);

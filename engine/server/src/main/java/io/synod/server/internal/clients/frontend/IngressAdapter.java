@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
+import io.synod.api.Throttle;
 import io.synod.codec.client.AuthenticateDecoder;
 import io.synod.codec.client.CommandsDecoder;
 import io.synod.codec.client.ConnectDecoder;
@@ -54,6 +55,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   private final NanoClock clock;
   private final FrontendCounts counts;
   private final RequestAuthoriser authoriser;
+  private final RequestThrottle throttle;
 
   /** The longest command that this node's buffers hold, and that any client was ever allowed. */
   private final int commandCapacity;
@@ -80,7 +82,8 @@ final class IngressAdapter implements FrameChannel.Handler {
       final QueryApplier queryApplier,
       final NanoClock clock,
       final FrontendCounts counts,
-      final CallbackGate gate) {
+      final CallbackGate gate,
+      final Throttle throttle) {
     this.connections = connections;
     this.limiter = limiter;
     this.admission = admission;
@@ -91,6 +94,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     this.clock = clock;
     this.counts = counts;
     authoriser = new RequestAuthoriser(settings.authoriser(), proposer, counts, gate);
+    this.throttle = new RequestThrottle(throttle, gate, clock);
     commandCapacity = settings.maxCommandLength();
     maxCommandLength = commandCapacity;
   }
@@ -159,7 +163,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       case CommandsDecoder.TEMPLATE_ID -> !isThrottled() && onCommands(buffer, offset, length);
       case QueriesDecoder.TEMPLATE_ID -> !isThrottled() && onQueries(buffer, offset, length);
       case ConnectDecoder.TEMPLATE_ID ->
-          !hasConnected && !isThrottled() && onConnect(buffer, offset);
+          !hasConnected && !isThrottled() && throttle.admitsConnect(connection) && onConnect(buffer, offset);
       case KeepAliveDecoder.TEMPLATE_ID -> onKeepAlive();
       case DisconnectDecoder.TEMPLATE_ID -> onDisconnect();
       default -> skipUnknownType();
@@ -171,6 +175,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     hasConnected = false;
     final int work = channel.receive(this);
     connection.isFlooding = work > MAX_FRAMES_AHEAD;
+    connection.isHeldBack &= channel.isBackPressured();
     if (work == FrameChannel.END) {
       connections.close(connection);
     } else if (work == FrameChannel.TOO_LONG) {
@@ -244,7 +249,7 @@ final class IngressAdapter implements FrameChannel.Handler {
         commands.confirmedThrough(),
         connection.acceptedThrough);
     final long first = run.sequence();
-    final long allowance = connection.quota.allowance(clock.nanoTime());
+    final long allowance = allowance(Throttle.Request.COMMAND);
     // A client resends its in-flight commands even if the limit has been lowered meanwhile.
     final boolean isAccepted =
         (run.maxLength() > maxCommandLength || allowance != Quota.UNLIMITED)
@@ -253,7 +258,13 @@ final class IngressAdapter implements FrameChannel.Handler {
     turnBytes -= turnBytes > 0 && isAccepted ? length : 0;
     counts.commands += run.sequence() - first;
     counts.commandBytes += isAccepted ? run.payloadBytes() : 0;
-    return onAccepted(isAccepted, first) || awaitTurn();
+    return onAccepted(isAccepted, first) || (!isThrottled() && awaitTurn());
+  }
+
+  /** Returns the number of requests of the run that may be accepted now. */
+  private long allowance(final Throttle.Request kind) {
+    return Math.min(
+        connection.quota.allowance(clock.nanoTime()), throttle.allowance(connection, kind, run));
   }
 
   /** Puts the connection at the end of the queue, and back-pressures its frame. */
@@ -286,7 +297,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     }
     run.identify(connection.id, 0, queries.number(), 0, connection.acceptedThrough);
     final long first = run.sequence();
-    final long allowance = connection.quota.allowance(clock.nanoTime());
+    final long allowance = allowance(Throttle.Request.QUERY);
     while (!run.isEmpty() && run.sequence() - first < allowance && offerNextQuery(queries.kind())) {
       run.advance();
     }
@@ -296,6 +307,8 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** Accounts for the requests of the run from {@code first} to its cursor. */
   private boolean onAccepted(final boolean isComplete, final long first) {
     connection.quota.onRequests(run.sequence() - first, clock.nanoTime());
+    connection.passedRequests =
+        isComplete ? 0 : Math.max(0, connection.passedRequests - (run.sequence() - first));
     connection.acceptedThrough = isComplete ? 0 : run.sequence() - 1;
     return isComplete;
   }

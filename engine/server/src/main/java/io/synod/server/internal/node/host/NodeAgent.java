@@ -177,7 +177,7 @@ public final class NodeAgent implements Agent {
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
       warmUp.run();
-      feed = new NodeFeed(config, listener, logger);
+      feed = new NodeFeed(config, listener, stateMachine.eventFilter().orElse(null), logger);
       final SnapshotDirectory snapshots = openSnapshots();
       final TransportSettings transport = PackageSettings.transport(config);
       runtime = AeronRuntime.launch(transport, logger);

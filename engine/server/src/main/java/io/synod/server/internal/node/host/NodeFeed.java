@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.host;
 
+import io.synod.api.EventFilter;
 import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Configuration;
@@ -27,11 +28,11 @@ public final class NodeFeed implements AutoCloseable {
   private int configuration;
   private volatile Configuration newest;
 
-  /** Opens the feed if it is enabled. */
-  NodeFeed(final NodeConfig config, final Listener listener, final NodeLogger logger) {
+  /** Opens the feed if it is enabled. The filter may be null. */
+  NodeFeed(final NodeConfig config, final Listener listener, final EventFilter filter, final NodeLogger logger) {
     this.config = config;
     newest = config.latestConfiguration();
-    admission = new FeedAdmission(config.authoriser(), this::isAccepted, logger);
+    admission = new FeedAdmission(config.authoriser(), filter, this::isAccepted, logger);
     feed =
         config.hasFeed()
             ? new EventFeed(

@@ -8,6 +8,7 @@ public enum Callback {
   ACTIVATION("the activation of a version"),
   QUERY("a query"),
   AUTHORISER("the authoriser"),
+  THROTTLE("the throttle"),
   STATE_HASH("stateHash()");
 
   private final String description;

@@ -80,6 +80,13 @@ public final class CommandRun {
     }
   }
 
+  /** Gives this run the remaining commands of another, so that it can read ahead of that one. */
+  public void wrapRest(final CommandRun other) {
+    buffer = other.buffer;
+    cursor = other.cursor;
+    end = other.end;
+  }
+
   /** Returns the length of the longest command in bytes. */
   public int maxLength() {
     return maxLength;

@@ -3,13 +3,16 @@ package io.synod.server.internal.replica.rsm;
 import io.synod.api.CommandContext;
 import io.synod.api.DeterminismException;
 import io.synod.api.EventContext;
+import io.synod.api.EventFilter;
 import io.synod.api.MetricRegistry;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.api.Throttle;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
@@ -108,6 +111,16 @@ public final class DeterminismChecker implements StateMachine {
   @Override
   public int maxTimers() {
     return machine.maxTimers();
+  }
+
+  @Override
+  public Optional<Throttle> throttle() {
+    return machine.throttle();
+  }
+
+  @Override
+  public Optional<EventFilter> eventFilter() {
+    return machine.eventFilter();
   }
 
   @Override

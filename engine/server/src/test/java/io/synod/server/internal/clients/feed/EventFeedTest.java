@@ -43,7 +43,7 @@ class EventFeedTest {
 
   private final List<String> logged = new CopyOnWriteArrayList<>();
   private final FeedAdmission admission =
-      new FeedAdmission(null, peer -> true, errorLog(this::log));
+      new FeedAdmission(null, null, peer -> true, errorLog(this::log));
   private TestPort port;
 
   @BeforeEach

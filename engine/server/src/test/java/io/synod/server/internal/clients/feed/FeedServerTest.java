@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Authoriser;
+import io.synod.api.EventFilter;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedReader;
@@ -35,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +58,7 @@ class FeedServerTest {
   private final UnsafeBuffer payload = new UnsafeBuffer(new byte[1 << 20]);
   private TemporaryAuthority authority;
   private Authoriser authoriser;
+  private EventFilter filter;
 
   private record Node(TestPort port, FeedAdmission admission, EventFeed feed) {
     String endpoint() {
@@ -306,6 +309,44 @@ class FeedServerTest {
     poll(subscribe(context("app", node), checker), () -> checker.last == 10);
   }
 
+  /** The long events fill the socket, so that some frames are sent in parts. */
+  @ParameterizedTest
+  @ValueSource(ints = {8, 100_000})
+  void shouldEmptyTheEventsThatASubscriberMayNotRead(final int length) throws Exception {
+    filter =
+        (principal, buffer, offset, size) ->
+            principal.equals(buffer.getLong(offset + size - Long.BYTES) % 3 == 0 ? "ann" : "bob");
+    final Node node = start(true);
+    publish(node, 1, 60, length);
+    final List<Long> seen = new ArrayList<>();
+    final FeedListener listener =
+        (number, timeNs, buffer, offset, size) ->
+            seen.add(size == 0 ? 0 : buffer.getLong(offset + length - Long.BYTES));
+    final FeedSubscriber ann =
+        node.port.own(FeedSubscriber.connect(context("ann", node), 1, listener));
+    poll(ann, () -> seen.size() == 60);
+    publish(node, 61, 120, length);
+    poll(ann, () -> seen.size() == 120);
+
+    assertEquals(
+        LongStream.rangeClosed(1, 120).map(i -> i % 3 == 0 ? i : 0).boxed().toList(), seen);
+    seen.clear();
+    FeedReader.create(context("bob", node)).read(2, listener);
+    assertEquals(List.of(2L, 0L), seen.subList(0, 2));
+  }
+
+  @Test
+  void shouldSendNoEventIfTheFilterThrows() throws Exception {
+    filter = (principal, buffer, offset, length) -> 1 / (length - 8) > 0;
+    final Node node = start(true);
+    publish(node, 1, 1, 8);
+    final Checker checker = new Checker();
+    final FeedSubscriber feed = subscribe(context("ann", node), checker);
+
+    poll(feed, () -> feed.connectionProblem().contains("cannot read its events"));
+    assertEquals(0, checker.last);
+  }
+
   @Test
   void shouldTellAMissingFeedFromANodeThatIsStarting() throws Exception {
     try (TestPort port = new TestPort(1, null, TestPort.ROOMY)) {
@@ -333,7 +374,7 @@ class FeedServerTest {
         new TestPort(
             id, hasTls ? authority.context(Role.MEMBER, "node:" + id) : null, TestPort.ROOMY);
     final FeedAdmission admission =
-        new FeedAdmission(authoriser, peer -> !revoked.contains(peer.name()), port);
+        new FeedAdmission(authoriser, filter, peer -> !revoked.contains(peer.name()), port);
     final FeedSettings settings =
         new FeedSettings(
             CLUSTER,

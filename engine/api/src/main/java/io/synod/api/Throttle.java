@@ -1,0 +1,44 @@
+package io.synod.api;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * Limits the rate of each principal's requests before they reach the log. The node that receives a
+ * request asks its own throttle. If the request must wait, the node stops reading that connection,
+ * so the later requests of the connection wait too, and the client sees back pressure.
+ *
+ * <p>The client's keep-alives also wait. A node therefore closes a connection that stays behind for
+ * a quarter of {@code session.timeout.ms}. A live client connects again and loses nothing, and the
+ * session of a dead client expires.
+ *
+ * <p>A throttle need not be deterministic. It may read the replicated state, but must not change
+ * it. It runs on the node's thread, also while another thread saves or loads a snapshot. It must
+ * not block and should not allocate.
+ *
+ * @see StateMachine#throttle()
+ */
+@FunctionalInterface
+public interface Throttle {
+  /** The kind of request. */
+  enum Request {
+    /** A client connects to a new session, to an existing one, or for reading. */
+    CONNECTION,
+    /** A command, which is appended to the log. */
+    COMMAND,
+    /** A query, which only reads the state. */
+    QUERY
+  }
+
+  /**
+   * Lets one request pass, or makes it wait. A request passes once on each connection on which it
+   * is sent. If this method throws, the request passes.
+   *
+   * @param principal as in {@link CommandContext#principal()}.
+   * @param nowNs the node's monotonic time in nanoseconds, as in {@link System#nanoTime()}.
+   * @param buffer the command or query, which is valid only during the call. It is empty for a
+   *     connection.
+   * @return 0 to let the request pass, or else the nanoseconds after which the node asks again.
+   */
+  long delayNs(
+      Request request, String principal, long nowNs, DirectBuffer buffer, int offset, int length);
+}
