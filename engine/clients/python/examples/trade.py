@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Places an order on the example exchange, and prints the account's execution reports.
+"""Places an order on the example exchange, and prints its execution reports.
 
     trade.py /tmp/venue/client-ann buy 100 ACME 99.50
 
@@ -8,7 +8,6 @@ The messages are those of engine/examples/exchange/src/main/resources/sbe/exchan
 """
 
 import argparse
-import contextlib
 import struct
 import uuid
 from collections import namedtuple
@@ -19,9 +18,8 @@ import synod
 
 HEADER = struct.Struct("<HHHH")
 RESULT = struct.Struct("<qqqqB")
-REPORTS = struct.Struct("<qqi")
 REPORT = struct.Struct("<qqq40s40sq8s8q7Bq16si")
-NEW_ORDER, SUBSCRIBE, ACKNOWLEDGE, REPORTS_QUERY = 1, 5, 6, 22
+NEW_ORDER, EXECUTION_REPORT = 1, 32
 PRICE_UNIT = Decimal("0.0001")
 SIDES = ["buy", "sell"]
 TYPES = "NEW TRADE REPLACED CANCELLED EXPIRED REJECTED CANCEL_REJECTED REPLACE_REJECTED".split()
@@ -45,28 +43,11 @@ def execute(client: synod.Client, command: bytes) -> None:
         raise SystemExit(f"rejected with reason {reason}; see Reason in exchange.xml")
 
 
-def fetch(client: synod.Client, first: int) -> Iterator[Report]:
-    """Queries the reports from a sequence on, or from the oldest that is not acknowledged."""
-    result = client.query(encode(REPORTS_QUERY, "q", first)).payload
-    *_, count = REPORTS.unpack_from(result, HEADER.size)
-    offset = 0
-    for _ in range(count):
-        offset += HEADER.size + HEADER.unpack_from(result, offset)[0]
-        yield Report(*REPORT.unpack_from(result, offset + HEADER.size))
-
-
-def reports(client: synod.Client) -> Iterator[Report]:
-    """Yields each report once. Pushes can be lost, so a gap or a silence leads to a query."""
-    expected = 1
-    while True:
-        batch = []
-        with contextlib.suppress(TimeoutError):
-            if isinstance(push := client.get_push(timeout=0.2), synod.Push):
-                batch = [Report(*REPORT.unpack_from(push.payload, HEADER.size))]
-        for report in batch if batch and batch[0].sequence <= expected else fetch(client, expected):
-            if report.sequence >= expected:
-                expected = report.sequence + 1
-                yield report
+def reports(feed: synod.Subscriber) -> Iterator[Report]:
+    """Skips the market data, and the reports of other accounts, which arrive empty."""
+    for event in feed:
+        if event.payload and HEADER.unpack_from(event.payload)[1] == EXECUTION_REPORT:
+            yield Report(*REPORT.unpack_from(event.payload, HEADER.size))
 
 
 def describe(report: Report) -> str:
@@ -92,14 +73,13 @@ def main() -> None:
     price, side = int(args.price / PRICE_UNIT), SIDES.index(args.side)
     # The zeros make it a limit order that is good till cancelled. The 1 cancels on disconnect.
     order = 0, order_id, symbol, price, args.quantity, 0, side, 0, 0, 0, 1, 0, b""
-    with synod.Client(args.directory, pushes=True) as client:
-        execute(client, encode(SUBSCRIBE))
+    with synod.Subscriber(args.directory) as feed, synod.Client(args.directory) as client:
         execute(client, encode(NEW_ORDER, "q40s8sqqq6B16s", *order))
-        for report in reports(client):
-            print(describe(report), flush=True)
-            execute(client, encode(ACKNOWLEDGE, "q", report.sequence))
-            if report.client_order_id.rstrip(b"\0") == order_id and report.leaves == 0:
-                break
+        for report in reports(feed):
+            if report.client_order_id.rstrip(b"\0") == order_id:
+                print(describe(report), flush=True)
+                if report.leaves == 0:
+                    break
 
 
 if __name__ == "__main__":

@@ -51,8 +51,8 @@ def venue(tmp_path_factory):
             with synod.Client(config) as operator:
                 define(operator, 12, "8s4q", b"ACME    ", 100, 1, 500_000, 1_500_000)
                 for name in (b"ann", b"bob"):
-                    limits = 10**4, 10**6, 10**12, 100, 100, 10**12, 10**6, 0
-                    define(operator, 11, "32s3q2iqiB", name, *limits)
+                    limits = 10**4, 10**6, 10**12, 100, 10**12, 10**6, 0
+                    define(operator, 11, "32s3qiqiB", name, *limits)
             yield directory
         finally:
             os.killpg(node.pid, signal.SIGTERM)

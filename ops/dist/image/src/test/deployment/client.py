@@ -14,7 +14,7 @@ from pathlib import Path
 
 import synod
 
-NEW_ORDER, ACKNOWLEDGE, DEFINE_ACCOUNT, DEFINE_INSTRUMENT, ACCOUNT_QUERY = 1, 6, 11, 12, 23
+NEW_ORDER, DEFINE_ACCOUNT, DEFINE_INSTRUMENT, ACCOUNT_QUERY = 1, 11, 12, 23
 HEADER, SYMBOL, TIMEOUT_S = struct.Struct("<HHHH"), b"ACME    ", 180
 
 
@@ -41,7 +41,6 @@ def trade(client, orders):
     order = 0, b"%d" % orders, SYMBOL, 5, 1, 0, orders % 2, 0, 0, 0, 0, 0, b""
     reports = execute(client, NEW_ORDER, "q40s8sqqq6B16s", *order)
     check(reports, orders + 1)
-    execute(client, ACKNOWLEDGE, "q", reports)
     time.sleep(0.05)
     return orders + 1
 
@@ -55,10 +54,10 @@ def main(directory, count_file, *endpoints):
     with synod.Client(config) as client:
         if orders == 0:
             execute(client, DEFINE_INSTRUMENT, "8sqqqq", SYMBOL, 1, 1, 1, 10)
-            limits = 1000, 1000, 10**6, 100, 100, 10**6, 10**6
-            execute(client, DEFINE_ACCOUNT, "32sqqqiiqiB", b"operator", *limits, 0)
+            limits = 1000, 1000, 10**6, 100, 10**6, 10**6
+            execute(client, DEFINE_ACCOUNT, "32sqqqiqiB", b"operator", *limits, 0)
         state = client.query(encode(ACCOUNT_QUERY, "32s", b""), timeout=TIMEOUT_S)
-        check(struct.unpack_from("<qqq", state.payload, HEADER.size)[2], orders)
+        check(struct.unpack_from("<qq", state.payload, HEADER.size)[1], orders)
         print(f"the cluster has all {orders} orders", flush=True)
         while not signals:
             orders = trade(client, orders)

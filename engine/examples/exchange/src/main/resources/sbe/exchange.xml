@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Commands, queries, replies and execution reports of the exchange. Market data uses ITCH 5.0 instead.
+  Commands, queries, replies and events of the exchange.
   Prices and notional amounts are in units of 0.0001, quantities are in shares, and times are in nanoseconds since 1970-01-01T00:00:00Z.
   No trading command names an account, because the account is the principal of the sender's session.
 -->
@@ -79,8 +79,6 @@
       <validValue name="NOT_AUTHORISED" description="Only the operator may do this">2</validValue>
       <validValue name="UNKNOWN_ACCOUNT" description="The operator has not defined an account for the principal">3</validValue>
       <validValue name="DUPLICATE_REQUEST" description="The request id is not above the account's previous one">4</validValue>
-      <validValue name="OUT_OF_ORDER" description="The previous request of a pipelined command has been refused">60</validValue>
-      <validValue name="REPORT_BACKLOG" description="The account has too many unacknowledged reports">5</validValue>
       <validValue name="UNKNOWN_SYMBOL">6</validValue>
       <validValue name="HALTED">7</validValue>
       <validValue name="UNKNOWN_ORDER">8</validValue>
@@ -100,26 +98,23 @@
       <validValue name="NO_LIQUIDITY" description="An IOC, FOK or market order could not be filled">22</validValue>
       <validValue name="SELF_TRADE">23</validValue>
       <validValue name="DISCONNECTED" description="The session that entered the order has ended">24</validValue>
-      <validValue name="INVALID_ARGUMENT" description="A limit, a definition, a count or a report sequence is out of range">25</validValue>
-      <validValue name="NO_CAPACITY" description="The exchange cannot reserve memory for this account or instrument">26</validValue>
+      <validValue name="INVALID_ARGUMENT" description="A limit, a definition, a count or a time is out of range">25</validValue>
+      <validValue name="NO_CAPACITY" description="The exchange has no memory for this account or instrument, or the account has used its share of the order pool">26</validValue>
       <validValue name="TERMS_MISMATCH" description="A cancel or replace repeats a term that differs from the order's">27</validValue>
       <validValue name="UNSUPPORTED" description="The request has a refusedTag">28</validValue>
-      <validValue name="POSSIBLE_DUPLICATE" description="A resent order has an unknown id, but the account has forgotten earlier ids">29</validValue>
       <validValue name="SWEEP_LIMIT" description="The account's orders have reached too many resting orders at once">40</validValue>
       <validValue name="ORDER_VALUE_LIMIT">50</validValue>
-      <validValue name="RATE_LIMIT" description="The account has exceeded maxMessageRate. The command had no effect, and can be sent again">51</validValue>
       <validValue name="SUSPENDED" description="The operator has suspended the account">52</validValue>
       <validValue name="OPERATOR" description="The operator has cancelled the order">53</validValue>
-      <validValue name="ACCOUNT_IN_USE" description="The account has open orders, positions or unacknowledged reports">54</validValue>
+      <validValue name="ACCOUNT_IN_USE" description="The account has open orders or positions">54</validValue>
     </enum>
     <set name="Limits" encodingType="uint8">
       <choice name="maxOrderQuantity">0</choice>
       <choice name="maxPosition">1</choice>
       <choice name="maxNotional">2</choice>
       <choice name="maxOpenOrders">3</choice>
-      <choice name="maxReports">4</choice>
-      <choice name="maxOrderValue">5</choice>
-      <choice name="maxMessageRate">6</choice>
+      <choice name="maxOrderValue">4</choice>
+      <choice name="maxMessageRate">5</choice>
     </set>
   </types>
 
@@ -175,14 +170,10 @@
     <field name="side" id="3" type="Side" presence="optional" description="Null for both sides"/>
   </sbe:message>
 
-  <sbe:message name="Pipelined" id="10" description="Precedes a command in the same message, which then cannot overtake a refused one">
-    <field name="previousRequestId" id="1" type="RequestId" description="The command is refused as OUT_OF_ORDER unless the account has used up this id"/>
-  </sbe:message>
-
   <sbe:message name="Subscribe" id="5" description="Has the account's future reports pushed to this session, and to no other"/>
 
-  <sbe:message name="Acknowledge" id="6" description="Allows the exchange to discard reports">
-    <field name="sequence" id="1" type="int64" description="The last report to discard, or 2^63-1 for all reports"/>
+  <sbe:message name="SetDayEnd" id="6" description="Sets when the account's trading days end. The exchange then forgets the ids of the account's closed orders">
+    <field name="secondOfDay" id="1" type="int32" description="From 0 to 86399 in UTC, or -1 to end only the current day, at once. A new account has 86399"/>
   </sbe:message>
 
   <!-- The commands of the operator. -->
@@ -192,7 +183,6 @@
     <field name="maxPosition" id="3" type="int64"/>
     <field name="maxNotional" id="4" type="int64"/>
     <field name="maxOpenOrders" id="5" type="int32"/>
-    <field name="maxReports" id="6" type="int32"/>
     <field name="maxOrderValue" id="7" type="int64"/>
     <field name="maxMessageRate" id="8" type="int32"/>
     <field name="keep" id="9" type="Limits" description="The limits that stay as they are if the account exists"/>
@@ -224,16 +214,12 @@
 
   <sbe:message name="CloseAccount" id="16" description="Removes an account that has no open orders, and frees its memory">
     <field name="name" id="1" type="AccountName"/>
-    <field name="force" id="2" type="Flag" description="Discards positions and unacknowledged reports, which otherwise prevent the closing"/>
+    <field name="force" id="2" type="Flag" description="Discards the positions, which otherwise prevent the closing"/>
   </sbe:message>
 
   <!-- Queries. If one fails, its result is a Result with the reason. -->
   <sbe:message name="OrderQuery" id="21" description="Returns an ExecutionReport of type STATUS">
     <field name="clientOrderId" id="1" type="ClientOrderId"/>
-  </sbe:message>
-
-  <sbe:message name="ReportsQuery" id="22" description="Returns Reports">
-    <field name="fromSequence" id="1" type="int64" description="The first report to return. If it has been discarded, the oldest retained report is the first"/>
   </sbe:message>
 
   <sbe:message name="AccountQuery" id="23" description="Returns AccountState">
@@ -260,7 +246,7 @@
     <field name="cursor" id="1" type="int64" description="0 for the first page, or the nextCursor of the previous one"/>
   </sbe:message>
 
-  <!-- Replies and pushes. -->
+  <!-- Replies and events. -->
   <sbe:message name="Result" id="31" description="Summarises a command. The details are in the execution reports">
     <field name="orderId" id="1" type="int64" description="The command's order, or 0"/>
     <field name="filledQuantity" id="2" type="int64" description="The order's filled quantity after the command"/>
@@ -269,7 +255,7 @@
     <field name="reason" id="5" type="Reason" description="NONE if the command was accepted"/>
   </sbe:message>
 
-  <sbe:message name="ExecutionReport" id="32" description="An event of one order, and the order's state after it">
+  <sbe:message name="ExecutionReport" id="32" description="A change of one order, and the order's state after it. In the event feed, only its account and the operator can read it">
     <field name="sequence" id="1" type="int64" description="Consecutive within the account, from 1"/>
     <field name="timeNs" id="2" type="int64" description="Cluster time"/>
     <field name="orderId" id="3" type="int64" description="Assigned by the exchange, or 0 if the order was rejected or is unknown. The rejection of a duplicate id describes the order that has the id"/>
@@ -284,7 +270,7 @@
     <field name="leavesQuantity" id="12" type="int64"/>
     <field name="tradeId" id="13" type="int64" description="The same in both accounts' reports and in the market data. 0 unless the type is TRADE"/>
     <field name="lastPrice" id="14" type="int64" description="The price of the trade, or 0"/>
-    <field name="lastQuantity" id="15" type="int64" description="The quantity of the trade, or 0. If the log is short of room, it is the sum of several trades, lastPrice is their average rounded down, and tradeId is the latest"/>
+    <field name="lastQuantity" id="15" type="int64" description="The quantity of the trade, or 0"/>
     <field name="execType" id="16" type="ExecType"/>
     <field name="status" id="17" type="OrderStatus"/>
     <field name="reason" id="18" type="Reason"/>
@@ -295,28 +281,30 @@
     <field name="expireTimeNs" id="23" type="int64"/>
     <field name="label" id="24" type="Label"/>
     <field name="refusedTag" id="25" type="RefusedTag"/>
+    <field name="eventNumber" id="26" type="int64" description="The report's number in the event feed. For a query, it is the feed's latest number"/>
+    <field name="account" id="27" type="AccountName"/>
   </sbe:message>
 
-  <sbe:message name="Reports" id="33" description="Followed by count ExecutionReport messages, each with its header">
-    <field name="firstSequence" id="1" type="int64" description="The oldest report that has not been acknowledged"/>
-    <field name="lastSequence" id="2" type="int64" description="The account's latest report, or 0"/>
-    <field name="count" id="3" type="int32" description="From 0 to 64"/>
+  <sbe:message name="MarketData" id="33" description="A public event. One message of ITCH 5.0 follows it">
+    <field name="sequence" id="1" type="int64" description="The MoldUDP64 sequence number, which is consecutive from 1"/>
   </sbe:message>
 
   <sbe:message name="AccountState" id="34">
     <field name="lastRequestId" id="1" type="int64"/>
-    <field name="firstSequence" id="2" type="int64" description="The oldest report that has not been acknowledged"/>
     <field name="lastSequence" id="3" type="int64" description="The account's latest report, or 0"/>
     <field name="openNotional" id="4" type="int64"/>
     <field name="maxOrderQuantity" id="5" type="int64"/>
     <field name="maxPosition" id="6" type="int64"/>
     <field name="maxNotional" id="7" type="int64"/>
     <field name="maxOpenOrders" id="8" type="int32"/>
-    <field name="maxReports" id="9" type="int32"/>
     <field name="openOrders" id="10" type="int32"/>
     <field name="maxOrderValue" id="12" type="int64"/>
     <field name="maxMessageRate" id="13" type="int32"/>
     <field name="suspended" id="14" type="Flag"/>
+    <field name="name" id="15" type="AccountName"/>
+    <field name="lastEvent" id="16" type="int64" description="The number of the latest event of the whole feed"/>
+    <field name="dayEndNs" id="17" type="int64" description="The end of the account's trading day"/>
+    <field name="remainingIds" id="18" type="int32" description="About how many more client order ids the account can use today, if no other account uses any"/>
     <group name="positions" id="11" dimensionType="groupSizeEncoding" description="The instruments with a position or an open order">
       <field name="symbol" id="1" type="Symbol"/>
       <field name="netQuantity" id="2" type="int64" description="Bought minus sold"/>
@@ -368,7 +356,8 @@
   </sbe:message>
 
   <sbe:message name="BookPage" id="40" description="A part of the public books. An order that rests while all pages are read is on exactly one of them">
-    <field name="lastEvent" id="1" type="int64" description="The number of the last market data message that the page reflects"/>
+    <field name="lastEvent" id="1" type="int64" description="The number of the last event that the page reflects"/>
+    <field name="lastSequence" id="6" type="int64" description="The sequence of the last market data message among these events"/>
     <field name="timeNs" id="2" type="int64" description="Cluster time"/>
     <field name="nextCursor" id="3" type="int64" description="0 on the last page"/>
     <group name="orders" id="4" dimensionType="groupSizeEncoding" description="In a sequence that depends only on their reference numbers">

@@ -33,7 +33,10 @@ final class ReplayedBook {
   /** The state of an open order. The quantity includes the filled shares. */
   private record Open(long fileId, long clientId, long price, long quantity, long leaves) {}
 
-  private final ExchangeMachine machine = new ExchangeMachine(Long.MAX_VALUE);
+  /** This holds more than 250,000 resting orders. */
+  private static final long HEAP_BYTES = 256L << 20;
+
+  private final ExchangeMachine machine = new ExchangeMachine(HEAP_BYTES);
   private final Reports reports = new Reports();
   private final ExchangeCommands commands = new ExchangeCommands();
   private final ClientOrderId id = new ClientOrderId();
@@ -44,7 +47,6 @@ final class ReplayedBook {
   private final IntArrayList askLevels = new IntArrayList();
   private final long symbol;
   private final Book book;
-  private int capacity = 256;
   private long newFileId;
 
   /** The replay may add an order again, but a client order id must be new each time. */
@@ -54,7 +56,8 @@ final class ReplayedBook {
     symbol = spec.symbol();
     commands.defineInstrument(spec);
     apply();
-    growAccount();
+    commands.defineAccount("", AccountLimits.ofOpenOrders(AccountLimits.MAX_COUNT));
+    apply();
     commands.subscribe();
     apply();
     book = machine.exchange().instrument(symbol).book();
@@ -67,9 +70,6 @@ final class ReplayedBook {
       final long price,
       final long size,
       final TimeInForce timeInForce) {
-    if (byFileId.size() == capacity) {
-      growAccount();
-    }
     newFileId = orderId;
     commands.newOrder(id.set(++lastClientId), symbol, side, price, size).timeInForce(timeInForce);
     return trade();
@@ -144,20 +144,13 @@ final class ReplayedBook {
     return known.getInt(level);
   }
 
-  /** An account reserves memory for its limits, so they grow with the book. */
-  private void growAccount() {
-    capacity = Math.min(2 * capacity, AccountLimits.MAX_COUNT);
-    commands.defineAccount("", AccountLimits.ofCapacity(capacity, capacity));
-    apply();
-  }
-
   private Reason trade() {
     trades.clear();
     bidLevels.clear();
     askLevels.clear();
     apply();
     final Reason reason = reports.reason();
-    commands.acknowledge(Messages.ALL_REPORTS);
+    commands.setDayEnd(Messages.END_DAY_NOW);
     apply();
     return reason;
   }

@@ -47,12 +47,7 @@ final class DemoAccounts {
     // The taker's orders never rest.
     accounts.put(
         TAKER,
-        new AccountLimits(
-            maker.maxOrderQuantity(),
-            maker.maxPosition(),
-            maker.maxNotional(),
-            0,
-            maker.maxReports()));
+        new AccountLimits(maker.maxOrderQuantity(), maker.maxPosition(), maker.maxNotional(), 0));
     try (SynodClient operator = SynodClient.connect(cluster.client(ExchangeMachine.OPERATOR))) {
       new Market(flow).define(operator, accounts);
     }

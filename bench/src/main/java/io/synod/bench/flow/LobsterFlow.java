@@ -85,8 +85,7 @@ public final class LobsterFlow extends OrderFlow {
   /** Every pass adds the same amount to the positions, so they cannot have a limit. */
   @Override
   public AccountLimits limits() {
-    return AccountLimits.ofCapacity(
-        Math.min(maxResting + SPARE_ORDERS, AccountLimits.MAX_COUNT), MAX_REPORTS);
+    return AccountLimits.ofOpenOrders(Math.min(maxResting + SPARE_ORDERS, AccountLimits.MAX_COUNT));
   }
 
   @Override

@@ -13,26 +13,23 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * A source of commands for the exchange. It has two roles: a maker, whose orders rest, and a taker,
- * whose orders trade with them. One account may play both. The flow reads no execution reports, so
- * it acknowledges them periodically for each role.
+ * whose orders trade with them. One account may play both. A flow can use more ids in a second than
+ * the exchange holds, so it periodically ends the trading day of each role.
  */
 public abstract class OrderFlow implements CommandSupplier {
-  /** The report limit of a flow's account, which is ample for the commands between two acks. */
-  static final int MAX_REPORTS = 4096;
-
   /** One cent in the exchange's units. */
   static final long CENT = 100;
 
-  private static final int COMMANDS_PER_ACKNOWLEDGEMENT = 1024;
+  private static final int COMMANDS_PER_DAY = 1 << 13;
 
   private final ExchangeCommands commands = new ExchangeCommands();
   private final ClientOrderId id = new ClientOrderId();
 
-  /** The commands since the last acknowledgements. */
+  /** The commands of the current trading day. */
   private int count;
 
   private boolean isTaker;
-  private boolean isAcknowledgement;
+  private boolean isDayEnd;
 
   OrderFlow() {}
 
@@ -49,11 +46,11 @@ public abstract class OrderFlow implements CommandSupplier {
 
   @Override
   public final int next(final MutableDirectBuffer buffer, final int offset) {
-    isAcknowledgement = ++count > COMMANDS_PER_ACKNOWLEDGEMENT;
-    isTaker = count > COMMANDS_PER_ACKNOWLEDGEMENT + 1;
-    if (isAcknowledgement) {
+    isDayEnd = ++count > COMMANDS_PER_DAY;
+    isTaker = count > COMMANDS_PER_DAY + 1;
+    if (isDayEnd) {
       count = isTaker ? 0 : count;
-      commands.acknowledge(Messages.ALL_REPORTS);
+      commands.setDayEnd(Messages.END_DAY_NOW);
     } else if (!encodeNext()) {
       return 0;
     }
@@ -62,7 +59,7 @@ public abstract class OrderFlow implements CommandSupplier {
 
   @Override
   public final double gap() {
-    return isAcknowledgement ? 1 : orderGap();
+    return isDayEnd ? 1 : orderGap();
   }
 
   /**
@@ -126,10 +123,8 @@ public abstract class OrderFlow implements CommandSupplier {
     commands.replace(id.set(orderId), id, price, quantity);
   }
 
-  /** Encodes a mass cancel. It causes many reports, so the acknowledgements follow immediately. */
   final void cancelAll(final long symbol) {
     commands.massCancel().symbol(symbol);
-    count = COMMANDS_PER_ACKNOWLEDGEMENT;
   }
 
   private int copy(final MutableDirectBuffer buffer, final int offset) {

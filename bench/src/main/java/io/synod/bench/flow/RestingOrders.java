@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 
 /** Generates orders that never trade, for benchmarks that need large books of a constant size. */
 public final class RestingOrders extends OrderFlow {
-  /** The largest number of orders, which nearly fills the heap that the exchange has by default. */
+  /** The largest number of orders, which nearly fills the share that one account has by default. */
   public static final int MAX_COUNT = 100_000;
 
   private static final int SYMBOLS = 100;
@@ -50,7 +50,7 @@ public final class RestingOrders extends OrderFlow {
 
   @Override
   public AccountLimits limits() {
-    return AccountLimits.ofCapacity(count, MAX_REPORTS);
+    return AccountLimits.ofOpenOrders(count);
   }
 
   @Override

@@ -22,7 +22,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Records the trading commands of 100 accounts. The same mix always gives the same recording. It
- * ends with empty books, so it can be repeated.
+ * ends with empty books and the end of the trading day, so it can be repeated.
  */
 public final class OrderMix {
   /** The shares of the commands in percent. The remainder changes the price of a resting order. */
@@ -44,7 +44,7 @@ public final class OrderMix {
   }
 
   /** An encoded command. */
-  record Step(String principal, byte[] command, boolean isAcknowledgement) {}
+  record Step(String principal, byte[] command) {}
 
   private record Order(long id, int account, int symbol, Side side, long price, long quantity) {}
 
@@ -52,10 +52,9 @@ public final class OrderMix {
   private static final int SYMBOLS = 4;
   private static final int RESTING_ORDERS = 4000;
   private static final int COMMANDS = 1 << 18;
-  private static final int REPORTS_PER_ACKNOWLEDGEMENT = 32;
   private static final long MID = 10_000;
   private static final int REACH = 400;
-  private static final AccountLimits LIMITS = new AccountLimits(1000, 1L << 40, 1L << 40, 128, 128);
+  private static final AccountLimits LIMITS = new AccountLimits(1000, 1L << 40, 1L << 40, 128);
   private static final List<String> PRINCIPALS =
       IntStream.range(0, ACCOUNTS).mapToObj(i -> "account" + i).toList();
 
@@ -67,7 +66,6 @@ public final class OrderMix {
   private final ClientOrderId id = new ClientOrderId();
   private final SplittableRandom random = new SplittableRandom(1);
   private final Long2ObjectHashMap<Order> open = new Long2ObjectHashMap<>();
-  private final int[] unacknowledged = new int[ACCOUNTS];
 
   /** The ids of the open orders, and of closed ones that have not been picked since. */
   private final List<Long> candidates = new ArrayList<>();
@@ -77,17 +75,10 @@ public final class OrderMix {
 
   OrderMix(final Shares shares) {
     define();
-    // An account remembers its latest client order ids. Each half makes it forget those of the
-    // other.
-    recordUntil(shares, COMMANDS / 2);
-    recordUntil(shares, COMMANDS);
-  }
-
-  private void recordUntil(final Shares shares, final int count) {
     while (open.size() < RESTING_ORDERS) {
       add(TimeInForce.GTC);
     }
-    while (commandCount < count) {
+    while (commandCount < COMMANDS) {
       final int share = random.nextInt(100) - shares.takes;
       if (share < 0) {
         add(TimeInForce.IOC);
@@ -102,7 +93,8 @@ public final class OrderMix {
     while (!open.isEmpty()) {
       cancel(pick());
     }
-    IntStream.range(0, ACCOUNTS).forEach(this::acknowledge);
+    commands.setDayEnd(Messages.END_DAY_NOW);
+    PRINCIPALS.forEach(principal -> steps.add(apply(principal)));
   }
 
   /** Returns the commands that prepare a new exchange. */
@@ -121,13 +113,13 @@ public final class OrderMix {
   private void define() {
     for (int symbol = 0; symbol < SYMBOLS; symbol++) {
       commands.defineInstrument(new InstrumentSpec(packed(symbol), 1, 1, MID / 2, 2 * MID));
-      definitions.add(apply(ExchangeMachine.OPERATOR, false));
+      definitions.add(apply(ExchangeMachine.OPERATOR));
     }
     for (final String principal : PRINCIPALS) {
       commands.defineAccount(principal, LIMITS);
-      definitions.add(apply(ExchangeMachine.OPERATOR, false));
+      definitions.add(apply(ExchangeMachine.OPERATOR));
       commands.subscribe();
-      definitions.add(apply(principal, false));
+      definitions.add(apply(principal));
     }
   }
 
@@ -186,30 +178,18 @@ public final class OrderMix {
   }
 
   private void record(final Order order) {
-
     commandCount++;
     open.put(order.id, order);
-    steps.add(apply(PRINCIPALS.get(order.account), false));
-    for (int account = 0; account < ACCOUNTS; account++) {
-      if (unacknowledged[account] >= REPORTS_PER_ACKNOWLEDGEMENT) {
-        acknowledge(account);
-      }
-    }
+    steps.add(apply(PRINCIPALS.get(order.account)));
   }
 
-  private void acknowledge(final int account) {
-    unacknowledged[account] = 0;
-    commands.acknowledge(Messages.ALL_REPORTS);
-    steps.add(apply(PRINCIPALS.get(account), true));
-  }
-
-  private Step apply(final String principal, final boolean isAcknowledgement) {
+  private Step apply(final String principal) {
     recorder.principal(principal);
     machine.onCommand(recorder, commands.buffer(), 0, commands.length());
     if (recorder.reason() != Reason.NONE) {
       throw new IllegalStateException("the exchange rejects the mix: " + recorder.reason());
     }
-    return new Step(principal, commands.toBytes(), isAcknowledgement);
+    return new Step(principal, commands.toBytes());
   }
 
   private final class Recorder extends NoOpCommandContext {
@@ -220,7 +200,6 @@ public final class OrderMix {
     public void push(
         final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
       final long orderId = report.wrapAndApplyHeader(buffer, offset, header).orderId();
-      unacknowledged[open.get(orderId).account]++;
       if (report.leavesQuantity() == 0) {
         open.remove(orderId);
       }

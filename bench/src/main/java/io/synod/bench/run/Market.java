@@ -59,7 +59,7 @@ public final class Market {
   }
 
   /**
-   * Cancels the orders and discards the reports that an earlier run left in a client's account.
+   * Cancels the orders and frees the ids that an earlier run left in a client's account.
    *
    * @throws UserException if the account or an instrument does not exist.
    */
@@ -74,7 +74,7 @@ public final class Market {
                 .formatted(Symbols.unpack(spec.symbol()), reason, ExchangeMachine.OPERATOR));
       }
     }
-    commands.acknowledge(Messages.ALL_REPORTS);
+    commands.setDayEnd(Messages.END_DAY_NOW);
     call(trader);
   }
 

@@ -33,7 +33,7 @@ final class FlowDriver extends NoOpCommandContext {
       apply(command, definitions.next(command, 0));
     }
     final ExchangeCommands commands = new ExchangeCommands();
-    commands.defineAccount("taker", AccountLimits.ofCapacity(0, OrderFlow.MAX_REPORTS));
+    commands.defineAccount("taker", AccountLimits.ofOpenOrders(0));
     apply(commands.buffer(), commands.length());
     commands.subscribe();
     apply(commands.buffer(), commands.length());

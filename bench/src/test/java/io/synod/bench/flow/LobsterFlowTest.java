@@ -44,7 +44,7 @@ class LobsterFlowTest {
     assertEquals(30, book.quantity(book.bestLevel(Side.SELL)));
     assertEquals(1, driver.machine.exchange().tradeCount());
 
-    assertEquals(3, driver.run(100), "a mass cancel and two acknowledgements end the flow");
+    assertEquals(1, driver.run(100), "a mass cancel ends the flow");
     assertEquals(0, driver.openOrders());
     assertEquals(0, driver.rejected);
   }
@@ -54,7 +54,7 @@ class LobsterFlowTest {
     final LobsterFlow flow = new LobsterFlow(file(MESSAGES), 3, 1, true);
     final FlowDriver driver = new FlowDriver(flow);
 
-    driver.run(9 * 4 + 2);
+    driver.run(7 * 4 + 2);
 
     assertEquals(0, driver.rejected);
     assertEquals(100, driver.book(1).orders(Side.BUY).get(0).leavesQuantity());

@@ -152,12 +152,14 @@ final class ExchangeScenario {
     }
     require(() -> "");
     trades = reconciler.trades();
-    return trades == 0 ? List.of("the clients have not traded") : reconciler.finish();
+    return trades == 0
+        ? List.of("the clients have not traded")
+        : reconciler.finish(venue.readFeed(traders.get(0).view().account()));
   }
 
   /** Describes how much {@link #reconcile} has checked. */
   String totals() {
-    return "reconciled " + reports + " reports and " + trades + " trades";
+    return "reconciled " + reports + " reports and " + trades + " trades with the market data";
   }
 
   private boolean isSettled() {

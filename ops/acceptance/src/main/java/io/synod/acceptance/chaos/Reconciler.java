@@ -1,10 +1,13 @@
 package io.synod.acceptance.chaos;
 
+import io.synod.acceptance.chaos.MarketView.Resting;
 import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.OrderStatus;
 import io.synod.examples.exchange.codec.Side;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,7 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Compares the requests and reports of FIX clients with each other and with the exchange's state.
+ * Compares the requests and reports of FIX clients with each other, with the market data and with
+ * the exchange's state.
  */
 final class Reconciler {
   /** One lost report causes many violations, of which the first are the most useful. */
@@ -67,6 +71,8 @@ final class Reconciler {
   private final List<String> violations = new ArrayList<>();
   private final TreeMap<Long, List<Report>> trades = new TreeMap<>();
 
+  private final List<Resting> resting = new ArrayList<>();
+
   /** Checks one account. */
   void add(final ClientView client, final AccountState state) {
     checkSequence(client, state);
@@ -74,7 +80,11 @@ final class Reconciler {
     checkFills(client, state);
     long open = 0;
     for (final Report latest : client.latestReports()) {
-      open += latest.order.leaves > 0 ? 1 : 0;
+      final Order order = latest.order;
+      if (order.leaves > 0) {
+        open++;
+        resting.add(new Resting(order.symbol, order.side, order.price, order.leaves));
+      }
       compare(client, "order " + latest.id, latest.order, state.orders.get(latest.id));
     }
     compare(client, "the number of open orders", open, (long) state.openOrders);
@@ -86,14 +96,33 @@ final class Reconciler {
   }
 
   /** Checks the trades, after all accounts were added, and returns the first violations. */
-  List<String> finish() {
+  List<String> finish(final MarketView market) {
     for (long id = 1; !trades.isEmpty() && id <= trades.lastKey(); id++) {
       final List<Report> sides = trades.getOrDefault(id, List.of());
       if (sides.size() != 2 || !areOpposite(sides.get(0), sides.get(1))) {
         violate("trade " + id + " does not have two matching sides: " + sides);
       }
     }
+    compare(
+        "trade", trades.values().stream().map(sides -> sides.get(0).fill).toList(), market.trades);
+    compare("resting order", resting, market.ordersByReference.values());
+    if (market.foreignEvents > 0) {
+      violate("an account can read " + market.foreignEvents + " reports of others in the feed");
+    }
     return violations;
+  }
+
+  private <T> void compare(
+      final String kind, final Collection<T> reported, final Collection<T> published) {
+    final Map<T, Integer> surplus = new LinkedHashMap<>();
+    reported.forEach(each -> surplus.merge(each, 1, Integer::sum));
+    published.forEach(each -> surplus.merge(each, -1, Integer::sum));
+    surplus.values().removeIf(count -> count == 0);
+    surplus.forEach(
+        (each, count) ->
+            violate(
+                "only the %s the %s %s"
+                    .formatted(count > 0 ? "reports have" : "market data has", kind, each)));
   }
 
   private void checkSequence(final ClientView client, final AccountState state) {

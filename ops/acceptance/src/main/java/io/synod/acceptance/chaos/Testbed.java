@@ -335,6 +335,7 @@ final class Testbed extends ProcessCluster {
         "data.dir=" + dataDirectory(id),
         "session.timeout.ms="
             + (plan.isMembership() ? MEMBERSHIP_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS),
+        "feed.max.bytes=" + (plan.isExchange() ? "256MiB" : "0"),
         "session.limit=" + (plan.isExchange() ? EXCHANGE_SESSION_LIMIT : SESSION_LIMIT),
         "durability=" + Choice.word(topology.durability),
         tls.entrySet().stream().map(Object::toString).collect(Collectors.joining("\n")),

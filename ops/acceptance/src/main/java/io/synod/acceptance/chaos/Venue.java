@@ -5,6 +5,7 @@ import io.synod.acceptance.chaos.Reconciler.Order;
 import io.synod.api.ReadConsistency;
 import io.synod.cli.UserException;
 import io.synod.client.ClientContext;
+import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
@@ -20,6 +21,9 @@ import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +48,7 @@ final class Venue {
   static final long TICK = 100;
   static final long MIDDLE = 1_000_000;
 
-  /** The exchange remembers this many ids of an account, so no client sends more requests. */
+  /** No client sends more requests, so that all their ids fit the order pool. */
   static final int MAX_REQUESTS = 28_000;
 
   private static final int MAX_OPEN_ORDERS = 2048;
@@ -80,8 +84,8 @@ final class Venue {
   static String gatewaySettings(final int gateway, final Function<String, Path> identities) {
     final StringBuilder text =
         new StringBuilder(
-            "[default]\nSocketAcceptAddress=%s\nSocketAcceptPort=%s\nClusterTimeout=60\n"
-                .formatted(EmulatedHost.address(gateway), FIX_PORT));
+            "[default]\nSocketAcceptAddress=%s\nSocketAcceptPort=%s\nClusterTimeout=60\nDayEnd=%s\n"
+                .formatted(EmulatedHost.address(gateway), FIX_PORT, dayEnd()));
     for (final int client : Schedule.CLIENTS) {
       if (gateway(client) == gateway) {
         text.append(
@@ -90,6 +94,14 @@ final class Venue {
       }
     }
     return text.toString();
+  }
+
+  /**
+   * Returns the time at which a client's trading day ends. The reconciliation needs all its orders,
+   * so the day must not end during the round.
+   */
+  private static String dayEnd() {
+    return LocalTime.now(ZoneOffset.UTC).minusHours(1).truncatedTo(ChronoUnit.MINUTES).toString();
   }
 
   /** Lists the instruments and opens the accounts. */
@@ -101,8 +113,7 @@ final class Venue {
         call(operator);
       }
       for (final int client : Schedule.CLIENTS) {
-        commands.defineAccount(
-            account(client), AccountLimits.ofCapacity(MAX_OPEN_ORDERS, MAX_REQUESTS));
+        commands.defineAccount(account(client), AccountLimits.ofOpenOrders(MAX_OPEN_ORDERS));
         call(operator);
       }
     }
@@ -141,6 +152,25 @@ final class Venue {
       positions.values().removeIf(shares -> shares == 0);
       return new AccountState(lastSequence, openOrders, positions, orders);
     }
+  }
+
+  /** Reads the whole event feed with the certificate of an account. */
+  MarketView readFeed(final String account) throws InterruptedException {
+    final long lastEvent;
+    try (SynodClient client = SynodClient.connect(context(account))) {
+      lastEvent = queryAccount(client).lastEvent();
+    }
+    final MarketView view = new MarketView(account);
+    try (FeedSubscriber feed = FeedSubscriber.connect(context(account), 1, view)) {
+      final long startNs = System.nanoTime();
+      while (feed.nextEventNumber() <= lastEvent) {
+        if (System.nanoTime() - startNs > TIMEOUT.toNanos()) {
+          throw new UserException("the feed ends before event " + feed.nextEventNumber());
+        }
+        idle.idle(feed.poll());
+      }
+    }
+    return view;
   }
 
   private long offerOrderQuery(final SynodClient client, final String id) {

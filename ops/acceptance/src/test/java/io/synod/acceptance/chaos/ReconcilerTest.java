@@ -20,6 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Alice bids for 10 shares, Bob sells her 4, and her cancel of an unknown order is rejected. */
@@ -36,6 +38,25 @@ class ReconcilerTest {
               new Report(2, ExecType.TRADE, "a1", false, BID, FILL),
               new Report(0, ExecType.CANCEL_REJECTED, "a2", true, null, null)));
   private AccountState state = new AccountState(3, 1, Map.of("ACME", 4L), Map.of("a1", BID));
+
+  private final MarketView market = new MarketView("alice");
+
+  @BeforeEach
+  void publish() {
+    market.trades.add(FILL);
+    market.ordersByReference.put(1L, new MarketView.Resting("ACME", BUY, 500, 6));
+  }
+
+  @Test
+  void shouldFindMarketDataThatDiffersFromTheReportsOrRevealsThem() {
+    market.trades.set(0, new Fill(1, 501, 4));
+    market.ordersByReference.clear();
+    market.onEvent(1, 0, new UnsafeBuffer(new byte[8]), 0, 8);
+
+    assertViolation("only the market data has the trade");
+    assertViolation("only the reports have the resting order");
+    assertViolation("can read 1 reports of others");
+  }
 
   @Test
   void shouldAcceptMatchingReports() {
@@ -108,7 +129,7 @@ class ReconcilerTest {
                 accepted("b1", new Order(2, "ACME", SELL, NEW, 500, 4, 0, 4)),
                 new Report(2, ExecType.TRADE, "b1", false, ASK, FILL))),
         new AccountState(2, 0, Map.of("ACME", -4L), Map.of("b1", ASK)));
-    return reconciler.finish();
+    return reconciler.finish(market);
   }
 
   private static Report accepted(final String id, final Order order) {

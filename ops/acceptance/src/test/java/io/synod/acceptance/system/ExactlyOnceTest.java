@@ -47,7 +47,7 @@ class ExactlyOnceTest {
   private static final int PRICE = 100;
   private static final int WINDOW = 64;
   private static final int SET_UP_COMMANDS = 3;
-  private static final int ACKNOWLEDGEMENT_INTERVAL = 100;
+  private static final int COMMANDS_PER_DAY = 100;
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
   @TempDir private Path directory;
@@ -80,7 +80,7 @@ class ExactlyOnceTest {
         if (isOrder(offered + 1)) {
           commands.newOrder(new ClientOrderId().set(offered), Venue.ACME, Side.SELL, PRICE, 1);
         } else {
-          commands.acknowledge(Messages.ALL_REPORTS);
+          commands.setDayEnd(Messages.END_DAY_NOW);
         }
         offer(client);
         if (System.nanoTime() - killNs >= 0) {
@@ -133,7 +133,7 @@ class ExactlyOnceTest {
   }
 
   private static boolean isOrder(final long sequence) {
-    return sequence > SET_UP_COMMANDS && sequence % ACKNOWLEDGEMENT_INTERVAL != 0;
+    return sequence > SET_UP_COMMANDS && sequence % COMMANDS_PER_DAY != 0;
   }
 
   private void offer(final SynodClient client) {

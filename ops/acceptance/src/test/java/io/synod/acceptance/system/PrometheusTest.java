@@ -253,7 +253,7 @@ class PrometheusTest {
       commands.newOrder(new ClientOrderId().set(++orderId), Venue.ACME, side, 100, 1);
       call(client);
     }
-    commands.acknowledge(Messages.ALL_REPORTS);
+    commands.setDayEnd(Messages.END_DAY_NOW);
     call(client);
   }
 

@@ -6,7 +6,6 @@ import io.synod.examples.exchange.codec.AccountQueryDecoder;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
 import io.synod.examples.exchange.codec.AccountsDecoder;
 import io.synod.examples.exchange.codec.AccountsQueryDecoder;
-import io.synod.examples.exchange.codec.AcknowledgeDecoder;
 import io.synod.examples.exchange.codec.BookPageDecoder;
 import io.synod.examples.exchange.codec.BookPageQueryDecoder;
 import io.synod.examples.exchange.codec.CancelOrderDecoder;
@@ -25,11 +24,9 @@ import io.synod.examples.exchange.codec.NewOrderDecoder;
 import io.synod.examples.exchange.codec.OpenOrdersDecoder;
 import io.synod.examples.exchange.codec.OpenOrdersQueryDecoder;
 import io.synod.examples.exchange.codec.OrderQueryDecoder;
-import io.synod.examples.exchange.codec.PipelinedDecoder;
 import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
-import io.synod.examples.exchange.codec.ReportsDecoder;
-import io.synod.examples.exchange.codec.ReportsQueryDecoder;
 import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.Side;
@@ -68,15 +65,8 @@ public final class ExchangeFormatter implements ApplicationFormatter {
 
   @Override
   public String formatCommand(final DirectBuffer buffer, final int offset, final int length) {
-    final int prefix = Messages.PIPELINED_LENGTH;
-    final int skipped =
-        length > prefix
-                && Messages.templateId(header, buffer, offset, prefix)
-                    == PipelinedDecoder.TEMPLATE_ID
-            ? prefix
-            : 0;
     try {
-      final Object decoder = decoder(new UnsafeBuffer(buffer, offset + skipped, length - skipped));
+      final Object decoder = decoder(new UnsafeBuffer(buffer, offset, length));
       if (decoder == null) {
         return null;
       }
@@ -98,11 +88,14 @@ public final class ExchangeFormatter implements ApplicationFormatter {
     return formatCommand(buffer, offset, length);
   }
 
-  /** Formats an ITCH message. Its fields start at offset 11, after the common ones. */
+  /** The fields of an ITCH message start at offset 11, after the common ones. */
   @Override
   public String formatEvent(final DirectBuffer buffer, final int offset, final int length) {
-    final byte[] bytes = new byte[length];
-    buffer.getBytes(offset, bytes);
+    if (Messages.marketDataSequence(buffer, offset, length) == 0) {
+      return length == 0 ? "Private" : formatCommand(buffer, offset, length);
+    }
+    final byte[] bytes = new byte[length - Messages.ITCH_OFFSET];
+    buffer.getBytes(offset + Messages.ITCH_OFFSET, bytes);
     final ByteBuffer itch = ByteBuffer.wrap(bytes).position(11);
     return switch (itch.get(0)) {
       case 'S' -> "SystemEvent code=" + (char) itch.get();
@@ -170,7 +163,7 @@ public final class ExchangeFormatter implements ApplicationFormatter {
           case ReplaceOrderDecoder.TEMPLATE_ID -> new ReplaceOrderDecoder()::wrapAndApplyHeader;
           case MassCancelDecoder.TEMPLATE_ID -> new MassCancelDecoder()::wrapAndApplyHeader;
           case SubscribeDecoder.TEMPLATE_ID -> new SubscribeDecoder()::wrapAndApplyHeader;
-          case AcknowledgeDecoder.TEMPLATE_ID -> new AcknowledgeDecoder()::wrapAndApplyHeader;
+          case SetDayEndDecoder.TEMPLATE_ID -> new SetDayEndDecoder()::wrapAndApplyHeader;
           case DefineAccountDecoder.TEMPLATE_ID -> new DefineAccountDecoder()::wrapAndApplyHeader;
           case DefineInstrumentDecoder.TEMPLATE_ID ->
               new DefineInstrumentDecoder()::wrapAndApplyHeader;
@@ -184,7 +177,6 @@ public final class ExchangeFormatter implements ApplicationFormatter {
           case AccountsDecoder.TEMPLATE_ID -> new AccountsDecoder()::wrapAndApplyHeader;
           case OpenOrdersDecoder.TEMPLATE_ID -> new OpenOrdersDecoder()::wrapAndApplyHeader;
           case OrderQueryDecoder.TEMPLATE_ID -> new OrderQueryDecoder()::wrapAndApplyHeader;
-          case ReportsQueryDecoder.TEMPLATE_ID -> new ReportsQueryDecoder()::wrapAndApplyHeader;
           case AccountQueryDecoder.TEMPLATE_ID -> new AccountQueryDecoder()::wrapAndApplyHeader;
           case DepthQueryDecoder.TEMPLATE_ID -> new DepthQueryDecoder()::wrapAndApplyHeader;
           case BookPageQueryDecoder.TEMPLATE_ID -> new BookPageQueryDecoder()::wrapAndApplyHeader;
@@ -193,7 +185,6 @@ public final class ExchangeFormatter implements ApplicationFormatter {
           case ResultDecoder.TEMPLATE_ID -> new ResultDecoder()::wrapAndApplyHeader;
           case ExecutionReportDecoder.TEMPLATE_ID ->
               new ExecutionReportDecoder()::wrapAndApplyHeader;
-          case ReportsDecoder.TEMPLATE_ID -> new ReportsDecoder()::wrapAndApplyHeader;
           case AccountStateDecoder.TEMPLATE_ID -> new AccountStateDecoder()::wrapAndApplyHeader;
           case DepthDecoder.TEMPLATE_ID -> new DepthDecoder()::wrapAndApplyHeader;
           case BookPageDecoder.TEMPLATE_ID -> new BookPageDecoder()::wrapAndApplyHeader;

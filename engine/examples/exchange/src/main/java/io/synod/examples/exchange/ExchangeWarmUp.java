@@ -36,15 +36,15 @@ final class ExchangeWarmUp implements WarmUpWorkload {
   @Override
   public int encodeCommand(final long sequence, final MutableDirectBuffer buffer) {
     if (sequence == 1) {
-      commands.defineAccount("", AccountLimits.ofCapacity(1024, 1024));
+      commands.defineAccount("", AccountLimits.ofOpenOrders(1024));
     } else if (sequence == 2) {
       commands.defineInstrument(new InstrumentSpec(SYMBOL, 1, 1, 1, 4L * PRICES));
     } else if (sequence == 3) {
       commands.subscribe();
     } else if (sequence % 1024 == 0) {
       commands.massCancel();
-    } else if (sequence % 32 == 1) {
-      commands.acknowledge(Messages.ALL_REPORTS);
+    } else if (sequence % 1024 == 1) {
+      commands.setDayEnd(Messages.END_DAY_NOW);
     } else {
       encodeOrder(sequence);
     }
@@ -56,7 +56,7 @@ final class ExchangeWarmUp implements WarmUpWorkload {
     if (number % 2 == 0) {
       commands.depthQuery(SYMBOL, 5);
     } else {
-      commands.reportsQuery(Long.MAX_VALUE);
+      commands.accountQuery("");
     }
     return copyTo(buffer);
   }

@@ -7,20 +7,29 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.api.Throttle;
 import io.synod.examples.exchange.codec.DefineAccountDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.engine.Account;
 import io.synod.examples.exchange.engine.Exchange;
 import io.synod.examples.exchange.engine.ExchangeMachine;
+import io.synod.examples.exchange.protocol.Messages;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * An exchange whose commands, results and published trades pass through a {@link RiskAudit}. Every
- * client of a simulation may act as its operator.
+ * client of a simulation may act as its operator. After each command, it publishes the positions
+ * for the {@link Ledger}.
  */
 public final class AuditedExchange implements StateMachine {
   private final ExchangeMachine machine;
@@ -47,9 +56,15 @@ public final class AuditedExchange implements StateMachine {
         header.templateId() >= DefineAccountDecoder.TEMPLATE_ID
             ? ExchangeMachine.OPERATOR
             : context.principal();
-    audit.before(principal, context.clusterTimeNs(), buffer, offset);
+    audit.before(principal, buffer, offset);
     machine.onCommand(observed(context, principal), buffer, offset, length);
     audit.after();
+    final Map<String, Long> positions = new TreeMap<>();
+    for (final Account account : exchange().accounts()) {
+      positions.put(account.name(), account.netQuantity(exchange().instrument(Venue.ACME)));
+    }
+    final byte[] text = Ledger.describe(positions).getBytes(StandardCharsets.US_ASCII);
+    context.publish(new UnsafeBuffer(text), 0, text.length);
   }
 
   @Override
@@ -86,6 +101,11 @@ public final class AuditedExchange implements StateMachine {
   }
 
   @Override
+  public Optional<Throttle> throttle() {
+    return machine.throttle();
+  }
+
+  @Override
   public int maxTimers() {
     return machine.maxTimers();
   }
@@ -97,7 +117,8 @@ public final class AuditedExchange implements StateMachine {
             case "principal" -> {
               return principal;
             }
-            case "publish" -> onEvent((DirectBuffer) arguments[0], (int) arguments[1]);
+            case "publish" ->
+                onEvent((DirectBuffer) arguments[0], (int) arguments[1] + Messages.ITCH_OFFSET);
             case "reply" ->
                 audit.onResult(
                     new ResultDecoder()
@@ -118,7 +139,7 @@ public final class AuditedExchange implements StateMachine {
   }
 
   private void onEvent(final DirectBuffer itch, final int offset) {
-    if (itch.getByte(offset) == 'E') {
+    if (itch.capacity() != Messages.REPORT_LENGTH && itch.getByte(offset) == 'E') {
       audit.onTrade(
           itch.getLong(offset + 11, ByteOrder.BIG_ENDIAN),
           itch.getInt(offset + 19, ByteOrder.BIG_ENDIAN));

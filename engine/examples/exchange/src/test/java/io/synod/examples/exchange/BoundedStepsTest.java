@@ -22,9 +22,8 @@ class BoundedStepsTest {
   private static final Duration LIFETIME = Duration.ofHours(1);
 
   private final Venue venue = new Venue();
-  private final Trader whale =
-      venue.open("whale", AccountLimits.ofCapacity(ORDERS + 1, 3 * ORDERS));
-  private final Trader other = venue.open("other", AccountLimits.ofCapacity(10, 100));
+  private final Trader whale = venue.open("whale", AccountLimits.ofOpenOrders(ORDERS + 1));
+  private final Trader other = venue.open("other", AccountLimits.ofOpenOrders(10));
   private int events;
 
   @BeforeEach
@@ -126,7 +125,7 @@ class BoundedStepsTest {
   @Test
   void shouldNotHoldDeadOrdersAgainstAnAccountAfterAnotherHasUsedUpTheBudget() {
     final long expiryNs = venue.harness.clusterTimeNs() + LIFETIME.toNanos();
-    venue.define("other", new AccountLimits(10, 4, Long.MAX_VALUE, 4, 100));
+    venue.define("other", new AccountLimits(10, 4, Long.MAX_VALUE, 4));
     other.buy("live", 1, 99);
     for (int i = 0; i < 3; i++) {
       other.buy(
@@ -155,7 +154,7 @@ class BoundedStepsTest {
 
   private int newEvents() {
     final int before = events;
-    events = venue.harness.events().size();
+    events = venue.marketData().size();
     return events - before;
   }
 }

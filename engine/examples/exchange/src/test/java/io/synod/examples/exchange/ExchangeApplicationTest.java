@@ -58,7 +58,10 @@ class ExchangeApplicationTest {
             "OrderCancel locate=1 reference=1 shares=1",
             "OrderReplace locate=1 reference=1 newReference=2 shares=8 price=1.6",
             "OrderExecuted locate=1 reference=2 shares=3 match=1"),
-        harness.events().stream().map(e -> formatter.formatEvent(e, 0, e.capacity())).toList());
+        harness.events().stream()
+            .map(e -> formatter.formatEvent(e, 0, e.capacity()))
+            .filter(line -> !line.startsWith("ExecutionReport sequence="))
+            .toList());
     assertEquals(
         List.of(
             "1 trades",
@@ -93,7 +96,7 @@ class ExchangeApplicationTest {
     commands.defineInstrument(new InstrumentSpec(ACME, 100, 1, 10_000, 20_000));
     harness.command(operator, commands.toBytes());
     for (final String name : List.of("", "bob")) {
-      commands.defineAccount(name, AccountLimits.ofCapacity(10, 10));
+      commands.defineAccount(name, AccountLimits.ofOpenOrders(10));
       harness.command(operator, commands.toBytes());
     }
     commands.newOrder(id, ACME, Side.BUY, 15_000, 9);

@@ -6,16 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.Authoriser.Operation;
-import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
-import io.synod.client.QueryTimeoutException;
-import io.synod.client.RejectedException;
+import io.synod.client.FeedReader;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.client.ExchangeListener;
-import io.synod.examples.exchange.codec.AccountStateDecoder;
+import io.synod.examples.exchange.client.ReportPosition;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
@@ -23,13 +20,12 @@ import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.Messages;
 import io.synod.testkit.LocalCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -48,16 +44,13 @@ import org.junit.jupiter.api.Timeout;
 class ExchangeClientTest {
 
   private static final int ORDERS = 4_000;
+  private static final int RATE = 5;
 
   private final ExchangeCommands commands = new ExchangeCommands();
   private final List<Account> polled = new ArrayList<>();
-  private final AtomicBoolean refusesCommand = new AtomicBoolean();
-  private final AtomicBoolean refusesQuery = new AtomicBoolean();
-
-  private final Semaphore authorising = new Semaphore(1);
-
   private LocalCluster cluster;
   private int sessionsPerPrincipal;
+  private long feedBytes = 64 << 20;
 
   @AfterEach
   void close() {
@@ -70,9 +63,9 @@ class ExchangeClientTest {
   @Test
   void shouldDeliverEachReportOfASweepOnceDespiteAFailoverAndARestart() throws IOException {
     start(3);
-    final Account maker = connect("maker", ExchangeClient.OLDEST);
-    final Account taker = connect("taker", 1);
-    final Account bystander = connect("bystander", 1);
+    final Account maker = connect("maker");
+    final Account taker = connect("taker");
+    final Account bystander = connect("bystander");
     for (int i = 0; i < ORDERS; i++) {
       send(
           maker,
@@ -88,14 +81,13 @@ class ExchangeClientTest {
     cluster.isolate(leader);
     cluster.stop(leader);
 
-    // The maker crashes after it has stored more reports than it has acknowledged.
+    // The maker crashes while it catches up.
     maker.failAt = ORDERS + ORDERS / 2;
-    maker.acknowledges = false;
     polled.add(maker);
     assertThrows(ArithmeticException.class, () -> await(() -> false));
     polled.remove(maker);
     maker.client.synod().detach();
-    final Account restarted = connect("maker", maker.reports.size() + 1L);
+    final Account restarted = connect("maker", maker.client.position());
     await(
         () ->
             maker.reports.size() + restarted.reports.size() >= 2 * ORDERS
@@ -107,111 +99,81 @@ class ExchangeClientTest {
     assertEquals(tradeIds(maker.reports), tradeIds(taker.reports));
     assertEquals(LongStream.rangeClosed(1, ORDERS).boxed().toList(), tradeIds(taker.reports));
     assertEquals(List.of(), bystander.reports);
-    await(() -> oldestRetained(restarted) == 2 * ORDERS + 1);
     cluster.awaitSameState();
   }
 
   @Test
   void shouldRecoverOrExplainIfSomethingIsWrong() throws IOException {
     start(1);
-    assertFails("stranger", 1, "has no account");
-    assertFails("maker", 5, "check that this is the right cluster");
-
-    final Account maker = connect("maker", 1);
+    assertFails("stranger", ReportPosition.OLDEST, "has no account");
+    assertFails("maker", new ReportPosition(5, 1), "check that this is the right cluster");
+    final Account maker = connect("maker");
     maker.failAt = 1;
     send(maker, c -> c.newOrder(id("m1"), ACME, Side.SELL, 100, 1));
     assertThrows(ArithmeticException.class, () -> await(() -> false));
     maker.failAt = 0;
-    await(() -> oldestRetained(maker) == 2);
-    assertConsecutive(maker.reports, 1, "m");
-    assertFails("maker", 1, "acknowledged and discarded");
-
-    assertThrows(IllegalArgumentException.class, () -> maker.client.acknowledge(2));
-    assertThrows(IllegalArgumentException.class, () -> connect("maker", -1));
-  }
-
-  @Test
-  void shouldRepeatItsOwnQueryAfterATimeoutAndReportOnlyOthers() throws IOException {
-    start(1);
-    try (SynodClient other = SynodClient.connect(context("maker"))) {
-      call(other, c -> c.newOrder(id("m1"), ACME, Side.SELL, 100, 1));
-    }
-    final Account maker = new Account();
-    maker.client = ExchangeClient.connect(context("maker").queryTimeoutMs(200), 1, maker);
-    polled.add(maker);
-
-    authorising.acquireUninterruptibly();
-    try {
-      await(maker.client.synod()::isConnected);
-      commands.accountQuery("");
-      assertEquals(2, maker.client.offerQuery(commands));
-      final String message =
-          assertThrows(QueryTimeoutException.class, () -> await(() -> false)).getMessage();
-      assertTrue(message.contains("number=2 "), message);
-    } finally {
-      authorising.release();
-    }
     await(() -> maker.reports.size() == 1);
+
+    // Another client takes the pushes, so only the account's state reveals the next report.
+    final Account latest = connect("maker", ReportPosition.NOW);
+    await(latest.client.synod()::isConnected);
+    send(latest, c -> c.newOrder(id("m2"), ACME, Side.SELL, 100, 1));
+    await(() -> maker.reports.size() == 2 && !latest.reports.isEmpty());
+    assertConsecutive(maker.reports, 2, "m");
+    assertEquals(maker.reports.subList(1, 2), latest.reports);
   }
 
   @Test
-  void shouldRepeatItsOwnRequestsAfterTheyAreRejected() throws IOException {
+  void shouldNameTheSettingIfTheNodesHaveNoFeed() throws IOException {
+    feedBytes = 0;
     start(1);
-    final Account maker = connect("maker", 1);
-    maker.acknowledges = false;
-    send(maker, c -> c.newOrder(id("m1"), ACME, Side.SELL, 100, 1));
-    await(() -> maker.reports.size() == 1 && !maker.client.synod().hasInFlightCommands());
-
-    refusesCommand.set(true);
-    maker.client.acknowledge(1);
-    assertThrows(RejectedException.class, () -> await(() -> false));
-    await(() -> oldestRetained(maker) == 2);
-
-    refusesQuery.set(true);
-    assertThrows(RejectedException.class, () -> await(() -> false));
-    // Another session takes the pushes, so only a query can deliver the next report.
-    try (SynodClient other = SynodClient.connect(context("maker"))) {
-      call(other, c -> c.subscribe());
-      call(other, c -> c.newOrder(id("m2"), ACME, Side.SELL, 100, 1));
-    }
-    await(() -> maker.reports.size() == 2);
-  }
-
-  /** Without an acknowledgement, an account with a backlog would never get another report. */
-  @Test
-  void shouldAcknowledgeTheReportsThatWereProcessedBeforeARestart() throws IOException {
-    start(1);
-    enterOrders("maker", 2);
-
-    final Account restarted = connect("maker", 3);
-
-    await(() -> oldestRetained(restarted) == 3);
-    assertEquals(List.of(), restarted.reports);
+    assertFails("maker", ReportPosition.NOW, "set feed.max.bytes");
   }
 
   @Test
-  void shouldRepeatAReportIfTheListenerAcknowledgesItAndThenThrows() throws IOException {
+  void shouldHideTheReportsOfOthersInTheFeed() throws Exception {
     start(1);
     enterOrders("maker", 1);
-    final Account maker = connect("maker", 1);
-    maker.beforeStoring = () -> maker.client.acknowledge(1);
-    maker.failAt = 1;
-
-    // The retries give a wrong acknowledgement enough time to take effect.
-    for (int i = 0; i < 10; i++) {
-      assertThrows(ArithmeticException.class, () -> await(() -> false));
+    final List<Integer> lengths = new ArrayList<>();
+    while (lengths.size() < 2) {
+      lengths.clear();
+      FeedReader.create(context("taker"))
+          .read(4, (n, timeNs, event, at, length) -> lengths.add(length));
     }
-    maker.failAt = 0;
+    assertEquals(List.of(0, Messages.ITCH_OFFSET + 36), lengths);
+  }
 
-    await(() -> oldestRetained(maker) == 2);
-    assertConsecutive(maker.reports, 1, "m");
+  /** A client without a throttle of its own fills its socket, and has to wait for the node. */
+  @Test
+  void shouldHoldAFloodBackBeforeTheLogAndLetTheOwnerCancel() throws IOException {
+    start(1);
+    final Account slow = connect("slow");
+    send(slow, c -> c.newOrder(id("m1"), ACME, Side.SELL, 100, 1));
+    try (SynodClient flooder = SynodClient.connect(context("slow"))) {
+      final long startNs = System.nanoTime();
+      for (int i = 0; i < 1_000; i++) {
+        commands.newOrder(id("m-" + i), ACME, Side.SELL, 100, 1);
+        await(
+            () ->
+                flooder.poll() >= 0 && flooder.offer(commands.buffer(), 0, commands.length()) > 0);
+      }
+      await(() -> flooder.poll() >= 0 && slow.reports.size() >= RATE);
+
+      send(slow, c -> c.cancel(id("m2"), id("m1")));
+      await(() -> slow.reports.stream().anyMatch(report -> report.clientOrderId.equals("m2")));
+
+      final double seconds = (System.nanoTime() - startNs) / 1e9;
+      assertTrue(slow.reports.size() <= 2 + RATE * (seconds + 1.1), "" + slow.reports.size());
+    }
+    commands.massCancel();
+    await(() -> slow.client.offer(commands) == ExchangeClient.THROTTLED);
   }
 
   @Test
   void shouldDeliverNothingAfterTheListenerHasClosedTheClient() throws IOException {
     start(1);
     enterOrders("maker", 3);
-    final Account maker = connect("maker", 1);
+    final Account maker = connect("maker");
     maker.beforeStoring = maker.client::close;
 
     await(() -> !maker.reports.isEmpty());
@@ -223,12 +185,12 @@ class ExchangeClientTest {
   void shouldKeepOneAccountFromUsingUpTheSessions() throws IOException {
     sessionsPerPrincipal = 2;
     start(1);
-    final List<Account> hogs = Stream.generate(() -> connect("taker", 1)).limit(3).toList();
+    final List<Account> hogs = Stream.generate(() -> connect("taker")).limit(3).toList();
     final Predicate<Account> isRefused =
         hog -> hog.client.synod().connectionProblem().contains("session.limit.per.principal=2");
     final Predicate<Account> isConnected = account -> account.client.synod().isConnected();
     await(() -> hogs.stream().allMatch(isConnected.or(isRefused)));
-    final Account maker = connect("maker", 1);
+    final Account maker = connect("maker");
     await(() -> isConnected.test(maker));
 
     final List<Account> admitted = hogs.stream().filter(isConnected).toList();
@@ -256,35 +218,34 @@ class ExchangeClientTest {
                 node.set("session.timeout.ms", 600_000)
                     .set("session.limit.per.principal", sessionsPerPrincipal)
                     .set("reply.buffer.length", 256 * 1024)
-                    .authoriser(
-                        (operation, principal, buffer, offset, length) -> refusal(operation)));
+                    .feedMaxBytes(feedBytes));
     try (SynodClient operator = SynodClient.connect(context("operator"))) {
       call(operator, c -> c.defineInstrument(Venue.SPEC));
-      call(operator, c -> c.defineAccount("maker", AccountLimits.ofCapacity(ORDERS, 2 * ORDERS)));
-      call(operator, c -> c.defineAccount("taker", AccountLimits.ofCapacity(1, ORDERS + 1)));
+      call(operator, c -> c.defineAccount("maker", AccountLimits.ofOpenOrders(ORDERS)));
+      call(operator, c -> c.defineAccount("taker", AccountLimits.ofOpenOrders(1)));
+      call(
+          operator,
+          c -> c.defineAccount("slow", new AccountLimits(1, ORDERS, 1L << 40, ORDERS, 100, RATE)));
       call(operator, c -> c.defineAccount("bystander", Venue.LIMITS));
     }
-  }
-
-  private String refusal(final Operation operation) {
-    authorising.acquireUninterruptibly();
-    authorising.release();
-    final AtomicBoolean refuses = operation == Operation.COMMAND ? refusesCommand : refusesQuery;
-    return refuses.getAndSet(false) ? "not now" : null;
   }
 
   private ClientContext context(final String name) {
     return cluster.clientContext(name);
   }
 
-  private Account connect(final String name, final long from) {
+  private Account connect(final String name) {
+    return connect(name, ReportPosition.OLDEST);
+  }
+
+  private Account connect(final String name, final ReportPosition from) {
     final Account account = new Account();
     account.client = ExchangeClient.connect(context(name), from, account);
     polled.add(account);
     return account;
   }
 
-  private void assertFails(final String name, final long from, final String cause) {
+  private void assertFails(final String name, final ReportPosition from, final String cause) {
     final Account account = connect(name, from);
     final String message =
         assertThrows(IllegalStateException.class, () -> await(() -> false)).getMessage();
@@ -306,23 +267,6 @@ class ExchangeClientTest {
     command.accept(commands);
     await(() -> account.client.offer(commands) > 0);
     account.offered++;
-  }
-
-  private long oldestRetained(final Account account) {
-    commands.accountQuery("");
-    final DirectBuffer state =
-        account
-            .client
-            .synod()
-            .query(
-                commands.buffer(),
-                0,
-                commands.length(),
-                ReadConsistency.LINEARIZABLE,
-                Duration.ofSeconds(60));
-    return new AccountStateDecoder()
-        .wrapAndApplyHeader(state, 0, new MessageHeaderDecoder())
-        .firstSequence();
   }
 
   private void await(final BooleanSupplier condition) {
@@ -353,7 +297,6 @@ class ExchangeClientTest {
   private static final class Account implements ExchangeListener {
     private final List<Report> reports = new ArrayList<>();
     private ExchangeClient client;
-    private boolean acknowledges = true;
     private Runnable beforeStoring = () -> {};
     private long failAt;
     private int offered;
@@ -365,9 +308,6 @@ class ExchangeClientTest {
         throw new ArithmeticException("the application cannot store this report");
       }
       reports.add(new Report(report.sequence(), report.clientOrderId(), report.tradeId()));
-      if (acknowledges) {
-        client.acknowledge(report.sequence());
-      }
     }
 
     @Override

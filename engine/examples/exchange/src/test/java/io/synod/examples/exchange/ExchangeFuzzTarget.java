@@ -10,6 +10,7 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.engine.Exchange;
 import io.synod.examples.exchange.protocol.AccountLimits;
+import io.synod.examples.exchange.protocol.Messages;
 import io.synod.server.NodeContext;
 import io.synod.test.FuzzInput;
 import io.synod.test.FuzzTarget;
@@ -31,7 +32,7 @@ public final class ExchangeFuzzTarget implements FuzzTarget {
     final ExchangeCommands commands = new ExchangeCommands();
     final Stream<Consumer<ExchangeCommands>> messages =
         Stream.of(
-            c -> c.defineAccount("", new AccountLimits(100, 200, 50_000, 4, 12)),
+            c -> c.defineAccount("", new AccountLimits(100, 200, 50_000, 4)),
             c -> c.subscribe(),
             c -> c.newOrder(id("a"), ACME, Side.BUY, 100, 10).cancelOnDisconnect(Flag.YES),
             c ->
@@ -40,9 +41,9 @@ public final class ExchangeFuzzTarget implements FuzzTarget {
                     .expireTimeNs(EXPIRY_NS),
             c -> c.newOrder(id("c"), ACME, Side.SELL, 100, 3).timeInForce(TimeInForce.FOK),
             c -> c.replace(id("d"), id("a"), 102, 8).requestId(1),
-            c -> c.reportsQuery(2),
-            c -> c.acknowledge(3),
+            c -> c.setDayEnd(3),
             c -> c.cancel(id("e"), id("d")),
+            c -> c.setDayEnd(Messages.END_DAY_NOW),
             c -> c.massCancel().side(Side.BUY),
             c -> c.defineInstrument(Venue.SPEC),
             c -> c.setHalted(ACME, true),

@@ -34,7 +34,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Runs the exchange in simulated clusters with random faults. */
 public final class ExchangeSimulation implements Supplier<Simulation<AuditedExchange>> {
   /** The limits are so tight that every run reaches them. */
-  static final AccountLimits LIMITS = new AccountLimits(9, 12, 1_500, 3, 12, 700, 1_000);
+  static final AccountLimits LIMITS = new AccountLimits(9, 12, 1_500, 3, 700, 1_000);
 
   private static final long HEAP_BYTES = 1 << 20;
   private static final long START_NS =
@@ -51,7 +51,8 @@ public final class ExchangeSimulation implements Supplier<Simulation<AuditedExch
             .queries(this::query)
             .formatter(new ExchangeFormatter()::format)
             .invariant("the book is not crossed", m -> Invariants.isUncrossed(m.exchange()))
-            .invariant("positions sum to zero", m -> Invariants.isBalanced(m.exchange()));
+            .invariant("positions sum to zero", m -> Invariants.isBalanced(m.exchange()))
+            .outputInvariant("the reports, the market data and the positions agree", Ledger::new);
     for (RiskAudit.Control control : RiskAudit.Control.values()) {
       simulation.invariant(
           "the control " + control + " holds", m -> !m.audit().broken.contains(control));
@@ -137,7 +138,7 @@ public final class ExchangeSimulation implements Supplier<Simulation<AuditedExch
     ClientOrderId id = id(client, sequence);
     switch (random.nextInt(24)) {
       case 0 -> commands.subscribe();
-      case 1, 2, 3 -> commands.acknowledge(Messages.ALL_REPORTS);
+      case 1 -> commands.setDayEnd(Messages.END_DAY_NOW);
       case 4 -> {
         commands.massCancel().side(side(random));
         open.clear();
@@ -186,7 +187,6 @@ public final class ExchangeSimulation implements Supplier<Simulation<AuditedExch
                   random.nextInt(13),
                   random.nextInt(1_500),
                   random.nextInt(4),
-                  12,
                   random.nextInt(700),
                   random.nextInt(1, 6)));
       default -> commands.defineAccount(name, LIMITS);
@@ -225,7 +225,7 @@ public final class ExchangeSimulation implements Supplier<Simulation<AuditedExch
     switch (random.nextInt(3)) {
       case 0 -> commands.depthQuery(Venue.ACME, 3);
       case 1 -> commands.accountQuery("");
-      default -> commands.reportsQuery(0);
+      default -> commands.orderQuery(id(client, sequence));
     }
     return commands.toBytes();
   }

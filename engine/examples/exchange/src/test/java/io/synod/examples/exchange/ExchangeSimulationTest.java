@@ -57,7 +57,6 @@ class ExchangeSimulationTest {
             Reason.OPEN_ORDER_LIMIT,
             Reason.POSITION_LIMIT,
             Reason.NOTIONAL_LIMIT,
-            Reason.RATE_LIMIT,
             Reason.SUSPENDED,
             Reason.PRICE_BAND,
             Reason.HALTED,

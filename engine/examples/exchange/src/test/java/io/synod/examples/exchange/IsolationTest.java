@@ -34,36 +34,24 @@ class IsolationTest {
   private static final int MAX_CHAIN = 16;
 
   @Test
-  void shouldServeAnAccountAfterAllOthersHaveUsedUpTheirCapacity() {
-    final Venue venue = new Venue(1 << 20, new NodeContext());
-    final Consumer<NewOrderEncoder> timed =
-        order -> order.timeInForce(TimeInForce.GTD).expireTimeNs(Long.MAX_VALUE);
-    final AccountLimits limits = AccountLimits.ofCapacity(200, 201);
-    final Trader victim = venue.open("victim", limits);
-    int hogs = 0;
-    while (venue.define("hog" + hogs, limits) == Reason.NONE) {
-      final Trader hog = venue.connect("hog" + hogs++);
-      for (int i = 0; i < 200; i++) {
-        hog.buy("h" + i, 1, 1 + i, timed);
-      }
-      assertEquals(Reason.OPEN_ORDER_LIMIT, hog.buy("more", 1, 1));
-      assertEquals(Reason.REPORT_BACKLOG, hog.buy("more", 1, 1));
+  void shouldServeAnAccountAfterOthersHaveUsedUpTheirShares() {
+    final Venue venue = new Venue(8 << 20, new NodeContext());
+    final Trader victim = venue.open("victim");
+    for (int hog = 0; hog < 3; hog++) {
+      venue.define("hog" + hog, Venue.LIMITS);
+      final Trader trader = venue.connect("hog" + hog);
+      for (int i = 0; trader.buy("h" + i, 1, 1) != Reason.NO_CAPACITY; i++) {}
     }
-    assertEquals(Reason.NO_CAPACITY, venue.operator.result().reason());
-    assertTrue(hogs >= 2, "hogs=" + hogs);
 
-    for (int i = 0; i < 200; i++) {
-      assertEquals(Reason.NONE, victim.buy("v" + i, 1, 201 + i, timed));
+    for (int i = 0; i < 100; i++) {
+      assertEquals(Reason.NONE, victim.buy("v" + i, 1, 2));
     }
-    assertEquals(200 * (hogs + 1), venue.harness.timerCount());
   }
 
   @Test
-  void shouldHoldAThousandDefaultAccountsAndFiftyInstruments() {
+  void shouldHoldAThousandDefaultAccountsOfWhichAnyRestsTenThousandOrders() {
     final Venue venue = new Venue();
-    final AccountLimits limits =
-        AccountLimits.ofCapacity(AccountLimits.DEFAULT_OPEN_ORDERS, AccountLimits.DEFAULT_REPORTS);
-
+    final AccountLimits limits = AccountLimits.ofOpenOrders(AccountLimits.DEFAULT_OPEN_ORDERS);
     for (int i = 0; i < 1_000; i++) {
       assertEquals(Reason.NONE, venue.define("account" + i, limits));
     }
@@ -71,18 +59,28 @@ class IsolationTest {
       assertEquals(
           Reason.NONE, venue.list(new InstrumentSpec(Symbols.pack("S" + i), 1, 1, 1, 10_000)));
     }
+    final Consumer<NewOrderEncoder> timed =
+        order -> order.timeInForce(TimeInForce.GTD).expireTimeNs(Long.MAX_VALUE);
+
+    for (int account = 0; account < 1_000; account += 333) {
+      final Trader maker = venue.connect("account" + account);
+      for (int i = 0; i < 10_000; i++) {
+        assertEquals(Reason.NONE, maker.buy("o" + i, 1, 1 + i % 100, timed));
+      }
+    }
+    assertEquals(40_000, venue.harness.timerCount());
   }
 
   @Test
   void shouldThrottleOnlyTheAccountWhoseFillOrKillWalksTheBookInVain() {
     final Venue venue = new Venue();
     final Consumer<NewOrderEncoder> fillOrKill = order -> order.timeInForce(TimeInForce.FOK);
-    final Trader maker = venue.open("maker", AccountLimits.ofCapacity(300, 1_000));
+    final Trader maker = venue.open("maker", AccountLimits.ofOpenOrders(300));
     final Trader walker = venue.open("walker");
     IntStream.range(0, 300).forEach(i -> maker.sell("m" + i, 1, 100));
 
     assertEquals(Reason.NONE, walker.buy("a", 301, 100, fillOrKill));
-    assertEquals(Reason.THROTTLED, walker.buy("b", 301, 100, fillOrKill));
+    assertEquals(Reason.THROTTLED, walker.buy("x", 301, 100, fillOrKill));
     assertEquals(Reason.NONE, walker.buy("b", 1, 100));
     assertEquals(Reason.NONE, venue.open("other").buy("c", 1, 100, fillOrKill));
 

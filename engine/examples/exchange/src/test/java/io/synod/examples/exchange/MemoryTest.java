@@ -10,6 +10,7 @@ import io.synod.api.CommandContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
+import io.synod.api.Throttle;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
@@ -45,6 +46,7 @@ class MemoryTest {
   private static final int ROUNDS = 200;
 
   private final ExchangeMachine machine = new ExchangeMachine(HEAP_BYTES);
+  private final Throttle throttle = machine.throttle().orElseThrow();
   private final ExchangeCommands commands = new ExchangeCommands();
   private final ClientOrderId id = new ClientOrderId();
   private final ClientOrderId origId = new ClientOrderId();
@@ -56,7 +58,7 @@ class MemoryTest {
     commands.defineInstrument(Venue.SPEC);
     apply("operator");
     for (final String name : List.of("alice", "bob")) {
-      commands.defineAccount(name, AccountLimits.ofCapacity(10, 50));
+      commands.defineAccount(name, AccountLimits.ofOpenOrders(10));
       apply("operator");
       commands.subscribe();
       apply(name);
@@ -79,9 +81,8 @@ class MemoryTest {
 
   /** All allocated bytes together are an upper bound of the retained ones. */
   @ParameterizedTest
-  @CsvSource({"1, 1, 1", "2000, 49, 1", "1, 2048, 1", "1, 1, 20000"})
-  void shouldStayWithinItsDeclaredHeapWhenItIsFull(
-      final int orders, final int reports, final int ticks) {
+  @CsvSource({"0, 1", "1000000, 1", "1000000, 10000"})
+  void shouldStayWithinItsDeclaredHeapWhenItIsFull(final int orders, final int ticks) {
     final int instruments = ticks == 1 ? Exchange.MAX_INSTRUMENTS : 16;
     final long[] symbols =
         LongStream.range(0, instruments).map(i -> Symbols.pack("S" + i)).toArray();
@@ -89,11 +90,10 @@ class MemoryTest {
       commands.defineInstrument(new InstrumentSpec(symbol, 1, 1, 1, ticks));
       apply("operator");
     }
-    commands.defineAccount("0", AccountLimits.ofCapacity(orders, reports));
+    commands.defineAccount("0", AccountLimits.ofOpenOrders(orders));
     for (int account = 0; send("operator") == Reason.NONE; account++) {
-      fill(Integer.toString(account), symbols, orders, reports);
-      commands.defineAccount(
-          Integer.toString(account + 1), AccountLimits.ofCapacity(orders, reports));
+      fill(Integer.toString(account), symbols);
+      commands.defineAccount(Integer.toString(account + 1), AccountLimits.ofOpenOrders(orders));
     }
     final ByteBuffer snapshot = ByteBuffer.allocate((int) HEAP_BYTES);
     machine.saveSnapshot((buffer, offset, length) -> buffer.getBytes(offset, snapshot, length));
@@ -105,18 +105,13 @@ class MemoryTest {
 
     assertEquals(Reason.NO_CAPACITY, context.reason);
     assertTrue(allocated <= machine.maxHeapBytes(), "allocated=" + allocated);
-    assertTrue(allocated > machine.maxHeapBytes() / 2, "allocated=" + allocated);
+    assertTrue(allocated > machine.maxHeapBytes() / 3, "allocated=" + allocated);
   }
 
-  /** Uses every order object of an account. */
-  private void fill(final String name, final long[] symbols, final int orders, final int reports) {
-    for (int i = 0; i <= reports + orders; i++) {
-      commands
-          .newOrder(id.set(++ids), symbols[i % symbols.length], Side.BUY, 1, 1)
-          .timeInForce(i <= reports ? TimeInForce.IOC : TimeInForce.GTC);
-      apply(name);
-      acknowledge(name);
-    }
+  private void fill(final String name, final long[] symbols) {
+    do {
+      commands.newOrder(id.set(++ids), symbols[(int) ids % symbols.length], Side.BUY, 1, 1);
+    } while (send(name) != Reason.NO_CAPACITY);
   }
 
   private void tradeOneRound() {
@@ -152,14 +147,12 @@ class MemoryTest {
     commands.massCancel();
     apply("bob");
     machine.onSessionClosed(context, context.sessionId(), SessionCloseReason.CLOSED);
-    acknowledge("alice");
-    acknowledge("bob");
+    endDay("alice");
+    endDay("bob");
   }
 
   private void queryEverything() {
     commands.orderQuery(id);
-    query();
-    commands.reportsQuery(0);
     query();
     commands.accountQuery("");
     query();
@@ -178,8 +171,8 @@ class MemoryTest {
     apply("alice");
   }
 
-  private void acknowledge(final String principal) {
-    commands.acknowledge(Messages.ALL_REPORTS);
+  private void endDay(final String principal) {
+    commands.setDayEnd(Messages.END_DAY_NOW);
     apply(principal);
   }
 
@@ -193,6 +186,8 @@ class MemoryTest {
 
   private Reason send(final String principal) {
     context.principal = principal;
+    throttle.delayNs(
+        Throttle.Request.COMMAND, principal, ids, commands.buffer(), 0, commands.length());
     machine.onCommand(context, commands.buffer(), 0, commands.length());
     return context.reason;
   }

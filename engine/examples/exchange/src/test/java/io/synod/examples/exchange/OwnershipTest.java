@@ -8,7 +8,6 @@ import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.SelfTradePrevention;
-import io.synod.examples.exchange.protocol.AccountLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +41,7 @@ class OwnershipTest {
     assertEquals(List.of("NEW a", "TRADE a 4@100"), alice.reports());
     assertEquals(List.of("NEW b", "TRADE b 4@100"), bob.reports());
     assertEquals(List.of(), carol.reports());
-    assertEquals(List.of(), carol.retained());
+    assertEquals(List.of(), venue.feed("carol"));
     assertEquals(List.of(), venue.operator.reports());
     assertEquals(Reason.NOT_AUTHORISED, carol.refusal(c -> c.accountQuery("alice")));
   }
@@ -76,24 +75,6 @@ class OwnershipTest {
     assertEquals(Reason.NONE, alice.cancel("former"));
     assertEquals(Reason.ORDER_CLOSED, alice.cancel("closed"));
     assertEquals(Reason.MISSING_CLIENT_ORDER_ID, alice.buy("", 1, 100));
-  }
-
-  @Test
-  void shouldRememberAtLeastMaxReportsClosedIds() {
-    final Trader carol = venue.open("carol", AccountLimits.ofCapacity(2, 3));
-    for (int i = 0; i < 10; i++) {
-      carol.buy("c" + i, 1, 100);
-      carol.cancel("c" + i);
-      carol.acknowledgeAll();
-    }
-    carol.buy("open1", 1, 100);
-    carol.buy("open2", 1, 100);
-
-    for (final String recent : List.of("c7", "c8", "c9")) {
-      carol.acknowledgeAll();
-      assertEquals(Reason.DUPLICATE_CLIENT_ORDER_ID, carol.buy(recent, 1, 100), recent);
-    }
-    assertEquals(Reason.UNKNOWN_ORDER, carol.refusal(c -> c.orderQuery(id("c0"))));
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.synod.examples.exchange;
 
 import io.synod.examples.exchange.codec.CloseAccountDecoder;
-import io.synod.examples.exchange.codec.DefineAccountDecoder;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.KillOrdersDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
@@ -41,8 +40,7 @@ final class RiskAudit {
     ORDER_VALUE,
     OPEN_ORDERS,
     POSITION,
-    NOTIONAL,
-    MESSAGE_RATE
+    NOTIONAL
   }
 
   private record Resting(long orderId, String owner, Side side, long price, long shares) {}
@@ -55,7 +53,6 @@ final class RiskAudit {
 
   // The audit starts again after a snapshot, so these may lack history, which only weakens it.
   private final Map<Long, Long> tradedValues = new HashMap<>();
-  private final Map<String, List<Long>> messageTimes = new HashMap<>();
   private final Set<String> suspended = new HashSet<>();
 
   // The current command.
@@ -64,7 +61,6 @@ final class RiskAudit {
   private DirectBuffer command;
   private int offset;
   private String sender;
-  private long nowNs;
   private Reason reason;
   private long orderId;
   private long filledQuantity;
@@ -77,13 +73,8 @@ final class RiskAudit {
         .forEach(account -> suspended.add(account.name()));
   }
 
-  void before(
-      final String principal,
-      final long timeNs,
-      final DirectBuffer buffer,
-      final int bufferOffset) {
+  void before(final String principal, final DirectBuffer buffer, final int bufferOffset) {
     sender = principal;
-    nowNs = timeNs;
     command = buffer;
     offset = bufferOffset;
     bookBefore = book();
@@ -112,13 +103,7 @@ final class RiskAudit {
       return;
     }
     switch (header.wrap(command, offset).templateId()) {
-      case NewOrderDecoder.TEMPLATE_ID, ReplaceOrderDecoder.TEMPLATE_ID -> {
-        checkRate();
-        checkOrder();
-      }
-      case DefineAccountDecoder.TEMPLATE_ID ->
-          messageTimes.remove(
-              new DefineAccountDecoder().wrapAndApplyHeader(command, offset, header).name());
+      case NewOrderDecoder.TEMPLATE_ID, ReplaceOrderDecoder.TEMPLATE_ID -> checkOrder();
       case CloseAccountDecoder.TEMPLATE_ID ->
           suspended.remove(
               new CloseAccountDecoder().wrapAndApplyHeader(command, offset, header).name());
@@ -148,16 +133,6 @@ final class RiskAudit {
       check(
           Control.KILL,
           !order.owner.equals(owner) || (onlyOrderId != 0 && onlyOrderId != order.orderId));
-    }
-  }
-
-  /** No period has more messages than its length and one more second allow. */
-  private void checkRate() {
-    final List<Long> times = messageTimes.computeIfAbsent(sender, name -> new ArrayList<>());
-    times.add(nowNs);
-    final int rate = exchange.account(sender).limits().maxMessageRate();
-    for (int i = 0; i < times.size(); i++) {
-      check(Control.MESSAGE_RATE, times.size() - i <= rate * (1 + (nowNs - times.get(i)) / 1e9));
     }
   }
 
@@ -201,7 +176,7 @@ final class RiskAudit {
     final Map<Long, Resting> book = new HashMap<>();
     for (final Side side : List.of(Side.BUY, Side.SELL)) {
       for (final Order order : instrument.book().orders(side)) {
-        final String owner = exchange.owner(order).name();
+        final String owner = order.owner().name();
         book.put(
             order.reference(),
             new Resting(order.orderId(), owner, side, order.price(), order.leavesQuantity()));

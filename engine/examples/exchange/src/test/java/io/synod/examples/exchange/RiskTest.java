@@ -15,7 +15,6 @@ import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.server.NodeContext;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,9 +29,9 @@ class RiskTest {
 
   @Test
   void shouldLimitTheQuantityOfAnOrder() {
-    final Trader alice = venue.open("alice", new AccountLimits(10, ANY, ANY, 10, 100));
+    final Trader alice = venue.open("alice", new AccountLimits(10, ANY, ANY, 10));
 
-    assertEquals(Reason.ORDER_QUANTITY_LIMIT, alice.buy("a", 11, 100));
+    assertEquals(Reason.ORDER_QUANTITY_LIMIT, alice.buy("x", 11, 100));
     assertEquals(Reason.NONE, alice.buy("a", 10, 100));
     assertEquals(Reason.ORDER_QUANTITY_LIMIT, alice.replace("a", 11, 100));
   }
@@ -42,7 +41,7 @@ class RiskTest {
     final Trader alice = venue.open("alice");
     final ClientOrderId id = ClientOrderId.of("a");
     alice.buy("a", 1, 100, order -> order.timeInForce(TimeInForce.GTD).expireTimeNs(ANY - 1));
-    venue.open("alice", new AccountLimits(0, ANY, ANY, 10, 100));
+    venue.open("alice", new AccountLimits(0, ANY, ANY, 10));
 
     assertEquals(
         Reason.ORDER_QUANTITY_LIMIT,
@@ -55,10 +54,10 @@ class RiskTest {
 
   @Test
   void shouldLimitOnlyTheOrdersThatCanRest() {
-    final Trader alice = venue.open("alice", AccountLimits.ofCapacity(1, 100));
+    final Trader alice = venue.open("alice", AccountLimits.ofOpenOrders(1));
     alice.buy("a", 1, 100);
 
-    assertEquals(Reason.OPEN_ORDER_LIMIT, alice.buy("b", 1, 100));
+    assertEquals(Reason.OPEN_ORDER_LIMIT, alice.buy("x", 1, 100));
     assertEquals(Reason.NONE, alice.buy("b", 1, 100, order -> order.timeInForce(TimeInForce.IOC)));
 
     bob.sell("fill", 1, 100);
@@ -67,14 +66,14 @@ class RiskTest {
 
   @Test
   void shouldLimitThePositionAsIfAllOrdersOfOneSideWereFilled() {
-    final Trader alice = venue.open("alice", new AccountLimits(ANY, 10, ANY, 10, 100));
+    final Trader alice = venue.open("alice", new AccountLimits(ANY, 10, ANY, 10));
     alice.buy("a", 8, 100);
     bob.sell("b", 6, 100);
     venue.harness.snapshotRoundTrip();
 
     assertEquals(List.of(6L, -6L), List.of(alice.position(), bob.position()));
-    assertEquals(Reason.POSITION_LIMIT, alice.buy("c", 3, 100));
-    assertEquals(Reason.POSITION_LIMIT, alice.sell("c", 17, 200));
+    assertEquals(Reason.POSITION_LIMIT, alice.buy("x", 3, 100));
+    assertEquals(Reason.POSITION_LIMIT, alice.sell("y", 17, 200));
     assertEquals(Reason.NONE, alice.sell("c", 16, 200));
     assertEquals(Reason.POSITION_LIMIT, alice.replace("a", 11, 100));
     assertEquals(Reason.NONE, alice.replace("a", 10, 100));
@@ -82,13 +81,13 @@ class RiskTest {
 
   @Test
   void shouldLimitTheNotionalOfAllOpenOrders() {
-    final Trader alice = venue.open("alice", new AccountLimits(ANY, ANY, 1_500, 10, 100));
+    final Trader alice = venue.open("alice", new AccountLimits(ANY, ANY, 1_500, 10));
     alice.buy("a", 6, 100);
 
-    assertEquals(Reason.NOTIONAL_LIMIT, alice.sell("b", 1, 901));
+    assertEquals(Reason.NOTIONAL_LIMIT, alice.sell("x", 1, 901));
     assertEquals(
         Reason.NOTIONAL_LIMIT,
-        alice.buy("b", 1, 0, o -> o.orderType(OrderType.MARKET).timeInForce(TimeInForce.IOC)));
+        alice.buy("y", 1, 0, o -> o.orderType(OrderType.MARKET).timeInForce(TimeInForce.IOC)));
     assertEquals(Reason.NONE, alice.sell("b", 1, 900));
     assertEquals(Reason.NOTIONAL_LIMIT, alice.replace("a", 6, 101));
 
@@ -108,15 +107,15 @@ class RiskTest {
 
     assertEquals(Reason.NOTIONAL_LIMIT, bob.buy("large", quantity, price));
     assertEquals(Reason.NOTIONAL_LIMIT, bob.replace("small", quantity, price));
-    assertEquals(Reason.INVALID_QUANTITY, bob.buy("large", Long.MAX_VALUE, price));
+    assertEquals(Reason.INVALID_QUANTITY, bob.buy("larger", Long.MAX_VALUE, price));
     assertEquals((4 * quantity + 1) * price, bob.account().openNotional());
   }
 
   @Test
   void shouldAllowOnlyReductionsAfterTheOperatorLowersTheLimits() {
     bob.buy("b", 10, 100);
-    assertEquals(Reason.INVALID_ARGUMENT, venue.define("bob", new AccountLimits(1, -1, 1, 1, 100)));
-    assertEquals(Reason.NONE, venue.define("bob", new AccountLimits(1, 1, 1, 0, 100)));
+    assertEquals(Reason.INVALID_ARGUMENT, venue.define("bob", new AccountLimits(1, -1, 1, 1)));
+    assertEquals(Reason.NONE, venue.define("bob", new AccountLimits(1, 1, 1, 0)));
 
     assertEquals(Reason.OPEN_ORDER_LIMIT, bob.replace("b", 9, 99));
     assertEquals(Reason.NONE, bob.replace("b", 9, 100));
@@ -130,13 +129,13 @@ class RiskTest {
     alice.buy("bid", 10, 20);
     bob.buy("b", 10, 60);
     bob.sell("s", 10, 70);
-    venue.define("alice", new AccountLimits(0, 0, 0, 0, 100));
+    venue.define("alice", new AccountLimits(0, 0, 0, 0));
 
     assertEquals(Reason.OPEN_ORDER_LIMIT, alice.replace("ask", 10, 50));
     assertEquals(Reason.OPEN_ORDER_LIMIT, alice.replace("bid", 1, 70));
-    venue.define("alice", new AccountLimits(5, ANY, ANY, 10, 100));
+    venue.define("alice", new AccountLimits(5, ANY, ANY, 10));
     assertEquals(Reason.ORDER_QUANTITY_LIMIT, alice.replace("ask", 9, 50));
-    venue.define("alice", new AccountLimits(ANY, 5, ANY, 10, 100));
+    venue.define("alice", new AccountLimits(ANY, 5, ANY, 10));
     assertEquals(Reason.POSITION_LIMIT, alice.replace("ask", 9, 50));
     assertEquals(0, alice.position());
     assertEquals(Reason.NONE, alice.replace("ask", 5, 50));
@@ -144,46 +143,28 @@ class RiskTest {
 
   @Test
   void shouldValueASellAtTheBidsThatItReaches() {
-    final Trader alice = venue.open("alice", new AccountLimits(ANY, ANY, 1_000, 10, 100));
-    final Trader carol = venue.open("carol", new AccountLimits(ANY, ANY, ANY, 10, 100, 1_000, 99));
+    final Trader alice = venue.open("alice", new AccountLimits(ANY, ANY, 1_000, 10));
+    final Trader carol = venue.open("carol", new AccountLimits(ANY, ANY, ANY, 10, 1_000, 99));
     alice.sell("resting", 5, 150);
     bob.buy("b", 1_000, 100);
 
     assertEquals(Reason.NOTIONAL_LIMIT, alice.replace("resting", 11, 1));
     assertEquals(Reason.NOTIONAL_LIMIT, alice.sell("a", 3, 1));
     for (final TimeInForce each : List.of(TimeInForce.GTC, TimeInForce.IOC, TimeInForce.FOK)) {
-      assertEquals(Reason.ORDER_VALUE_LIMIT, carol.sell("c", 11, 1, o -> o.timeInForce(each)));
+      assertEquals(
+          Reason.ORDER_VALUE_LIMIT, carol.sell("c" + each, 11, 1, o -> o.timeInForce(each)));
     }
     assertEquals(Reason.NONE, carol.sell("c", 10, 1));
   }
 
   @Test
   void shouldCountTheFillsOfAnOrderTowardsItsValue() {
-    final Trader alice = venue.open("alice", new AccountLimits(ANY, ANY, ANY, 10, 100, 1_000, 99));
+    final Trader alice = venue.open("alice", new AccountLimits(ANY, ANY, ANY, 10, 1_000, 99));
     alice.buy("a", 10, 100);
     bob.sell("b", 9, 100);
 
     assertEquals(Reason.ORDER_VALUE_LIMIT, alice.replace("a", 11, 100));
     assertEquals(Reason.NONE, alice.replace("a", 11, 50));
-  }
-
-  @Test
-  void shouldThrottleAllSessionsOfAnAccountButNotTheirCancels() {
-    final Trader alice = venue.open("alice", new AccountLimits(ANY, ANY, ANY, 10, 100, ANY, 3));
-    final Trader second = venue.connect("alice");
-    assertEquals(Reason.NONE, alice.buy("a", 1, 100));
-    assertEquals(Reason.NONE, second.replace("a", 2, 100));
-    assertEquals(Reason.UNKNOWN_ORDER, alice.cancel("unknown"));
-    venue.harness.snapshotRoundTrip();
-
-    assertEquals(Reason.RATE_LIMIT, second.buy("b", 1, 100, order -> order.requestId(1)));
-    assertEquals(Reason.NONE, alice.cancel("a"));
-    assertEquals(Reason.NONE, alice.acknowledgeAll());
-    assertEquals(Reason.NONE, bob.buy("b", 1, 100));
-
-    venue.harness.advanceTime(Duration.ofMillis(334));
-    assertEquals(Reason.NONE, second.buy("b", 1, 100, order -> order.requestId(1)));
-    assertEquals(Reason.RATE_LIMIT, alice.buy("c", 1, 100));
   }
 
   @Test
@@ -203,11 +184,11 @@ class RiskTest {
 
   @Test
   void shouldListEveryAccountAndOpenOrderOnce() {
-    final Trader alice = venue.open("alice", AccountLimits.ofCapacity(300, 1_000));
+    final Trader alice = venue.open("alice", AccountLimits.ofOpenOrders(300));
     final Set<String> expected = new HashSet<>(Set.of("alice", "bob"));
     for (int i = 0; i < 300; i++) {
       alice.buy("order" + i, 1, 100);
-      venue.define("account" + i, AccountLimits.ofCapacity(1, 1));
+      venue.define("account" + i, AccountLimits.ofOpenOrders(1));
       expected.addAll(Set.of("order" + i, "account" + i));
     }
     alice.cancel("order7");
@@ -237,13 +218,12 @@ class RiskTest {
   }
 
   @Test
-  void shouldContinueTheNumbersOfAClosedAccountButNothingElse() {
+  void shouldContinueTheNumbersAndIdsOfAClosedAccount() {
     final Trader alice = venue.open("alice");
     alice.buy("a", 2, 100, order -> order.requestId(7).cancelOnDisconnect(Flag.YES));
     bob.sell("b", 1, 100);
     assertEquals(Reason.ACCOUNT_IN_USE, venue.operator.send(c -> c.closeAccount("alice", true)));
     venue.operator.send(c -> c.setSuspended("alice", true));
-    alice.acknowledgeAll();
     assertEquals(Reason.ACCOUNT_IN_USE, venue.operator.send(c -> c.closeAccount("alice", false)));
     assertEquals(Reason.NONE, venue.operator.send(c -> c.closeAccount("alice", true)));
     assertEquals(Reason.UNKNOWN_ACCOUNT, alice.buy("c", 1, 100));
@@ -253,7 +233,8 @@ class RiskTest {
 
     final Trader successor = venue.open("alice");
     assertEquals(Reason.DUPLICATE_REQUEST, successor.buy("a", 1, 80, order -> order.requestId(7)));
-    assertEquals(Reason.NONE, successor.buy("a", 1, 80));
+    assertEquals(Reason.NONE, successor.buy("z", 1, 80));
+    assertEquals(Reason.DUPLICATE_CLIENT_ORDER_ID, successor.buy("a", 1, 80));
     assertEquals(4, successor.pushes().get(0).sequence());
     assertEquals(0, successor.position());
     assertEquals("BUY 1@90, BUY 1@80", venue.depth());
@@ -262,7 +243,7 @@ class RiskTest {
   @Test
   void shouldReuseTheRoomOfAClosedAccountIndefinitely() {
     final Venue small = new Venue(1 << 20, new NodeContext());
-    final AccountLimits limits = AccountLimits.ofCapacity(10, 10);
+    final AccountLimits limits = AccountLimits.ofOpenOrders(10);
     int count = 0;
     while (small.define("a" + count, limits) == Reason.NONE) {
       count++;

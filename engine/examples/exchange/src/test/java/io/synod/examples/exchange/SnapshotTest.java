@@ -63,9 +63,9 @@ class SnapshotTest {
         .getMessage();
   }
 
-  /** Trades with so little capacity that the order objects and the report log are reused. */
+  /** Ends some trading days, so that the entries of the order pool are reused. */
   private static List<DirectBuffer> trade(final Venue venue, final Runnable afterCommand) {
-    final Trader alice = venue.open("alice", AccountLimits.ofCapacity(6, 8));
+    final Trader alice = venue.open("alice", AccountLimits.ofOpenOrders(6));
     final Trader bob = venue.open("bob");
     for (int i = 0; i < 30; i++) {
       // Orders that expire together do so in the order of their timer ids.
@@ -77,7 +77,9 @@ class SnapshotTest {
       afterCommand.run();
       bob.sell("b" + i, 1, 100);
       afterCommand.run();
-      alice.acknowledgeAll();
+      if (i % 7 == 0) {
+        alice.endDay();
+      }
       venue.harness.advanceTime(Duration.ofNanos(1));
     }
     return venue.harness.pushes(alice.session());

@@ -8,13 +8,11 @@ import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.NewOrderEncoder;
 import io.synod.examples.exchange.codec.Reason;
-import io.synod.examples.exchange.codec.ReportsDecoder;
 import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Messages;
 import io.synod.testkit.StateMachineHarness;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
@@ -84,8 +82,8 @@ public final class Trader {
     return send(c -> c.replace(id(""), id(id), price, quantity));
   }
 
-  public Reason acknowledgeAll() {
-    return send(c -> c.acknowledge(Messages.ALL_REPORTS));
+  public Reason endDay() {
+    return send(c -> c.setDayEnd(Messages.END_DAY_NOW));
   }
 
   public DirectBuffer query(final Consumer<ExchangeCommands> query) {
@@ -136,20 +134,6 @@ public final class Trader {
     return pushes().stream().map(Trader::describe).toList();
   }
 
-  /** Fetches all unacknowledged reports with queries. */
-  public List<ExecutionReportDecoder> retained() {
-    final List<ExecutionReportDecoder> all = new ArrayList<>();
-    final ReportsDecoder page = new ReportsDecoder();
-    do {
-      final long from = all.isEmpty() ? 0 : all.get(all.size() - 1).sequence() + 1;
-      page.wrapAndApplyHeader(query(c -> c.reportsQuery(from)), 0, new MessageHeaderDecoder());
-      for (int i = 0; i < page.count(); i++) {
-        all.add(report(page.buffer(), page.limit() + i * Messages.REPORT_LENGTH));
-      }
-    } while (page.count() > 0);
-    return all;
-  }
-
   public static ClientOrderId id(final String text) {
     return ClientOrderId.of(text);
   }
@@ -162,7 +146,7 @@ public final class Trader {
     return report.reason() == Reason.NONE ? text : text + " " + report.reason();
   }
 
-  private static ExecutionReportDecoder report(final DirectBuffer buffer, final int offset) {
+  static ExecutionReportDecoder report(final DirectBuffer buffer, final int offset) {
     return new ExecutionReportDecoder()
         .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
   }

@@ -2,13 +2,18 @@ package io.synod.examples.exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.synod.api.EventFilter;
+import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
+import io.synod.examples.exchange.protocol.Messages;
 import io.synod.examples.exchange.protocol.Symbols;
 import io.synod.server.NodeContext;
 import io.synod.testkit.StateMachineHarness;
+import java.util.Arrays;
+import java.util.List;
 
 /** An exchange in a harness, with an operator and one instrument. */
 public final class Venue {
@@ -17,7 +22,7 @@ public final class Venue {
   /** Every price from 1 to 1,000 and every quantity is valid. */
   public static final InstrumentSpec SPEC = new InstrumentSpec(ACME, 1, 1, 1, 1_000);
 
-  public static final AccountLimits LIMITS = AccountLimits.ofCapacity(100, 1_000);
+  public static final AccountLimits LIMITS = AccountLimits.ofOpenOrders(100);
 
   public final StateMachineHarness<ExchangeMachine> harness;
   public final Trader operator;
@@ -59,6 +64,24 @@ public final class Venue {
 
   public Reason halt(final boolean isHalted) {
     return operator.send(commands -> commands.setHalted(ACME, isHalted));
+  }
+
+  /** Returns the execution reports that a principal can read in the event feed. */
+  public List<ExecutionReportDecoder> feed(final String principal) {
+    final EventFilter filter = harness.stateMachine().eventFilter().orElseThrow();
+    return harness.events().stream()
+        .filter(event -> event.capacity() == Messages.REPORT_LENGTH)
+        .filter(event -> filter.isVisible(principal, event, 0, event.capacity()))
+        .map(event -> Trader.report(event, 0))
+        .toList();
+  }
+
+  /** Returns the ITCH messages in the event feed. */
+  public List<byte[]> marketData() {
+    return harness.events().stream()
+        .filter(event -> Messages.marketDataSequence(event, 0, event.capacity()) > 0)
+        .map(event -> Arrays.copyOfRange(event.byteArray(), Messages.ITCH_OFFSET, event.capacity()))
+        .toList();
   }
 
   /** Returns the levels of ACME, such as {@code BUY 10@99, SELL 5@101}. */

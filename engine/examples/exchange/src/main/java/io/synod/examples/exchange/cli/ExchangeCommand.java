@@ -14,6 +14,7 @@ import io.synod.examples.exchange.protocol.Messages;
 import io.synod.examples.exchange.protocol.Prices;
 import io.synod.examples.exchange.protocol.Symbols;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.Locale;
 import org.agrona.DirectBuffer;
 import picocli.CommandLine.Command;
@@ -56,13 +57,12 @@ public final class ExchangeCommand {
         .maxPosition(!given.hasMatchedOption("--max-position"))
         .maxNotional(!given.hasMatchedOption("--max-notional"))
         .maxOpenOrders(!given.hasMatchedOption("--max-open-orders"))
-        .maxReports(!given.hasMatchedOption("--max-reports"))
         .maxOrderValue(!given.hasMatchedOption("--max-order-value"))
         .maxMessageRate(!given.hasMatchedOption("--max-message-rate"));
     request.call(
         commands,
-        "no limit may be negative, --max-reports and --max-message-rate must be positive,"
-            + " and no count may exceed "
+        "no limit may be negative, --max-message-rate must be positive,"
+            + " and --max-open-orders may not exceed "
             + AccountLimits.MAX_COUNT);
     print("set the limits of account '%s'", name);
   }
@@ -111,15 +111,13 @@ public final class ExchangeCommand {
   @Command(description = "Close an account that has no open orders, and free its memory.")
   void close(
       @Parameters(paramLabel = "NAME", description = "The account.") final String name,
-      @Option(names = "--force", description = "Discard its positions and unacknowledged reports.")
-          final boolean isForced,
+      @Option(names = "--force", description = "Discard its positions.") final boolean isForced,
       @Mixin final RequestOptions request) {
     final ExchangeCommands commands = new ExchangeCommands();
     commands.closeAccount(name, isForced);
     request.call(
         commands,
-        "suspend it to cancel its orders; if synod exchange positions then shows positions"
-            + " or unacknowledged reports, --force discards them");
+        "suspend it to cancel its orders; if synod exchange positions then shows positions, --force discards them");
     print("closed account '%s'", name);
   }
 
@@ -259,10 +257,11 @@ public final class ExchangeCommand {
     commands.accountQuery(name);
     final AccountStateDecoder state =
         new AccountStateDecoder().wrapAndApplyHeader(request.query(commands, ""), 0, header);
-    final long unacknowledged = state.lastSequence() - state.firstSequence() + 1;
     print("state: %s", state(state.suspended()));
     print("open orders: %d of %d", state.openOrders(), state.maxOpenOrders());
-    print("unacknowledged reports: %d of %d", unacknowledged, state.maxReports());
+    print(
+        "remaining order ids: %d until %s",
+        state.remainingIds(), Instant.EPOCH.plusNanos(state.dayEndNs()));
     print(
         "open notional: %s of %s",
         Prices.format(state.openNotional()), Prices.format(state.maxNotional()));
@@ -324,15 +323,6 @@ public final class ExchangeCommand {
     private int maxOpenOrders;
 
     @Option(
-        names = "--max-reports",
-        paramLabel = "N",
-        defaultValue = "" + AccountLimits.DEFAULT_REPORTS,
-        description =
-            "The number of unacknowledged execution reports at which the account stops trading"
-                + " (default: ${DEFAULT-VALUE}).")
-    private int maxReports;
-
-    @Option(
         names = "--max-order-value",
         paramLabel = "AMOUNT",
         defaultValue = "100000000",
@@ -344,18 +334,13 @@ public final class ExchangeCommand {
         names = "--max-message-rate",
         paramLabel = "N",
         defaultValue = "50000",
-        description = "The new orders and replaces per second (default: ${DEFAULT-VALUE}).")
+        description =
+            "The messages per second. Orders, cancels, mass cancels and queries count separately (default: ${DEFAULT-VALUE}).")
     private int maxMessageRate;
 
     AccountLimits toLimits() {
       return new AccountLimits(
-          maxOrderQuantity,
-          maxPosition,
-          maxNotional,
-          maxOpenOrders,
-          maxReports,
-          maxOrderValue,
-          maxMessageRate);
+          maxOrderQuantity, maxPosition, maxNotional, maxOpenOrders, maxOrderValue, maxMessageRate);
     }
   }
 

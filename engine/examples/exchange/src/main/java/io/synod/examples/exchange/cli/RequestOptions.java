@@ -89,7 +89,7 @@ final class RequestOptions {
       case NO_CAPACITY ->
           "the exchange's heap or its "
               + Exchange.MAX_INSTRUMENTS
-              + " instruments are reserved: close an account, or ask for fewer orders, reports or ticks";
+              + " instruments are reserved: close an account, or ask for fewer ticks";
       default -> rules;
     };
   }

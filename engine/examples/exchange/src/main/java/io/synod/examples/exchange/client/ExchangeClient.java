@@ -3,99 +3,76 @@ package io.synod.examples.exchange.client;
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
 import io.synod.client.QueryListener;
-import io.synod.client.ReplyListener;
 import io.synod.client.SynodClient;
-import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.AccountStateDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
-import io.synod.examples.exchange.codec.ReportsDecoder;
+import io.synod.examples.exchange.codec.OrderQueryDecoder;
 import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.protocol.MessageThrottle;
 import io.synod.examples.exchange.protocol.Messages;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
- * A trading session that delivers each execution report of its account exactly once and in order.
- * It is single-threaded, and allocates nothing in the steady state.
+ * A trading session that delivers each execution report of its account exactly once and in order,
+ * also across failovers and restarts. The nodes must have an event feed. This class is
+ * single-threaded, and allocates nothing in the steady state.
  *
- * <p>The leader pushes reports, but a push is lost in a failover or if the client is slow. Reports
- * are numbered, so this class detects a gap and fetches the missing ones from the replicated state.
- * They stay there until the application {@linkplain #acknowledge acknowledges} them. To survive its
- * own crash, an application stores the sequence of the last report together with that report's
- * effects, acknowledges it afterwards, and connects with the following sequence after a restart.
+ * <p>The client refuses a request beyond the account's message rate. The node would make it wait,
+ * and every later cancel would wait behind it.
  *
- * <p>An account must have only one such client at a time. Other sessions may enter its orders.
+ * <p>Only the latest client of an account gets pushes. Others get the reports up to 200 ms later.
  */
 public final class ExchangeClient implements AutoCloseable {
-  /**
-   * Pass this to {@link #connect} to start with the oldest unacknowledged report, which a previous
-   * client may already have delivered.
-   */
-  public static final long OLDEST = 0;
+  /** The result of an offer that exceeds the account's message rate. */
+  public static final long THROTTLED = Long.MIN_VALUE;
 
-  /** Nothing reveals the loss of the latest push, so the client checks after this much silence. */
-  private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+  /** Only the account's state reveals the loss of the latest push, or a change of its limits. */
+  private static final long STATE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final long NONE = 0;
 
   private final ExchangeCommands commands = new ExchangeCommands();
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final ResultDecoder result = new ResultDecoder();
-  private final ReportsDecoder reports = new ReportsDecoder();
-  private final ExecutionReportDecoder report = new ExecutionReportDecoder();
+  private final AccountStateDecoder state = new AccountStateDecoder();
+  private final MessageThrottle throttle = new MessageThrottle();
   private final ExchangeListener listener;
   private final SynodClient client;
-
-  /** The sequence of the next report to deliver. */
-  private long next;
-
-  /** The highest sequence that is known to exist. */
-  private long latest;
-
-  /** The sequence of the latest report that the listener has received, even if it then threw. */
-  private long delivered;
-
-  private long acknowledged;
-  private long acknowledgementSent;
-  private long heardNs = System.nanoTime() - SILENCE_NS;
-  private boolean isSubscribed;
+  private final ReportStream reports;
+  private long askedNs = System.nanoTime() - STATE_INTERVAL_NS;
   private boolean isClosed;
 
-  /** The sequence of this class's own command in flight, or {@link #NONE}. */
-  private long ownCommand = NONE;
+  /** The sequence of the Subscribe command, or {@link #NONE} until it has been offered. */
+  private long subscription = NONE;
 
   /** The number of this class's own query in flight, or {@link #NONE}. */
   private long ownQuery = NONE;
 
   private ExchangeClient(
-      final ClientContext context, final long from, final ExchangeListener listener) {
+      final ClientContext context, final ReportPosition after, final ExchangeListener listener) {
     this.listener = listener;
-    next = from;
-    delivered = Math.max(0, from - 1);
-    // The previous process may have stopped before it could acknowledge its last reports.
-    acknowledged = delivered;
+    reports = new ReportStream(() -> withCurrentNodes(context), after, listener);
     client =
         SynodClient.connect(
             context
-                .replyListener(new Replies())
+                .replyListener(this::onReply)
                 .queryListener(new Results())
-                .pushListener(this::onPush));
+                .pushListener(reports::onPush));
   }
 
   /**
    * Creates a client, which connects while it is polled.
    *
-   * @param context has the certificate of the account. Its reply, query and push listeners are
-   *     replaced. It must not use {@link ClientContext#resumeFrom}, because this class sends
-   *     commands of its own.
-   * @param from the sequence of the first report to deliver, from 1, or {@link #OLDEST}. The client
-   *     acknowledges all earlier reports.
+   * @param context has the certificate of the account. The client keeps it, and replaces its reply,
+   *     query and push listeners. It must not use {@link ClientContext#resumeFrom}, because this
+   *     class sends a command of its own.
+   * @param after the position after which reports are delivered.
    */
   public static ExchangeClient connect(
-      final ClientContext context, final long from, final ExchangeListener listener) {
-    if (from < OLDEST) {
-      throw new IllegalArgumentException("from=" + from + ": reports are numbered from 1");
-    }
-    return new ExchangeClient(context, from, listener);
+      final ClientContext context, final ReportPosition after, final ExchangeListener listener) {
+    return new ExchangeClient(context, after, listener);
   }
 
   /** Returns the underlying client, for its status and its blocking calls. Do not poll it. */
@@ -103,178 +80,106 @@ public final class ExchangeClient implements AutoCloseable {
     return client;
   }
 
-  /** Offers the latest message of an encoder as a command. See {@link SynodClient#offer}. */
-  public long offer(final ExchangeCommands command) {
-    return client.offer(command.buffer(), 0, command.length());
+  /** Returns the position after the reports that have been delivered. */
+  public ReportPosition position() {
+    return reports.position();
   }
 
-  /** Offers the latest message as a linearizable query. See {@link SynodClient#offerQuery}. */
-  public long offerQuery(final ExchangeCommands query) {
-    return client.offerQuery(query.buffer(), 0, query.length(), ReadConsistency.LINEARIZABLE);
+  /** Offers the latest message of an encoder. See {@link #offer(DirectBuffer, int)}. */
+  public long offer(final ExchangeCommands request) {
+    return offer(request.buffer(), request.length());
   }
 
   /**
-   * Allows the exchange to discard the reports through a sequence that has been delivered. A later
-   * poll sends the acknowledgement. An account that does not acknowledge its reports stops trading
-   * at its limit {@code maxReports}.
+   * Offers a command, or a query as a linearizable one, from index 0 of a buffer.
    *
-   * @throws IllegalArgumentException if the report has not been delivered, and would be lost.
+   * @return {@link #THROTTLED}, or a result of {@link SynodClient#offer} or {@link
+   *     SynodClient#offerQuery}.
    */
-  public void acknowledge(final long sequence) {
-    if (sequence > delivered) {
-      throw new IllegalArgumentException(
-          "report " + sequence + " has not been delivered: acknowledge at most " + delivered);
+  public long offer(final DirectBuffer request, final int length) {
+    if (!reports.hasStarted()) {
+      return SynodClient.NOT_CONNECTED;
+    } else if (isThrottled(request, length)) {
+      return THROTTLED;
     }
-    acknowledged = Math.max(acknowledged, sequence);
+    final long number =
+        Messages.templateId(header, request, 0, length) >= OrderQueryDecoder.TEMPLATE_ID
+            ? client.offerQuery(request, 0, length, ReadConsistency.LINEARIZABLE)
+            : client.offer(request, 0, length);
+    if (number > 0) {
+      throttle.take();
+    }
+    return number;
+  }
+
+  /** Returns true if an offer of this request would exceed the account's message rate now. */
+  public boolean isThrottled(final DirectBuffer request, final int length) {
+    return throttle.delayNs(System.nanoTime(), request, 0, length) > 0;
   }
 
   /**
    * Runs one duty cycle without blocking.
    *
    * @return the amount of work done; 0 means that the caller may idle.
-   * @throws IllegalStateException if the principal has no account, or if the exchange does not have
-   *     the next report. See also {@link SynodClient#poll}.
+   * @throws IllegalStateException if the principal has no account, if the nodes have no event feed,
+   *     or if the position is not one of this cluster. See also {@link SynodClient#poll}.
    */
   public int poll() {
     final int work = client.poll();
     if (isClosed) {
       return work;
     }
-    if (ownCommand == NONE) {
-      subscribeOrAcknowledge();
+    if (subscription == NONE) {
+      commands.subscribe();
+      subscription = Math.max(NONE, offer(commands));
     }
-    final boolean isGap = next != OLDEST && latest >= next;
-    if (ownQuery == NONE && (isGap || System.nanoTime() - heardNs >= SILENCE_NS)) {
-      commands.reportsQuery(next);
-      ownQuery = Math.max(NONE, offerQuery(commands));
+    if (ownQuery == NONE && System.nanoTime() - askedNs >= STATE_INTERVAL_NS) {
+      commands.accountQuery("");
+      ownQuery =
+          Math.max(
+              NONE,
+              client.offerQuery(
+                  commands.buffer(), 0, commands.length(), ReadConsistency.LINEARIZABLE));
+      askedNs = ownQuery == NONE ? askedNs : System.nanoTime();
     }
-    return work;
+    return work + reports.poll();
   }
 
   /**
-   * Ends the session, which cancels its cancel-on-disconnect orders. The latest acknowledgement may
-   * be lost. If the listener calls this method, it is not called again.
+   * Ends the session, which cancels its cancel-on-disconnect orders. If the listener calls this
+   * method, it is not called again.
    */
   @Override
   public void close() {
     isClosed = true;
-    client.close();
+    CloseHelper.closeAll(client, reports);
   }
 
-  /** Only one acknowledgement is in flight at a time, so each covers many reports under load. */
-  private void subscribeOrAcknowledge() {
-    // If the listener has thrown, its report must be retained even if it was acknowledged.
-    final long through = Math.min(acknowledged, next - 1);
-    if (!isSubscribed) {
-      commands.subscribe();
-      ownCommand = Math.max(NONE, offer(commands));
-      isSubscribed = ownCommand != NONE;
-    } else if (through > acknowledgementSent) {
-      commands.acknowledge(through);
-      ownCommand = Math.max(NONE, offer(commands));
-      acknowledgementSent = ownCommand == NONE ? acknowledgementSent : through;
+  private ClientContext withCurrentNodes(final ClientContext context) {
+    return context.ingressEndpoints(client.endpoints().toArray(String[]::new));
+  }
+
+  private void onReply(
+      final long sequence,
+      final long instance,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    reports.onLatest(result.wrapAndApplyHeader(buffer, offset, header).lastSequence());
+    if (sequence != subscription) {
+      listener.onResult(sequence, result);
     }
   }
 
-  private void onPush(
-      final long instance, final DirectBuffer buffer, final int offset, final int length) {
-    deliver(buffer, offset);
-  }
-
-  private void onReports(final DirectBuffer buffer, final int offset) {
+  private void onState(final DirectBuffer buffer, final int offset) {
     ownQuery = NONE;
-    heardNs = System.nanoTime();
-    if (header.wrap(buffer, offset).templateId() != ReportsDecoder.TEMPLATE_ID) {
-      isSubscribed = false;
+    if (header.wrap(buffer, offset).templateId() != AccountStateDecoder.TEMPLATE_ID) {
       throw new IllegalStateException(
           "this client's principal has no account: the operator must define it");
     }
-    reports.wrapAndApplyHeader(buffer, offset, header);
-    next = next == OLDEST ? reports.firstSequence() : next;
-    checkRetained();
-    latest = Math.max(latest, reports.lastSequence());
-    for (int i = 0; i < reports.count() && !isClosed; i++) {
-      deliver(buffer, reports.limit() + i * Messages.REPORT_LENGTH);
-    }
-  }
-
-  private void checkRetained() {
-    if (next < reports.firstSequence()) {
-      throw new IllegalStateException(
-          "report "
-              + next
-              + " has been acknowledged and discarded, and the oldest is "
-              + reports.firstSequence()
-              + ": use only one consumer for an account");
-    }
-    // Pushes may have overtaken the result of the query, which is why they count too.
-    if (next > Math.max(latest, reports.lastSequence()) + 1) {
-      throw new IllegalStateException(
-          "cannot continue with report "
-              + next
-              + ", because the account's latest is "
-              + reports.lastSequence()
-              + ": check that this is the right cluster");
-    }
-  }
-
-  /** Drops a report that is a duplicate or follows a gap. The latter is fetched again. */
-  private void deliver(final DirectBuffer buffer, final int offset) {
-    final long sequence = report.wrapAndApplyHeader(buffer, offset, header).sequence();
-    latest = Math.max(latest, sequence);
-    if (sequence == next) {
-      delivered = sequence;
-      listener.onReport(report);
-      next++;
-      heardNs = System.nanoTime();
-    }
-  }
-
-  private final class Replies implements ReplyListener {
-    @Override
-    public void onReply(
-        final long sequence,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      result.wrapAndApplyHeader(buffer, offset, header);
-      latest = Math.max(latest, result.lastSequence());
-      if (sequence == ownCommand) {
-        ownCommand = NONE;
-      } else {
-        listener.onResult(sequence, result);
-      }
-    }
-
-    @Override
-    public void onRejected(final long sequence, final String reason) {
-      repeatIfOwn(sequence);
-      ReplyListener.super.onRejected(sequence, reason);
-    }
-
-    @Override
-    public void onFailed(final long sequence, final long instance, final String exception) {
-      repeatIfOwn(sequence);
-      ReplyListener.super.onFailed(sequence, instance, exception);
-    }
-
-    @Override
-    public void onReplyEvicted(final long sequence) {
-      if (sequence == ownCommand) {
-        ownCommand = NONE;
-      } else {
-        ReplyListener.super.onReplyEvicted(sequence);
-      }
-    }
-
-    private void repeatIfOwn(final long sequence) {
-      if (sequence == ownCommand) {
-        ownCommand = NONE;
-        isSubscribed = false;
-        acknowledgementSent = 0;
-      }
-    }
+    state.wrapAndApplyHeader(buffer, offset, header);
+    throttle.update(state.maxMessageRate(), state.openOrders());
+    reports.onState(state);
   }
 
   private final class Results implements QueryListener {
@@ -286,7 +191,7 @@ public final class ExchangeClient implements AutoCloseable {
         final int offset,
         final int length) {
       if (number == ownQuery) {
-        onReports(buffer, offset);
+        onState(buffer, offset);
       } else {
         listener.onQueryResult(number, buffer, offset, length);
       }

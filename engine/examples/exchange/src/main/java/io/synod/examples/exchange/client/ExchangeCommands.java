@@ -2,7 +2,6 @@ package io.synod.examples.exchange.client;
 
 import io.synod.examples.exchange.codec.AccountQueryEncoder;
 import io.synod.examples.exchange.codec.AccountsQueryEncoder;
-import io.synod.examples.exchange.codec.AcknowledgeEncoder;
 import io.synod.examples.exchange.codec.BookPageQueryEncoder;
 import io.synod.examples.exchange.codec.CancelOrderEncoder;
 import io.synod.examples.exchange.codec.CloseAccountEncoder;
@@ -21,8 +20,8 @@ import io.synod.examples.exchange.codec.OpenOrdersQueryEncoder;
 import io.synod.examples.exchange.codec.OrderQueryEncoder;
 import io.synod.examples.exchange.codec.OrderType;
 import io.synod.examples.exchange.codec.ReplaceOrderEncoder;
-import io.synod.examples.exchange.codec.ReportsQueryEncoder;
 import io.synod.examples.exchange.codec.SelfTradePrevention;
+import io.synod.examples.exchange.codec.SetDayEndEncoder;
 import io.synod.examples.exchange.codec.SetHaltedEncoder;
 import io.synod.examples.exchange.codec.SetSuspendedEncoder;
 import io.synod.examples.exchange.codec.Side;
@@ -51,7 +50,7 @@ public final class ExchangeCommands {
   private final ReplaceOrderEncoder replace = new ReplaceOrderEncoder();
   private final MassCancelEncoder massCancel = new MassCancelEncoder();
   private final SubscribeEncoder subscribe = new SubscribeEncoder();
-  private final AcknowledgeEncoder acknowledge = new AcknowledgeEncoder();
+  private final SetDayEndEncoder setDayEnd = new SetDayEndEncoder();
   private final DefineAccountEncoder defineAccount = new DefineAccountEncoder();
   private final DefineInstrumentEncoder defineInstrument = new DefineInstrumentEncoder();
   private final SetHaltedEncoder setHalted = new SetHaltedEncoder();
@@ -61,7 +60,6 @@ public final class ExchangeCommands {
   private final AccountsQueryEncoder accountsQuery = new AccountsQueryEncoder();
   private final OpenOrdersQueryEncoder openOrdersQuery = new OpenOrdersQueryEncoder();
   private final OrderQueryEncoder orderQuery = new OrderQueryEncoder();
-  private final ReportsQueryEncoder reportsQuery = new ReportsQueryEncoder();
   private final AccountQueryEncoder accountQuery = new AccountQueryEncoder();
   private final DepthQueryEncoder depthQuery = new DepthQueryEncoder();
   private final InstrumentsQueryEncoder instrumentsQuery = new InstrumentsQueryEncoder();
@@ -168,10 +166,11 @@ public final class ExchangeCommands {
   }
 
   /**
-   * Encodes an acknowledgement of reports through a sequence, or of {@link Messages#ALL_REPORTS}.
+   * Encodes the end of the account's trading days, as a second of the day in UTC or as {@link
+   * Messages#END_DAY_NOW}.
    */
-  public void acknowledge(final long sequence) {
-    acknowledge.wrapAndApplyHeader(buffer, 0, header).sequence(sequence);
+  public void setDayEnd(final int secondOfDay) {
+    setDayEnd.wrapAndApplyHeader(buffer, 0, header).secondOfDay(secondOfDay);
   }
 
   /**
@@ -188,7 +187,6 @@ public final class ExchangeCommands {
         .maxPosition(limits.maxPosition())
         .maxNotional(limits.maxNotional())
         .maxOpenOrders(limits.maxOpenOrders())
-        .maxReports(limits.maxReports())
         .maxOrderValue(limits.maxOrderValue())
         .maxMessageRate(limits.maxMessageRate())
         .keep()
@@ -214,7 +212,7 @@ public final class ExchangeCommands {
         .orderId(0);
   }
 
-  /** Encodes the closing of an account. If forced, it discards the positions and the reports. */
+  /** Encodes the closing of an account. If forced, it discards the positions. */
   public void closeAccount(final String name, final boolean isForced) {
     closeAccount
         .wrapAndApplyHeader(buffer, 0, header)
@@ -251,15 +249,10 @@ public final class ExchangeCommands {
         .halted(isHalted ? Flag.YES : Flag.NO);
   }
 
-  /** Encodes a query for the state of an open or recently closed order. */
+  /** Encodes a query for the state of an open order, or of one that ended today. */
   public void orderQuery(final ClientOrderId id) {
     put(id, OrderQueryEncoder.clientOrderIdEncodingOffset());
     orderQuery.wrapAndApplyHeader(buffer, 0, header);
-  }
-
-  /** Encodes a query for the unacknowledged reports from a sequence on. */
-  public void reportsQuery(final long fromSequence) {
-    reportsQuery.wrapAndApplyHeader(buffer, 0, header).fromSequence(fromSequence);
   }
 
   /** Encodes a query for the limits and positions of an account. An empty name is the sender's. */

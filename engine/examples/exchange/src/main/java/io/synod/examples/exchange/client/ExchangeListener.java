@@ -17,9 +17,21 @@ public interface ExchangeListener {
   void onReport(ExecutionReportDecoder report);
 
   /**
+   * Called in place of reports that no node retains, with their inclusive range of sequences. If
+   * this method returns, the client continues after them.
+   *
+   * @throws IllegalStateException by default, so that no report is skipped silently.
+   */
+  default void onLost(final long from, final long through) {
+    throw new IllegalStateException(
+        "no node retains the reports %s to %s: query your orders, and raise feed.max.bytes"
+            .formatted(from, through));
+  }
+
+  /**
    * Called with the result of a command. The sequence is the one that {@code offer} returned. A
-   * command has no report if it is rejected as {@code MALFORMED}, {@code OUT_OF_ORDER}, {@code
-   * UNKNOWN_ACCOUNT}, {@code DUPLICATE_REQUEST}, {@code RATE_LIMIT} or {@code REPORT_BACKLOG}.
+   * command has no report if it is rejected as {@code MALFORMED}, {@code UNKNOWN_ACCOUNT} or {@code
+   * DUPLICATE_REQUEST}.
    */
   default void onResult(final long sequence, final ResultDecoder result) {}
 

@@ -1,28 +1,23 @@
 package io.synod.examples.exchange.engine;
 
+import io.synod.examples.exchange.codec.ExecutionReportEncoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.AccountLimits;
-import io.synod.examples.exchange.protocol.Messages;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 
-/**
- * The limits, positions, orders and execution reports of one principal. All of its memory is
- * reserved when the operator defines it, so no account can use up the capacity of another.
- *
- * <p>The report log never overflows. While the account is {@linkplain #isBacklogged backlogged}, it
- * cannot enter or replace orders, and the fills of an order add up instead of being reported. Each
- * open order therefore adds at most two more reports, its fills and its end, for which the log has
- * room.
- */
+/** The limits, positions and orders of one principal. */
 public final class Account {
-  private static final int BASE_HEAP_BYTES = 1536 + Exchange.MAX_INSTRUMENTS * Integer.BYTES;
+  /** An upper bound of the heap of an account without its positions and its orders. */
+  static final int HEAP_BYTES = 1024 + Exchange.MAX_INSTRUMENTS * Integer.BYTES;
 
-  private static final int SECOND_NS = 1_000_000_000;
+  static final long DAY_NS = TimeUnit.DAYS.toNanos(1);
 
-  final int index;
-  final OrderStore orders = new OrderStore();
-  final ReportRing reports = new ReportRing();
-  final UnreportedFills unreported = new UnreportedFills();
+  /** The name as the execution reports encode it. */
+  final byte[] encodedName;
+
   final Budget sweepBudget = new Budget(Budget.MATCHES);
 
   /**
@@ -30,11 +25,19 @@ public final class Account {
    */
   final OrderList marked = new OrderList();
 
-  /** The highest {@link AccountLimits#maxOpenOrders} that the account has had. */
-  int reservedOrders;
+  /** The closed or rejected orders and the aliases of the current trading day. */
+  final OrderList closed = new OrderList();
 
-  /** The highest {@link AccountLimits#maxReports} that the account has had. */
-  int reservedReports;
+  final OrderList aliases = new OrderList();
+
+  /** Counts the trading days. Replicas may differ in where they started to count. */
+  long day;
+
+  long dayEndNs;
+  int index;
+
+  /** The sequence of the latest execution report. */
+  long lastSequence;
 
   int openOrders;
   long openNotional;
@@ -46,18 +49,17 @@ public final class Account {
   /** The cluster time before which fill-or-kill orders are rejected. */
   long throttledUntilNs;
 
-  /** The cluster time at which the account has its whole burst of messages again. */
-  long burstRestoredNs;
-
   boolean isSuspended;
 
   private final String name;
   private final Position[] positions = new Position[Exchange.MAX_INSTRUMENTS];
   private AccountLimits limits;
 
-  Account(final int index, final String name) {
-    this.index = index;
+  Account(final String name) {
     this.name = name;
+    encodedName =
+        Arrays.copyOf(
+            name.getBytes(StandardCharsets.US_ASCII), ExecutionReportEncoder.accountLength());
   }
 
   /** Returns the principal that owns the account. */
@@ -86,30 +88,19 @@ public final class Account {
     return position == null ? 0 : position.netQuantity;
   }
 
-  /** Returns an upper bound of the heap of an account without its positions, in bytes. */
-  static long heapBytes(final int orders, final int reports) {
-    return BASE_HEAP_BYTES
-        + ((long) orders + reports) * Order.HEAP_BYTES
-        + (long) logCapacity(orders, reports) * Messages.REPORT_LENGTH;
-  }
-
   void limits(final AccountLimits newLimits) {
     limits = newLimits;
   }
 
-  /** Raises the reservations to at least the given numbers. */
-  void reserve(final int openOrderCount, final int reportCount) {
-    if (openOrderCount > reservedOrders || reportCount > reservedReports) {
-      reservedOrders = Math.max(reservedOrders, openOrderCount);
-      reservedReports = Math.max(reservedReports, reportCount);
-      orders.reserve(reservedOrders, reservedReports);
-      reports.reserve(logCapacity(reservedOrders, reservedReports));
-    }
+  /** Discards the positions and the suspension of an account that is closed. */
+  void clear() {
+    Arrays.fill(positions, null);
+    isSuspended = false;
   }
 
   Position position(final Instrument instrument) {
     if (positions[instrument.index] == null) {
-      positions[instrument.index] = new Position(index, instrument);
+      positions[instrument.index] = new Position(instrument);
     }
     return positions[instrument.index];
   }
@@ -140,6 +131,7 @@ public final class Account {
   void mark(final Order order, final Reason reason) {
     order.position.orders(order.side).remove(order);
     order.closeReason = reason;
+    order.day = day;
     marked.add(order);
   }
 
@@ -147,29 +139,6 @@ public final class Account {
   void addOpenQuantity(final Order order, final long shares) {
     order.position.addOpenQuantity(order.side, shares);
     openNotional += shares * order.price;
-  }
-
-  /** Other accounts' trades may use half of the log, so that they cannot cause a backlog. */
-  boolean hasRoomForFills() {
-    return 2 * reports.size() < limits.maxReports();
-  }
-
-  boolean isBacklogged() {
-    return reports.size() >= limits.maxReports();
-  }
-
-  /**
-   * Takes a token from a bucket that holds one second of messages, or returns false if it is empty.
-   */
-  boolean tryTakeMessage(final long nowNs) {
-    final int rate = limits.maxMessageRate();
-    final long intervalNs = (SECOND_NS - 1L) / rate + 1;
-    final long debtNs = Math.max(0, burstRestoredNs - nowNs);
-    if (debtNs > (rate - 1) * intervalNs) {
-      return false;
-    }
-    burstRestoredNs = nowNs + debtNs + intervalNs;
-    return true;
   }
 
   /**
@@ -210,10 +179,5 @@ public final class Account {
   /** Neither the limit nor {@code added} is negative, so this cannot overflow, unlike a sum. */
   private static boolean exceeds(final long used, final long added, final long limit) {
     return used > limit - added;
-  }
-
-  /** The command that reaches the limit may add a few reports of its own beyond it. */
-  private static int logCapacity(final int orders, final int reports) {
-    return reports + 2 * (orders + 2);
   }
 }

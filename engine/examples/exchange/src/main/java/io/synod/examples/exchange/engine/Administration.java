@@ -16,13 +16,14 @@ import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
 
 /**
- * Applies the operator's commands, which are rare and may allocate. A definition reserves all the
- * heap and the timers that its account or instrument can ever use, so only the operator can find
- * that the exchange is full.
+ * Applies the operator's commands, which are rare and may allocate. A definition reserves the heap
+ * of its account or instrument. The order pool has the rest, up to four fifths of the whole.
  */
 final class Administration {
-  /** About the heap that an open order reserves. */
+  /** This leaves each open order room for about two ids. */
   private static final int HEAP_BYTES_PER_TIMER = 800;
+
+  private static final int MAX_POOL_ENTRIES = 1 << 28;
 
   private final Exchange exchange;
   private final Canceller canceller;
@@ -42,10 +43,14 @@ final class Administration {
 
   /** Returns the number of timers: one for the {@link Canceller}, and one for each open order. */
   static int maxTimers(final long heapBytes) {
-    return (int) Math.min(heapBytes / HEAP_BYTES_PER_TIMER, EventContext.MAX_TIMERS);
+    return (int) Math.min(Math.max(1, heapBytes / HEAP_BYTES_PER_TIMER), EventContext.MAX_TIMERS);
   }
 
-  Reason defineAccount(final DefineAccountDecoder command) {
+  static int maxPoolEntries(final long heapBytes) {
+    return (int) Math.min(heapBytes / 5 * 4 / Order.HEAP_BYTES, MAX_POOL_ENTRIES);
+  }
+
+  Reason defineAccount(final EventContext context, final DefineAccountDecoder command) {
     final String name = command.name();
     final Account existing = exchange.account(name);
     final AccountLimits old = existing == null ? null : existing.limits();
@@ -58,18 +63,17 @@ final class Administration {
             old != null && keep.maxPosition() ? old.maxPosition() : command.maxPosition(),
             old != null && keep.maxNotional() ? old.maxNotional() : command.maxNotional(),
             old != null && keep.maxOpenOrders() ? old.maxOpenOrders() : command.maxOpenOrders(),
-            old != null && keep.maxReports() ? old.maxReports() : command.maxReports(),
             old != null && keep.maxOrderValue() ? old.maxOrderValue() : command.maxOrderValue(),
             old != null && keep.maxMessageRate() ? old.maxMessageRate() : command.maxMessageRate());
     if (!limits.isValid() || !name.matches("[ -~]*")) {
       return Reason.INVALID_ARGUMENT;
     }
-    if (!hasCapacity(existing, limits)) {
+    if (existing == null && accountBytes() > freeHeapBytes()) {
       return Reason.NO_CAPACITY;
     }
-    final Account account = existing == null ? exchange.openAccount(name) : existing;
-    account.reserve(limits.maxOpenOrders(), limits.maxReports());
-    account.limits(limits);
+    (existing == null ? exchange.openAccount(name, context.clusterTimeNs()) : existing)
+        .limits(limits);
+    fitPool();
     return Reason.NONE;
   }
 
@@ -103,10 +107,11 @@ final class Administration {
       canceller.cancelAll(context, account, only, Side.NULL_VAL, Order.NO_SESSION, Reason.OPERATOR);
       return Reason.NONE;
     }
-    for (int slot = 0; slot < account.orders.size(); slot++) {
-      final Order order = account.orders.atSlot(slot);
-      if (order.orderId == command.orderId()
-          && order.isOpen()
+    for (int slot = 0; slot < exchange.orders.open.end; slot++) {
+      final Order order = exchange.orders.open.get(slot);
+      if (order != null
+          && order.owner == account
+          && order.orderId == command.orderId()
           && (only == null || order.symbol == command.symbol())) {
         canceller.cancel(context, order, Reason.OPERATOR);
         return Reason.NONE;
@@ -125,12 +130,12 @@ final class Administration {
       return Reason.UNKNOWN_ACCOUNT;
     }
     final boolean isSettled =
-        account.reports.size() == 0
-            && exchange.instruments.stream().allMatch(each -> account.netQuantity(each) == 0);
+        exchange.instruments.stream().allMatch(each -> account.netQuantity(each) == 0);
     if (account.openOrders > 0 || (!isSettled && command.force() == Flag.NO)) {
       return Reason.ACCOUNT_IN_USE;
     }
     exchange.closeAccount(account);
+    fitPool();
     return Reason.NONE;
   }
 
@@ -147,7 +152,10 @@ final class Administration {
       return Reason.INVALID_ARGUMENT;
     }
     final Instrument existing = exchange.instrument(spec.symbol());
-    return existing == null ? list(context, spec) : moveBand(context, existing, spec);
+    final Reason reason =
+        existing == null ? list(context, spec) : moveBand(context, existing, spec);
+    fitPool();
+    return reason;
   }
 
   Reason setHalted(final EventContext context, final SetHaltedDecoder command) {
@@ -195,31 +203,22 @@ final class Administration {
     return Reason.NONE;
   }
 
-  private boolean hasCapacity(final Account existing, final AccountLimits limits) {
-    final int oldOrders = existing == null ? 0 : existing.reservedOrders;
-    final int oldReports = existing == null ? 0 : existing.reservedReports;
-    final int orders = Math.max(oldOrders, limits.maxOpenOrders());
-    final int reports = Math.max(oldReports, limits.maxReports());
-    if (orders == oldOrders && reports == oldReports) {
-      return true;
-    }
-    // While an account grows, its old report log exists beside the new one.
-    final long reusedBytes = ((long) oldOrders + oldReports) * Order.HEAP_BYTES;
-    final long timers = exchange.accounts.stream().mapToLong(a -> a.reservedOrders).sum();
-    final long positionBytes = existing == null ? positionBytes() : 0;
-    return Account.heapBytes(orders, reports) + positionBytes - reusedBytes <= freeHeapBytes()
-        && timers + orders - oldOrders < maxTimers(maxHeapBytes);
-  }
-
-  private long positionBytes() {
-    return (long) exchange.instruments.size() * Position.HEAP_BYTES;
-  }
-
+  /** A definition may take the heap that the order pool has never used. */
   private long freeHeapBytes() {
-    long free = maxHeapBytes;
-    for (final Account account : exchange.accounts) {
-      free -= Account.heapBytes(account.reservedOrders, account.reservedReports) + positionBytes();
-    }
+    return unreservedBytes() - (long) exchange.orders.peak * Order.HEAP_BYTES;
+  }
+
+  private void fitPool() {
+    exchange.orders.capacity =
+        (int) Math.min(unreservedBytes() / Order.HEAP_BYTES, maxPoolEntries(maxHeapBytes));
+  }
+
+  private long accountBytes() {
+    return Account.HEAP_BYTES + (long) exchange.instruments.size() * Position.HEAP_BYTES;
+  }
+
+  private long unreservedBytes() {
+    long free = maxHeapBytes - exchange.accounts.size() * accountBytes();
     for (final Instrument instrument : exchange.instruments) {
       final InstrumentSpec current = instrument.book.spec;
       free -= Book.heapBytes(current);

@@ -11,7 +11,7 @@ import io.synod.examples.exchange.protocol.InstrumentSpec;
  * marked order stays in the book and in the market data, but it never trades.
  */
 final class Canceller {
-  /** The id of the timer. The ids of expiry timers are not negative. */
+  /** The id of the timer. The id of an expiry timer is the slot of its order. */
   static final long TIMER_ID = -1;
 
   private static final long PAUSE_NS = 1_000_000;
@@ -69,8 +69,10 @@ final class Canceller {
   /** Expires a good-till-date order, or continues with the marked orders. */
   void onTimer(final EventContext context, final long timerId) {
     if (timerId != TIMER_ID) {
-      final Account account = exchange.accountsByIndex.get((int) (timerId >>> Integer.SIZE));
-      cancel(context, account.orders.atSlot((int) timerId), Order.EXPIRY);
+      final Order order = exchange.orders.open.get((int) timerId);
+      // An order that expires at the end of a day belongs to that day.
+      exchange.endDays(order.expireTimeNs - 1);
+      cancel(context, order, Order.EXPIRY);
       return;
     }
     exchange.isCancelling = false;
@@ -107,7 +109,7 @@ final class Canceller {
   /** Cancels an open order, unless it is marked already. */
   void cancel(final EventContext context, final Order order, final Reason reason) {
     if (!order.isMarked()) {
-      exchange.owner(order).mark(order, reason);
+      order.owner.mark(order, reason);
       if (exchange.cancelBudget.take(context)) {
         matcher.closeMarked(context, order);
       } else {

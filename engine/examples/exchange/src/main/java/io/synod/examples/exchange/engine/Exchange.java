@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /** The whole replicated state: the accounts, the instruments and the counters that assign ids. */
@@ -14,18 +15,16 @@ public final class Exchange {
   /** The largest number of instruments. The list of all instruments fits into one reply. */
   public static final int MAX_INSTRUMENTS = 256;
 
-  /** The number of closed accounts whose names are remembered. */
-  private static final int MAX_CLOSED_ACCOUNTS = 1024;
+  static final int MAX_CLOSED_ACCOUNTS = 1024;
+
+  /** The time of day at which the trading days of a new account end, which is 23:59:59 UTC. */
+  private static final long DEFAULT_DAY_END_NS = Account.DAY_NS - TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * The last numbers of a closed account. A later account of the same name continues them, so that
-   * a client of the old one can neither repeat a request nor acknowledge a report that it has not
-   * seen.
+   * The most recently closed accounts by name, oldest first. An account that is opened again
+   * continues its request ids and its reports, and still knows the orders of the day.
    */
-  record ClosedAccount(long lastRequestId, long lastSequence) {}
-
-  /** The most recently closed accounts by name, oldest first. */
-  final Map<String, ClosedAccount> closedAccounts = new LinkedHashMap<>();
+  final Map<String, Account> closedAccounts = new LinkedHashMap<>();
 
   /** The accounts by {@link Account#index}. An element is null if its account has been closed. */
   final List<Account> accountsByIndex = new ArrayList<>();
@@ -47,8 +46,12 @@ public final class Exchange {
 
   final PublicOrders publicOrders = new PublicOrders();
 
-  /** The number of the latest market data message. */
+  final OrderStore orders;
+
+  /** The number of the latest event in the feed, which has the reports and the market data. */
   long lastEvent;
+
+  long lastMarketDataSequence;
 
   long lastOrderId;
   long lastReference;
@@ -58,7 +61,12 @@ public final class Exchange {
   private final Map<String, Account> accountsByName = new HashMap<>();
   private final Long2ObjectHashMap<Instrument> instrumentsBySymbol = new Long2ObjectHashMap<>();
 
-  Exchange() {}
+  /** No trading day ends before this time. */
+  private long nextDayEndNs;
+
+  Exchange(final OrderStore orders) {
+    this.orders = orders;
+  }
 
   /** Returns the accounts in the order of their definition. */
   public List<Account> accounts() {
@@ -75,11 +83,6 @@ public final class Exchange {
     return accountsByName.get(principal);
   }
 
-  /** Returns the account of an open order. */
-  public Account owner(final Order order) {
-    return accountsByIndex.get(order.position.accountIndex);
-  }
-
   /** Returns the instrument with a packed symbol, or null if none is listed. */
   public Instrument instrument(final long symbol) {
     return instrumentsBySymbol.get(symbol);
@@ -90,15 +93,15 @@ public final class Exchange {
     return lastTradeId;
   }
 
-  Account openAccount(final String name) {
-    final int free = accountsByIndex.indexOf(null);
-    final Account account = addAccount(free < 0 ? accountsByIndex.size() : free, name);
-    final ClosedAccount closed = closedAccounts.remove(name);
-    if (closed != null) {
-      account.lastRequestId = closed.lastRequestId;
-      account.reports.restore(closed.lastSequence + 1, closed.lastSequence);
+  Account openAccount(final String name, final long nowNs) {
+    Account account = closedAccounts.remove(name);
+    if (account == null) {
+      account = new Account(name);
+      scheduleDayEnd(account, DEFAULT_DAY_END_NS, nowNs);
     }
-    return account;
+    final int free = accountsByIndex.indexOf(null);
+    account.index = free < 0 ? accountsByIndex.size() : free;
+    return addAccount(account);
   }
 
   void closeAccount(final Account account) {
@@ -107,22 +110,44 @@ public final class Exchange {
     accountsByName.remove(account.name());
     accountsBySession.values().removeIf(account::equals);
     instruments.forEach(each -> each.discardedQuantity += account.netQuantity(each));
-    closedAccounts.put(
-        account.name(), new ClosedAccount(account.lastRequestId, account.reports.lastSequence()));
+    account.clear();
+    closedAccounts.put(account.name(), account);
     if (closedAccounts.size() > MAX_CLOSED_ACCOUNTS) {
-      closedAccounts.remove(closedAccounts.keySet().iterator().next());
+      orders.endDay(closedAccounts.remove(closedAccounts.keySet().iterator().next()));
     }
   }
 
-  Account addAccount(final int index, final String name) {
-    final Account account = new Account(index, name);
-    while (accountsByIndex.size() <= index) {
+  Account addAccount(final Account account) {
+    while (accountsByIndex.size() <= account.index) {
       accountsByIndex.add(null);
     }
-    accountsByIndex.set(index, account);
+    accountsByIndex.set(account.index, account);
     accounts.add(account);
-    accountsByName.put(name, account);
+    accountsByName.put(account.name(), account);
     return account;
+  }
+
+  /** Has an account's day end at the first moment after now that has the given time of day. */
+  void scheduleDayEnd(final Account account, final long timeNs, final long nowNs) {
+    account.dayEndNs = nowNs + 1 + Math.floorMod(timeNs - nowNs - 1, Account.DAY_NS);
+    nextDayEndNs = Math.min(nextDayEndNs, account.dayEndNs);
+  }
+
+  /** Ends the trading days that are over. Call this before an order is entered or closed. */
+  void endDays(final long nowNs) {
+    if (nowNs >= nextDayEndNs) {
+      nextDayEndNs = Long.MAX_VALUE;
+      accounts.forEach(account -> endDay(account, nowNs));
+      closedAccounts.values().forEach(account -> endDay(account, nowNs));
+    }
+  }
+
+  private void endDay(final Account account, final long nowNs) {
+    if (nowNs >= account.dayEndNs) {
+      orders.endDay(account);
+      scheduleDayEnd(account, account.dayEndNs, nowNs);
+    }
+    nextDayEndNs = Math.min(nextDayEndNs, account.dayEndNs);
   }
 
   Instrument addInstrument(final InstrumentSpec spec) {

@@ -2,13 +2,14 @@ package io.synod.examples.exchange.engine;
 
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
+import io.synod.api.EventFilter;
 import io.synod.api.MetricRegistry;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
-import io.synod.examples.exchange.codec.AcknowledgeDecoder;
+import io.synod.api.Throttle;
 import io.synod.examples.exchange.codec.CancelOrderDecoder;
 import io.synod.examples.exchange.codec.CloseAccountDecoder;
 import io.synod.examples.exchange.codec.DefineAccountDecoder;
@@ -18,14 +19,16 @@ import io.synod.examples.exchange.codec.MassCancelDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderEncoder;
 import io.synod.examples.exchange.codec.NewOrderDecoder;
-import io.synod.examples.exchange.codec.PipelinedDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
 import io.synod.examples.exchange.codec.ResultEncoder;
+import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
 import io.synod.examples.exchange.protocol.Messages;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -42,7 +45,7 @@ public final class ExchangeMachine implements StateMachine {
   /** The principal of the operator. */
   public static final String OPERATOR = "operator";
 
-  /** The heap for accounts and instruments under {@code synod node}, which is 100 MiB. */
+  /** The heap for accounts, instruments and orders under {@code synod node}, which is 100 MiB. */
   public static final long DEFAULT_HEAP_BYTES = 100L << 20;
 
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -50,16 +53,16 @@ public final class ExchangeMachine implements StateMachine {
   private final CancelOrderDecoder cancel = new CancelOrderDecoder();
   private final ReplaceOrderDecoder replace = new ReplaceOrderDecoder();
   private final MassCancelDecoder massCancel = new MassCancelDecoder();
-  private final AcknowledgeDecoder acknowledge = new AcknowledgeDecoder();
+  private final SetDayEndDecoder setDayEnd = new SetDayEndDecoder();
   private final DefineAccountDecoder defineAccount = new DefineAccountDecoder();
   private final DefineInstrumentDecoder defineInstrument = new DefineInstrumentDecoder();
   private final SetHaltedDecoder setHalted = new SetHaltedDecoder();
   private final SetSuspendedDecoder setSuspended = new SetSuspendedDecoder();
   private final KillOrdersDecoder killOrders = new KillOrdersDecoder();
   private final CloseAccountDecoder closeAccount = new CloseAccountDecoder();
-  private final PipelinedDecoder pipelined = new PipelinedDecoder();
   private final ResultEncoder result = new ResultEncoder();
   private final ExchangeMetrics metrics = new ExchangeMetrics();
+  private final AccountThrottles throttles = new AccountThrottles();
   private final long maxHeapBytes;
   private Exchange exchange;
   private Matcher matcher;
@@ -71,8 +74,8 @@ public final class ExchangeMachine implements StateMachine {
   /**
    * Creates an exchange without accounts and instruments.
    *
-   * @param maxHeapBytes the heap that the operator can reserve for accounts and instruments. It
-   *     determines which definitions are rejected, so it must be the same on every replica.
+   * @param maxHeapBytes the heap for accounts, instruments and orders. It determines which commands
+   *     are rejected, so it must be the same on every replica.
    * @throws IllegalArgumentException if the value is not positive.
    */
   public ExchangeMachine(final long maxHeapBytes) {
@@ -84,6 +87,7 @@ public final class ExchangeMachine implements StateMachine {
     result.wrapAndApplyHeader(
         new UnsafeBuffer(new byte[resultLength]), 0, new MessageHeaderEncoder());
     reset();
+    throttles.follow(exchange);
   }
 
   /** Returns the state. Loading a snapshot replaces the object. */
@@ -94,58 +98,42 @@ public final class ExchangeMachine implements StateMachine {
   @Override
   public void onCommand(
       final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
-    final int prefix = Messages.PIPELINED_LENGTH;
-    if (length > prefix
-        && Messages.templateId(header, buffer, offset, prefix) == PipelinedDecoder.TEMPLATE_ID) {
-      final long previous =
-          pipelined.wrapAndApplyHeader(buffer, offset, header).previousRequestId();
-      apply(context, buffer, offset + prefix, length - prefix, previous);
-    } else {
-      apply(context, buffer, offset, length, Messages.NO_REQUEST_ID);
-    }
-  }
-
-  private void apply(
-      final CommandContext context,
-      final DirectBuffer buffer,
-      final int offset,
-      final int length,
-      final long previousRequestId) {
+    exchange.endDays(context.clusterTimeNs());
     final Account account = exchange.account(context.principal());
+    final int templateId = Messages.templateId(header, buffer, offset, length);
     result.orderId(0).filledQuantity(0).leavesQuantity(0);
-    final Reason reason =
-        switch (Messages.templateId(header, buffer, offset, length)) {
-          case Messages.MALFORMED -> Reason.MALFORMED;
-          case DefineAccountDecoder.TEMPLATE_ID,
-              DefineInstrumentDecoder.TEMPLATE_ID,
-              SetSuspendedDecoder.TEMPLATE_ID,
-              KillOrdersDecoder.TEMPLATE_ID,
-              CloseAccountDecoder.TEMPLATE_ID,
-              SetHaltedDecoder.TEMPLATE_ID ->
-              isOperator(context.principal())
-                  ? onOperatorCommand(context, buffer, offset)
-                  : Reason.NOT_AUTHORISED;
-          default ->
-              account == null
-                  ? Reason.UNKNOWN_ACCOUNT
-                  : account.lastRequestId < previousRequestId
-                      ? Reason.OUT_OF_ORDER
-                      : onAccountCommand(context, account, buffer, offset);
-        };
+    final Reason reason;
+    if (templateId == Messages.MALFORMED) {
+      reason = Reason.MALFORMED;
+    } else if (Messages.isOperatorCommand(templateId)) {
+      reason =
+          isOperator(context.principal())
+              ? onOperatorCommand(context, buffer, offset)
+              : Reason.NOT_AUTHORISED;
+    } else {
+      reason =
+          account == null
+              ? Reason.UNKNOWN_ACCOUNT
+              : onAccountCommand(context, account, buffer, offset);
+    }
     (reason == Reason.NONE ? metrics.accepted : metrics.rejected).increment();
-    result.lastSequence(account == null ? 0 : account.reports.lastSequence()).reason(reason);
+    metrics.update(exchange.orders);
+    result.lastSequence(account == null ? 0 : account.lastSequence).reason(reason);
     context.reply(result.buffer(), 0, result.limit());
   }
 
   @Override
   public void onTimer(final EventContext context, final long timerId) {
     canceller.onTimer(context, timerId);
+    metrics.update(exchange.orders);
   }
 
   @Override
   public void onSessionClosed(
       final EventContext context, final long sessionId, final SessionCloseReason reason) {
+    exchange.endDays(context.clusterTimeNs());
     orderEntry.onSessionClosed(context, sessionId);
+    metrics.update(exchange.orders);
   }
 
   @Override
@@ -162,9 +150,11 @@ public final class ExchangeMachine implements StateMachine {
   @Override
   public void loadSnapshot(final SnapshotInput input) {
     // The old state goes first, so that the heap need not hold both.
+    throttles.follow(new Exchange(new OrderStore(0, 0)));
     reset();
     new StateReader(input, exchange).read(maxHeapBytes);
-    metrics.setOpenOrders(exchange.accounts.stream().mapToLong(Account::openOrders).sum());
+    throttles.follow(exchange);
+    metrics.update(exchange.orders);
   }
 
   /** Only a bug throws, and an outage is better than trading on after half a match. */
@@ -178,7 +168,8 @@ public final class ExchangeMachine implements StateMachine {
     // ZGC and heaps from 32 GiB on do not compress references. The capacity must not depend on
     // that.
     final boolean isCompressed = System.getProperty("java.vm.compressedOopsMode") != null;
-    return isCompressed ? maxHeapBytes : maxHeapBytes + maxHeapBytes / 3;
+    final long bytes = maxHeapBytes + (long) Exchange.MAX_CLOSED_ACCOUNTS * Account.HEAP_BYTES;
+    return isCompressed ? bytes : bytes + bytes / 3;
   }
 
   /** Every open order can be good-till-date, so the accounts do not compete for timers. */
@@ -190,6 +181,21 @@ public final class ExchangeMachine implements StateMachine {
   @Override
   public void registerMetrics(final MetricRegistry registry) {
     metrics.register(registry);
+  }
+
+  @Override
+  public Optional<Throttle> throttle() {
+    return Optional.of(throttles);
+  }
+
+  /** Everybody may read the market data. An account reads its own reports, and the operator all. */
+  @Override
+  public Optional<EventFilter> eventFilter() {
+    return Optional.of(
+        (principal, event, offset, length) ->
+            Messages.marketDataSequence(event, offset, length) > 0
+                || Messages.isReportOf(principal, event, offset, length)
+                || isOperator(principal));
   }
 
   static boolean isOperator(final String principal) {
@@ -212,9 +218,9 @@ public final class ExchangeMachine implements StateMachine {
       case MassCancelDecoder.TEMPLATE_ID ->
           orderEntry.massCancel(
               context, account, massCancel.wrapAndApplyHeader(buffer, offset, header));
-      case AcknowledgeDecoder.TEMPLATE_ID ->
-          acknowledge(
-              context, account, acknowledge.wrapAndApplyHeader(buffer, offset, header).sequence());
+      case SetDayEndDecoder.TEMPLATE_ID ->
+          setDayEnd(
+              context, account, setDayEnd.wrapAndApplyHeader(buffer, offset, header).secondOfDay());
       case SubscribeDecoder.TEMPLATE_ID -> {
         account.subscriber = context.sessionId();
         yield Reason.NONE;
@@ -227,7 +233,8 @@ public final class ExchangeMachine implements StateMachine {
       final CommandContext context, final DirectBuffer buffer, final int offset) {
     return switch (header.templateId()) {
       case DefineAccountDecoder.TEMPLATE_ID ->
-          administration.defineAccount(defineAccount.wrapAndApplyHeader(buffer, offset, header));
+          administration.defineAccount(
+              context, defineAccount.wrapAndApplyHeader(buffer, offset, header));
       case DefineInstrumentDecoder.TEMPLATE_ID ->
           administration.defineInstrument(
               context, defineInstrument.wrapAndApplyHeader(buffer, offset, header));
@@ -243,25 +250,28 @@ public final class ExchangeMachine implements StateMachine {
     };
   }
 
-  private Reason acknowledge(
-      final EventContext context, final Account account, final long sequence) {
-    final long last = account.reports.lastSequence();
-    if (sequence > last && sequence != Messages.ALL_REPORTS) {
+  private Reason setDayEnd(final EventContext context, final Account account, final int second) {
+    final long timeNs = TimeUnit.SECONDS.toNanos(second);
+    if (second == Messages.END_DAY_NOW) {
+      exchange.orders.endDay(account);
+    } else if (timeNs >= 0 && timeNs < Account.DAY_NS) {
+      exchange.scheduleDayEnd(account, timeNs, context.clusterTimeNs());
+    } else {
       return Reason.INVALID_ARGUMENT;
     }
-    account.reports.acknowledge(Math.min(sequence, last));
-    matcher.reportFills(context, account);
     return Reason.NONE;
   }
 
   private void reset() {
-    final Reporter reporter = new Reporter();
-    exchange = new Exchange();
+    // One timer belongs to the canceller.
+    exchange =
+        new Exchange(new OrderStore(Administration.maxPoolEntries(maxHeapBytes), maxTimers() - 1));
+    final Reporter reporter = new Reporter(exchange);
     final MarketData marketData = new MarketData(exchange);
     matcher = new Matcher(exchange, reporter, marketData, metrics);
     canceller = new Canceller(exchange, matcher);
     orderEntry = new OrderEntry(exchange, matcher, canceller, reporter, result);
     administration = new Administration(exchange, canceller, marketData, maxHeapBytes);
-    queries = new Queries(exchange);
+    queries = new Queries(exchange, reporter);
   }
 }

@@ -9,23 +9,20 @@ final class ExchangeMetrics {
   Counter accepted = Counter.NONE;
   Counter rejected = Counter.NONE;
   Counter trades = Counter.NONE;
-  private Gauge gauge = Gauge.NONE;
-  private long openOrders;
+  private Gauge openOrders = Gauge.NONE;
+  private Gauge freeEntries = Gauge.NONE;
 
   void register(final MetricRegistry registry) {
     final String help = "Commands that were applied.";
     accepted = registry.counter("exchange_commands_total", help, "outcome", "accepted");
     rejected = registry.counter("exchange_commands_total", help, "outcome", "rejected");
     trades = registry.counter("exchange_trades_total", "Trades in all instruments.");
-    gauge = registry.gauge("exchange_orders_open", "Open orders of all accounts.");
+    freeEntries = registry.gauge("exchange_pool_entries_free", "Room for client order ids.");
+    openOrders = registry.gauge("exchange_orders_open", "Open orders of all accounts.");
   }
 
-  void setOpenOrders(final long count) {
-    openOrders = count;
-    gauge.set(count);
-  }
-
-  void addOpenOrders(final int count) {
-    setOpenOrders(openOrders + count);
+  void update(final OrderStore orders) {
+    openOrders.set(orders.open.count());
+    freeEntries.set(orders.free());
   }
 }

@@ -1,22 +1,24 @@
 package io.synod.examples.exchange.engine;
 
 import io.synod.api.EventContext;
+import io.synod.examples.exchange.codec.MarketDataEncoder;
+import io.synod.examples.exchange.codec.MessageHeaderEncoder;
 import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.protocol.Messages;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Publishes each change of a book to the event feed, as one message of Nasdaq TotalView-ITCH 5.0.
- * The event's number is therefore the message's MoldUDP64 sequence number on every node. The feed
- * is public, so the messages name no accounts. Timestamps count from midnight UTC.
+ * It has its own sequence number, because the feed also has the execution reports. Every subscriber
+ * can read the messages, so they name no accounts. Timestamps count from midnight UTC.
  */
 final class MarketData {
-  private static final long DAY_NS = TimeUnit.DAYS.toNanos(1);
-
-  private final ByteBuffer message = ByteBuffer.allocate(64);
+  private final ByteBuffer message = ByteBuffer.allocate(Messages.ITCH_OFFSET + 64);
   private final UnsafeBuffer view = new UnsafeBuffer(message.array());
+  private final MarketDataEncoder envelope =
+      new MarketDataEncoder().wrapAndApplyHeader(view, 0, new MessageHeaderEncoder());
   private final Exchange exchange;
 
   MarketData(final Exchange exchange) {
@@ -98,8 +100,12 @@ final class MarketData {
 
   /** The last eight bytes are a tracking number of zero and a timestamp of six bytes. */
   private ByteBuffer begin(final EventContext context, final char type, final int stockLocate) {
-    final long timestamp = Math.floorMod(context.clusterTimeNs(), DAY_NS);
-    return message.clear().put((byte) type).putShort((short) stockLocate).putLong(timestamp);
+    final long timestamp = Math.floorMod(context.clusterTimeNs(), Account.DAY_NS);
+    return message
+        .position(Messages.ITCH_OFFSET)
+        .put((byte) type)
+        .putShort((short) stockLocate)
+        .putLong(timestamp);
   }
 
   private ByteBuffer putText(final String text) {
@@ -108,6 +114,7 @@ final class MarketData {
 
   private void publish(final EventContext context) {
     exchange.lastEvent++;
+    envelope.sequence(++exchange.lastMarketDataSequence);
     context.publish(view, 0, message.position());
   }
 

@@ -48,13 +48,13 @@ final class Matcher {
     order.reference = ++exchange.lastReference;
     order.status = OrderStatus.NEW;
     order.position = position;
-    owner(order).addOpenOrder(order);
-    metrics.addOpenOrders(1);
+    exchange.orders.open.add(order);
+    order.owner.addOpenOrder(order);
     if (order.expires()) {
-      // This cannot fail, because the exchange reserves a timer for every open order.
-      context.schedule(timerId(order), order.expireTimeNs);
+      // This cannot fail, because the exchange has a timer for every slot.
+      context.schedule(order.slot, order.expireTimeNs);
     }
-    reporter.report(context, owner(order), order, ExecType.NEW, Reason.NONE);
+    reporter.report(context, order, ExecType.NEW, Reason.NONE);
     final Reason killReason =
         order.timeInForce == TimeInForce.FOK ? checkFillOrKill(context, order) : Reason.NONE;
     if (killReason == Reason.NONE) {
@@ -71,12 +71,12 @@ final class Matcher {
       final TimeInForce timeInForce,
       final long expireTimeNs) {
     if (order.expires()) {
-      context.cancel(timerId(order));
+      context.cancel(order.slot);
     }
     order.timeInForce = timeInForce;
     order.expireTimeNs = expireTimeNs;
     if (order.expires()) {
-      context.schedule(timerId(order), expireTimeNs);
+      context.schedule(order.slot, expireTimeNs);
     }
   }
 
@@ -104,11 +104,11 @@ final class Matcher {
     final long oldReference = order.reference;
     final Book book = order.position.instrument.book;
     book.remove(order);
-    owner(order).removeOpenOrder(order);
+    order.owner.removeOpenOrder(order);
     order.price = price;
     order.quantity = quantity;
     order.reference = ++exchange.lastReference;
-    owner(order).addOpenOrder(order);
+    order.owner.addOpenOrder(order);
     confirm(context, order, ExecType.REPLACED, origId);
     if (Book.crosses(order.side, price, book.opposite(order.side))) {
       marketData.orderDelete(context, order, oldReference);
@@ -127,48 +127,30 @@ final class Matcher {
 
   void cancel(final EventContext context, final Order order, final Reason reason) {
     close(context, order, OrderStatus.CANCELLED);
-    reporter.report(context, owner(order), order, ExecType.CANCELLED, reason);
+    reporter.report(context, order, ExecType.CANCELLED, reason);
   }
 
   /** Closes an order that the {@link Canceller} has marked. */
   void closeMarked(final EventContext context, final Order order) {
     if (order.closeReason == Order.EXPIRY) {
       close(context, order, OrderStatus.EXPIRED);
-      reporter.report(context, owner(order), order, ExecType.EXPIRED, Reason.NONE);
+      reporter.report(context, order, ExecType.EXPIRED, Reason.NONE);
     } else {
       cancel(context, order, order.closeReason);
     }
   }
 
-  /** Sends the reports that an order is owed before a request's own, and returns it, or null. */
+  /** Closes an order if it is marked, so that a request can report its true state. Returns it. */
   Order settle(final EventContext context, final Order order) {
     if (order != null && order.isMarked()) {
       closeMarked(context, order);
-    } else if (order != null) {
-      reportFills(context, order, order.price, Flag.NO);
     }
     return order;
   }
 
-  /** Reports the fills that have added up, as far as the account's log has room for them. */
-  void reportFills(final EventContext context, final Account account) {
-    for (int i = 0; i < Budget.CANCELS && account.hasRoomForFills(); i++) {
-      final Order order = account.unreported.first();
-      if (order == null) {
-        return;
-      }
-      reportFills(context, order, order.price, Flag.NO);
-    }
-  }
-
-  /**
-   * Trades an incoming order. If its account is backlogged, its further fills add up to one report
-   * with their average price. A rival's small orders can therefore not end the sweep.
-   */
   private void match(final EventContext context, final Order order) {
     final Book book = order.position.instrument.book;
-    final Account account = owner(order);
-    long reportedNotional = order.filledNotional;
+    final Account account = order.owner;
     Reason stop = Reason.NONE;
     for (int steps = 0; order.isOpen() && stop == Reason.NONE; steps++) {
       final Order resting = book.opposite(order.side);
@@ -187,12 +169,7 @@ final class Matcher {
         }
       } else {
         trade(context, order, resting);
-        reportedNotional = order.unreportedQuantity == 0 ? order.filledNotional : reportedNotional;
       }
-    }
-    if (order.unreportedQuantity > 0) {
-      final long price = (order.filledNotional - reportedNotional) / order.unreportedQuantity;
-      reportFills(context, order, price, Flag.YES);
     }
     if (stop != Reason.NONE) {
       cancel(context, order, stop);
@@ -218,35 +195,17 @@ final class Matcher {
     marketData.orderExecuted(context, resting, shares, tradeId);
     fill(context, resting, price, shares);
     fill(context, incoming, price, shares);
-    if (!resting.isOpen() || owner(resting).hasRoomForFills()) {
-      reportFills(context, resting, price, Flag.NO);
-    } else {
-      owner(resting).unreported.add(resting);
-    }
-    if (!owner(incoming).isBacklogged()) {
-      reportFills(context, incoming, price, Flag.YES);
-    }
+    reporter.reportTrade(context, resting, price, shares, Flag.NO);
+    reporter.reportTrade(context, incoming, price, shares, Flag.YES);
     metrics.trades.increment();
-  }
-
-  private void reportFills(
-      final EventContext context, final Order order, final long price, final Flag aggressor) {
-    if (order.unreportedQuantity > 0) {
-      final Account account = owner(order);
-      reporter.reportTrade(context, account, order, price, aggressor);
-      order.unreportedQuantity = 0;
-      account.unreported.remove(order);
-    }
   }
 
   private void fill(
       final EventContext context, final Order order, final long price, final long shares) {
-    order.unreportedQuantity += (int) shares;
-    order.lastTradeId = exchange.lastTradeId;
     order.filledQuantity += shares;
     order.filledNotional += shares * price;
     order.status = OrderStatus.PARTIALLY_FILLED;
-    owner(order).addOpenQuantity(order, -shares);
+    order.owner.addOpenQuantity(order, -shares);
     order.position.netQuantity += order.side == Side.BUY ? shares : -shares;
     if (order.filledQuantity == order.quantity) {
       close(context, order, OrderStatus.FILLED);
@@ -256,7 +215,7 @@ final class Matcher {
   private void reduce(final EventContext context, final Order order, final long shares) {
     if (shares > 0) {
       order.quantity -= shares;
-      owner(order).addOpenQuantity(order, -shares);
+      order.owner.addOpenQuantity(order, -shares);
       order.position.instrument.book.reduce(order, shares);
       marketData.orderCancel(context, order, shares);
     }
@@ -268,7 +227,7 @@ final class Matcher {
    * repeat it for free. A long walk that fails therefore throttles the account.
    */
   private Reason checkFillOrKill(final EventContext context, final Order order) {
-    final Account account = owner(order);
+    final Account account = order.owner;
     final Book book = order.position.instrument.book;
     Reason reason = Reason.NO_LIQUIDITY;
     long missing = order.quantity;
@@ -303,9 +262,6 @@ final class Matcher {
   }
 
   private void close(final EventContext context, final Order order, final OrderStatus status) {
-    if (status != OrderStatus.FILLED) {
-      reportFills(context, order, order.price, Flag.NO);
-    }
     if (order.isResting()) {
       order.position.instrument.book.remove(order);
       if (status != OrderStatus.FILLED) {
@@ -313,12 +269,12 @@ final class Matcher {
       }
     }
     if (order.expires()) {
-      context.cancel(timerId(order));
+      context.cancel(order.slot);
     }
-    owner(order).removeOpenOrder(order);
+    order.owner.removeOpenOrder(order);
     order.status = status;
-    owner(order).orders.retire(order);
-    metrics.addOpenOrders(-1);
+    exchange.orders.open.remove(order);
+    exchange.orders.retire(order);
   }
 
   private void confirm(
@@ -326,21 +282,11 @@ final class Matcher {
       final Order order,
       final ExecType type,
       final ClientOrderId origId) {
-    reporter.report(
-        context, owner(order), order, type, Reason.NONE, order.clientOrderId, origId, 0);
-  }
-
-  private Account owner(final Order order) {
-    return exchange.owner(order);
+    reporter.report(context, order, type, Reason.NONE, order.clientOrderId, origId, 0);
   }
 
   private static boolean isSelfTradePrevented(final Order incoming, final Order resting) {
     return incoming.selfTradePrevention != SelfTradePrevention.NONE
         && incoming.position == resting.position;
-  }
-
-  /** Slots are dense, so a client cannot choose timer ids that crowd the node's table of timers. */
-  private static long timerId(final Order order) {
-    return (long) order.position.accountIndex << Integer.SIZE | order.slot;
   }
 }

@@ -8,13 +8,16 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 
-/** An open or recently closed order. The object is reused after its id has been forgotten. */
+/**
+ * An entry of the {@link OrderStore}: an open, closed or rejected order, or a further id of one.
+ * The object is reused after its id has been forgotten.
+ */
 public final class Order {
   /**
    * An upper bound of an order's heap with its id and index entries. All such bounds assume
    * compressed references. {@link ExchangeMachine#maxHeapBytes} allows for longer ones.
    */
-  static final int HEAP_BYTES = 264;
+  static final int HEAP_BYTES = 248;
 
   /** The value of {@link #sessionId} if the order outlives the session that entered it. */
   static final long NO_SESSION = 0;
@@ -24,8 +27,18 @@ public final class Order {
 
   final ClientOrderId clientOrderId = new ClientOrderId();
 
-  /** The index in the account's {@link OrderStore}, which is the same on every replica. */
-  final int slot;
+  Account owner;
+
+  /**
+   * The {@link Account#day} of the id's last use, or the largest long while the order can trade.
+   */
+  long day;
+
+  /** The order that this id leads to if the entry is an alias, or else null. */
+  Order target;
+
+  /** The index in the {@link OrderSlots} while the order is open. */
+  int slot;
 
   long orderId;
 
@@ -66,28 +79,19 @@ public final class Order {
   /** The next order in the same bucket of the {@link OrderStore}. */
   Order collision;
 
-  /** The alias that the {@link OrderStore} has pinned for this open order, or null. */
-  Order alias;
-
   /** The reason for which the {@link Canceller} has marked this open order, or null. */
   Reason closeReason;
-
-  /** The filled shares that have no report yet, and the latest of their trades. */
-  int unreportedQuantity;
-
-  long lastTradeId;
-
-  /** The neighbours in {@link UnreportedFills}, or null. */
-  Order previousUnreported;
-
-  Order nextUnreported;
 
   /** The next order in the same bucket of the {@link PublicOrders}. */
   Order olderPublic;
 
-  Order(final int slot) {
-    this.slot = slot;
+  Order() {
     clear();
+  }
+
+  /** Returns the order's account. */
+  public Account owner() {
+    return owner;
   }
 
   /** Returns the id that the exchange assigned. */
@@ -132,8 +136,10 @@ public final class Order {
     return timeInForce == TimeInForce.GTD || timeInForce == TimeInForce.DAY;
   }
 
-  /** Resets everything except the client order id, so that the object stands for no order. */
+  /** Resets everything except the owner and the id, so that the object stands for no order. */
   void clear() {
+    day = Long.MAX_VALUE;
+    target = null;
     orderId = reference = symbol = price = quantity = filledQuantity = filledNotional = 0;
     expireTimeNs = label0 = label1 = 0;
     sessionId = NO_SESSION;

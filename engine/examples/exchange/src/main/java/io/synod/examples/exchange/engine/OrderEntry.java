@@ -9,6 +9,7 @@ import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.MassCancelDecoder;
 import io.synod.examples.exchange.codec.NewOrderDecoder;
+import io.synod.examples.exchange.codec.OrderStatus;
 import io.synod.examples.exchange.codec.OrderType;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
@@ -26,9 +27,9 @@ import org.agrona.DirectBuffer;
  * Validates the trading commands of an account, applies the risk checks, and passes the accepted
  * ones to the {@link Matcher}.
  *
- * <p>A command that is malformed, repeats a request id, or is refused because of a report backlog
- * or the message rate has no effect at all, so it can be sent again. Any other command uses up its
- * request id, and a rejected new order, cancel or replace then gets an execution report.
+ * <p>A command that is malformed or repeats a request id has no effect at all. Any other command
+ * uses up its request id, and a rejected new order, cancel or replace then gets an execution
+ * report.
  *
  * <p>Ids are chained as in FIX. A sender names an order by the id of any earlier request, which may
  * have been rejected meanwhile, and a report names it by the last id that was accepted.
@@ -36,6 +37,7 @@ import org.agrona.DirectBuffer;
 final class OrderEntry {
 
   private final Exchange exchange;
+  private final OrderStore orders;
   private final Matcher matcher;
   private final Canceller canceller;
   private final Reporter reporter;
@@ -44,7 +46,7 @@ final class OrderEntry {
   private final ClientOrderId origId = new ClientOrderId();
 
   /** Holds the terms of a request, or stands for an unknown order. */
-  private final Order request = new Order(0);
+  private final Order request = new Order();
 
   OrderEntry(
       final Exchange exchange,
@@ -53,6 +55,7 @@ final class OrderEntry {
       final Reporter reporter,
       final ResultEncoder result) {
     this.exchange = exchange;
+    orders = exchange.orders;
     this.matcher = matcher;
     this.canceller = canceller;
     this.reporter = reporter;
@@ -64,24 +67,19 @@ final class OrderEntry {
     if (!decode(context, command)) {
       return Reason.MALFORMED;
     }
-    final Reason refusal = admit(context, account, command.requestId(), true);
-    if (refusal != Reason.NONE) {
-      return refusal;
+    if (!takeRequestId(account, command.requestId())) {
+      return Reason.DUPLICATE_REQUEST;
+    }
+    final Order holder = matcher.settle(context, orders.find(account, id));
+    if (holder != null) {
+      return rejectDuplicate(context, holder, command.possResend());
     }
     final Instrument instrument = exchange.instrument(request.symbol);
-    final Reason reason = checkNewOrder(context, account, instrument, command.possResend());
+    final Reason reason = checkNewOrder(context, account, instrument);
     if (reason != Reason.NONE) {
-      id.set(request.clientOrderId);
-      final Order holder = matcher.settle(context, account.orders.find(id));
-      if (holder != null && command.possResend() == Flag.YES) {
-        reporter.reportStatus(context, account, holder, id);
-      } else {
-        final Order shown = holder == null ? request : holder;
-        reporter.report(context, account, shown, ExecType.REJECTED, reason, id, origId.clear(), 0);
-      }
-      return reason;
+      return rejectOrder(context, account, reason);
     }
-    final Order order = account.orders.create(request.clientOrderId);
+    final Order order = orders.create(account, id);
     order.copyTerms(request);
     if (order.type == OrderType.MARKET) {
       final InstrumentSpec spec = instrument.spec;
@@ -100,20 +98,18 @@ final class OrderEntry {
         || command.possResendRaw() > Flag.YES.value()) {
       return Reason.MALFORMED;
     }
+    if (!takeRequestId(account, command.requestId())) {
+      return Reason.DUPLICATE_REQUEST;
+    }
     final int offset = command.offset();
     id.read(command.buffer(), offset + CancelOrderDecoder.clientOrderIdEncodingOffset());
     origId.read(command.buffer(), offset + CancelOrderDecoder.origClientOrderIdEncodingOffset());
     readLabel(command.buffer(), offset + CancelOrderDecoder.labelEncodingOffset());
-    final Order order = account.orders.find(origId);
+    final Order order = orders.find(account, origId);
     Reason reason = checkIds(account, order, command.refusedTag());
     if (reason == Reason.NONE
         && differs(order, command.orderId(), command.symbol(), command.side())) {
       reason = Reason.TERMS_MISMATCH;
-    }
-    // A valid cancel has a reserved report, so it is accepted even during a backlog.
-    final Reason refusal = admit(context, account, command.requestId(), reason != Reason.NONE);
-    if (refusal != Reason.NONE) {
-      return refusal;
     }
     if (reason != Reason.NONE) {
       return reject(
@@ -125,7 +121,7 @@ final class OrderEntry {
           command.possResend(),
           command.refusedTag());
     }
-    rename(context, account, order);
+    rename(order);
     matcher.cancelOnRequest(context, order, origId);
     return accepted(order);
   }
@@ -138,21 +134,23 @@ final class OrderEntry {
         || !isAtMostOrNull(command.timeInForceRaw(), TimeInForce.DAY.value())) {
       return Reason.MALFORMED;
     }
-    final Reason refusal = admit(context, account, command.requestId(), true);
-    if (refusal != Reason.NONE) {
-      return refusal;
+    if (!takeRequestId(account, command.requestId())) {
+      return Reason.DUPLICATE_REQUEST;
     }
     final int offset = command.offset();
     id.read(command.buffer(), offset + ReplaceOrderDecoder.clientOrderIdEncodingOffset());
     origId.read(command.buffer(), offset + ReplaceOrderDecoder.origClientOrderIdEncodingOffset());
     readLabel(command.buffer(), offset + ReplaceOrderDecoder.labelEncodingOffset());
-    final Order order = account.orders.find(origId);
+    final Order order = orders.find(account, origId);
     Reason reason = checkIds(account, order, command.refusedTag());
     if (reason == Reason.NONE) {
       reason = checkOtherTerms(context, order, command);
     }
     if (reason == Reason.NONE) {
       reason = checkReplace(context, account, order, command.price(), command.quantity());
+    }
+    if (reason == Reason.NONE && !id.equals(order.clientOrderId) && !orders.hasRoom(account)) {
+      reason = Reason.NO_CAPACITY;
     }
     if (reason != Reason.NONE) {
       return reject(
@@ -164,7 +162,7 @@ final class OrderEntry {
           command.possResend(),
           command.refusedTag());
     }
-    rename(context, account, order);
+    rename(order);
     if (command.timeInForce() != TimeInForce.NULL_VAL) {
       matcher.reschedule(context, order, command.timeInForce(), command.expireTimeNs());
     }
@@ -177,9 +175,8 @@ final class OrderEntry {
     if (!isAtMostOrNull(command.sideRaw(), Side.SELL.value())) {
       return Reason.MALFORMED;
     }
-    final Reason refusal = admit(context, account, command.requestId(), false);
-    if (refusal != Reason.NONE) {
-      return refusal;
+    if (!takeRequestId(account, command.requestId())) {
+      return Reason.DUPLICATE_REQUEST;
     }
     final Instrument only = exchange.instrument(command.symbol());
     if (only == null && command.symbol() != Symbols.NONE) {
@@ -207,8 +204,7 @@ final class OrderEntry {
         || command.cancelOnDisconnectRaw() > Flag.YES.value()) {
       return false;
     }
-    request.clientOrderId.read(
-        command.buffer(), command.offset() + NewOrderDecoder.clientOrderIdEncodingOffset());
+    id.read(command.buffer(), command.offset() + NewOrderDecoder.clientOrderIdEncodingOffset());
     readLabel(command.buffer(), command.offset() + NewOrderDecoder.labelEncodingOffset());
     request.expireTimeNs = command.expireTimeNs();
     request.symbol = command.symbol();
@@ -223,38 +219,44 @@ final class OrderEntry {
     return true;
   }
 
-  /** Uses up a request id, or returns the reason why the command must have no effect. */
-  private static Reason admit(
-      final EventContext context,
-      final Account account,
-      final long requestId,
-      final boolean needsReport) {
-    if (requestId != Messages.NO_REQUEST_ID && requestId <= account.lastRequestId) {
-      return Reason.DUPLICATE_REQUEST;
-    }
-    if (needsReport && account.isBacklogged()) {
-      return Reason.REPORT_BACKLOG;
-    }
-    if (needsReport && !account.tryTakeMessage(context.clusterTimeNs())) {
-      return Reason.RATE_LIMIT;
-    }
+  /** Uses up a request id, or returns false if it has been used. */
+  private static boolean takeRequestId(final Account account, final long requestId) {
+    final boolean isNew = requestId == Messages.NO_REQUEST_ID || requestId > account.lastRequestId;
     account.lastRequestId = Math.max(account.lastRequestId, requestId);
-    return Reason.NONE;
+    return isNew;
+  }
+
+  private Reason rejectDuplicate(
+      final EventContext context, final Order holder, final Flag possResend) {
+    final Reason reason = Reason.DUPLICATE_CLIENT_ORDER_ID;
+    if (possResend == Flag.YES) {
+      reporter.reportStatus(context, holder, id);
+    } else {
+      reporter.report(context, holder, ExecType.REJECTED, reason, id, origId.clear(), 0);
+    }
+    return reason;
+  }
+
+  /** A rejected order uses up its id too, so that it cannot be entered by being sent again. */
+  private Reason rejectOrder(
+      final EventContext context, final Account account, final Reason reason) {
+    if (!id.isEmpty() && orders.hasRoom(account)) {
+      final Order order = orders.create(account, id);
+      order.copyTerms(request);
+      orders.retire(order);
+    }
+    request.owner = account;
+    reporter.report(context, request, ExecType.REJECTED, reason, id, origId.clear(), 0);
+    return reason;
   }
 
   private Reason checkNewOrder(
-      final EventContext context,
-      final Account account,
-      final Instrument instrument,
-      final Flag possResend) {
-    if (request.clientOrderId.isEmpty()) {
+      final EventContext context, final Account account, final Instrument instrument) {
+    if (id.isEmpty()) {
       return Reason.MISSING_CLIENT_ORDER_ID;
     }
-    if (account.orders.contains(request.clientOrderId)) {
-      return Reason.DUPLICATE_CLIENT_ORDER_ID;
-    }
-    if (possResend == Flag.YES && account.orders.hasForgotten) {
-      return Reason.POSSIBLE_DUPLICATE;
+    if (!orders.hasRoom(account) || orders.open.isFull()) {
+      return Reason.NO_CAPACITY;
     }
     if (instrument == null) {
       return Reason.UNKNOWN_SYMBOL;
@@ -380,10 +382,10 @@ final class OrderEntry {
   private Reason checkIds(final Account account, final Order order, final int refusedTag) {
     if (id.isEmpty() || id.equals(origId)) {
       id.set(order == null ? origId : order.clientOrderId);
-    } else if (account.orders.contains(id)) {
+    } else if (orders.find(account, id) != null) {
       return Reason.DUPLICATE_CLIENT_ORDER_ID;
     }
-    if (order == null) {
+    if (order == null || order.status == OrderStatus.REJECTED) {
       return Reason.UNKNOWN_ORDER;
     }
     if (!order.isOpen() || order.isMarked()) {
@@ -392,14 +394,10 @@ final class OrderEntry {
     return refusedTag == 0 ? Reason.NONE : Reason.UNSUPPORTED;
   }
 
-  private void rename(final EventContext context, final Account account, final Order order) {
-    matcher.settle(context, order);
-    if (!origId.equals(order.clientOrderId)) {
-      account.orders.refresh(origId);
-      origId.set(order.clientOrderId);
-    }
+  private void rename(final Order order) {
+    origId.set(order.clientOrderId);
     if (!id.equals(origId)) {
-      account.orders.rename(order, id);
+      orders.rename(order, id);
     }
   }
 
@@ -412,11 +410,10 @@ final class OrderEntry {
       final Reason reason,
       final Flag possResend,
       final int refusedTag) {
-    account.orders.refresh(origId);
     matcher.settle(context, named);
-    final Order holder = matcher.settle(context, account.orders.find(id));
+    final Order holder = matcher.settle(context, orders.find(account, id));
     if (holder != null && reason == Reason.DUPLICATE_CLIENT_ORDER_ID && possResend == Flag.YES) {
-      reporter.reportStatus(context, account, holder, id);
+      reporter.reportStatus(context, holder, id);
       return reason;
     }
     final Order order =
@@ -424,11 +421,12 @@ final class OrderEntry {
     final int tag = reason == Reason.UNSUPPORTED ? refusedTag : 0;
     if (order == null) {
       request.clear();
-      reporter.report(context, account, request, type, reason, id, origId, tag);
+      request.owner = account;
+      reporter.report(context, request, type, reason, id, origId, tag);
     } else {
-      reporter.report(context, account, order, type, reason, id, order.clientOrderId, tag);
-      if (!account.orders.contains(id)) {
-        account.orders.alias(order, id);
+      reporter.report(context, order, type, reason, id, order.clientOrderId, tag);
+      if (holder == null && orders.hasRoom(account)) {
+        orders.alias(order, id);
       }
     }
     return reason;

@@ -27,6 +27,19 @@ final class OrderList {
     size++;
   }
 
+  /** Moves all orders of another list to the end of this one, in constant time. */
+  void takeAll(final OrderList other) {
+    if (other.first != null) {
+      final Order next = other.first.next;
+      add(other.first);
+      last.next = next;
+      last = other.last;
+      size += other.size - 1;
+      other.first = other.last = null;
+      other.size = 0;
+    }
+  }
+
   void remove(final Order order) {
     if (order.previous == null) {
       first = order.next;

@@ -1,147 +1,125 @@
 package io.synod.examples.exchange.engine;
 
-import io.synod.examples.exchange.codec.OrderStatus;
 import io.synod.examples.exchange.protocol.ClientOrderId;
-import java.util.Arrays;
-import org.agrona.BitUtil;
 
 /**
- * The orders of one account, indexed by client order id. Each account has its own store, so a
- * command cannot name an order of another account.
+ * The orders of all accounts, indexed by account and client order id. An id is remembered while its
+ * order is open, and then until the account's trading day ends. If the pool is full, new ids are
+ * refused. An open order reserves a second entry, so the id of its cancel always fits.
  *
- * <p>Closed orders stay in a history, which serves status queries and detects duplicate ids. If the
- * history is full, a new order reuses the oldest object in it, so the steady state allocates
- * nothing. The latest alias of an open order is pinned outside the history, because the owner may
- * not have read the outcome of its latest request, and may believe that this id is current.
+ * <p>An account may hold twice as many entries as are still free. A busy account can therefore use
+ * two thirds of the pool, but never the rest (Choudhury and Hahne, "Dynamic Queue Length Thresholds
+ * for Shared-Memory Packet Switches", 1998).
  *
- * <p>The layout of the hash table differs between replicas, because the hash function has a secret
+ * <p>Ending a day takes constant time, because a forgotten entry stays in the hash table until it
+ * is reused. The table's layout differs between replicas, because the hash function has a secret
  * key. This is deterministic only because nothing iterates over the table.
  */
 final class OrderStore {
-  /** True if an unknown id may have been used before. */
-  boolean hasForgotten;
+  /** The number of entries that the heap holds beside the accounts and the instruments. */
+  int capacity;
 
-  private final OrderList history = new OrderList();
-  private Order[] slots = {};
-  private Order[] buckets = {};
+  /** The most entries that were ever in use or reserved. Their objects are never released. */
+  int peak;
+
+  final OrderSlots open;
+
+  private final OrderList forgotten = new OrderList();
+  private final Order[] buckets;
   private int size;
-  private int historyLength;
-  private int pinned;
 
-  /** Makes room for the given numbers of open and closed orders, which must not decrease. */
-  void reserve(final int openOrders, final int closedOrders) {
-    historyLength = closedOrders;
-    slots = Arrays.copyOf(slots, openOrders + closedOrders + 1);
-    buckets = new Order[BitUtil.findNextPositivePowerOfTwo(2 * slots.length)];
-    for (int slot = 0; slot < size; slot++) {
-      index(slots[slot]);
+  OrderStore(final int maxCapacity, final int maxOpenOrders) {
+    open = new OrderSlots(maxOpenOrders);
+    buckets = new Order[Integer.highestOneBit(Math.max(1, maxCapacity))];
+  }
+
+  /** Returns the number of entries that are neither in use nor reserved. */
+  int free() {
+    return capacity - size - open.count();
+  }
+
+  /** Returns the number of entries that an account can take, if no other account takes any. */
+  int remaining(final Account account) {
+    final int held = account.closed.size() + account.aliases.size() + 2 * account.openOrders;
+    return Math.max(0, (2 * free() - held) / 3);
+  }
+
+  /** Returns true if an account can take the entries of an open order. */
+  boolean hasRoom(final Account account) {
+    return remaining(account) >= 2;
+  }
+
+  /** Returns the order that has this id or {@linkplain #alias alias}, or null. */
+  Order find(final Account account, final ClientOrderId id) {
+    Order entry = buckets[bucket(account, id)];
+    while (entry != null && (entry.owner != account || !entry.clientOrderId.equals(id))) {
+      entry = entry.collision;
     }
-  }
-
-  int size() {
-    return size;
-  }
-
-  Order atSlot(final int slot) {
-    return slots[slot];
-  }
-
-  OrderList history() {
-    return history;
-  }
-
-  /** Returns true if an order has this id, or had it and is still in the history. */
-  boolean contains(final ClientOrderId id) {
-    return lookUp(id) != null;
-  }
-
-  /** Returns the open or closed order that has this id or {@linkplain #alias alias}, or null. */
-  Order find(final ClientOrderId id) {
-    final Order entry = lookUp(id);
-    if (entry == null || entry.status != OrderStatus.REJECTED) {
-      return entry;
+    // A bucket starts with its newest entry, so any further match has been forgotten too.
+    if (entry == null || entry.day < account.day) {
+      return null;
     }
-    final Order order = slots[(int) entry.reference];
-    return order.orderId == entry.orderId && order.status != OrderStatus.REJECTED ? order : null;
+    return entry.target == null ? entry : entry.target;
   }
 
-  /** Returns a cleared order with the given id. It reuses the oldest order of a full history. */
-  Order create(final ClientOrderId id) {
-    if (history.size() <= historyLength && size < slots.length) {
-      return append(id);
-    }
-    hasForgotten = true;
-    final Order order = history.first();
-    history.remove(order);
-    order.clear();
-    changeId(order, id);
-    return order;
-  }
-
-  /** Creates an order in the next unused slot. */
-  Order append(final ClientOrderId id) {
-    final Order order = new Order(size);
-    slots[size++] = order;
-    order.clientOrderId.set(id);
-    index(order);
-    return order;
-  }
-
-  /**
-   * Makes a further id lead to an order. The alias is a cleared order, which has the order's id
-   * and, as its reference, the order's slot.
-   */
-  void alias(final Order order, final ClientOrderId id) {
-    final long orderId = order.orderId;
-    final Order alias = create(id);
-    alias.orderId = orderId;
-    alias.reference = order.slot;
-    unpin(order);
-    if (order.isOpen() && pinned < historyLength / 2) {
-      pin(alias);
+  /** Returns a cleared order with an unused id. The caller must open it or retire it. */
+  Order create(final Account account, final ClientOrderId id) {
+    Order order = forgotten.first();
+    if (order == null) {
+      order = new Order();
     } else {
-      history.add(alias);
+      forgotten.remove(order);
+      unindex(order);
+      order.clear();
     }
+    order.owner = account;
+    index(order, id);
+    peak = Math.max(peak, ++size + open.count() + 1);
+    return order;
   }
 
-  void pin(final Order alias) {
-    slots[(int) alias.reference].alias = alias;
-    pinned++;
+  /** Makes a further, unused id lead to an order for the rest of the day. */
+  void alias(final Order order, final ClientOrderId id) {
+    final Order alias = create(order.owner, id);
+    alias.target = order;
+    alias.day = order.owner.day;
+    order.owner.aliases.add(alias);
   }
 
-  /** Moves an order that has just been closed to the history. */
-  void retire(final Order order) {
-    unpin(order);
-    history.add(order);
-  }
-
-  /** Makes an alias the newest entry of the history, because a request has named it. */
-  void refresh(final ClientOrderId id) {
-    final Order entry = lookUp(id);
-    if (entry != null
-        && entry.status == OrderStatus.REJECTED
-        && slots[(int) entry.reference].alias != entry) {
-      history.remove(entry);
-      history.add(entry);
-    }
-  }
-
-  /** Gives an open order a new id, and keeps the old one as an alias. */
+  /** Gives an open order an unused id, and keeps the old one as an alias. */
   void rename(final Order order, final ClientOrderId id) {
+    unindex(order);
     alias(order, order.clientOrderId);
-    changeId(order, id);
+    index(order, id);
   }
 
-  private void unpin(final Order order) {
-    if (order.alias != null) {
-      history.add(order.alias);
-      order.alias = null;
-      pinned--;
+  /** Remembers a closed or rejected order, unless it was marked on an earlier day. */
+  void retire(final Order order) {
+    order.day = Math.min(order.day, order.owner.day);
+    if (order.day == order.owner.day) {
+      order.owner.closed.add(order);
+    } else {
+      forgotten.add(order);
+      size--;
     }
   }
 
-  private void changeId(final Order order, final ClientOrderId id) {
-    final int bucket = bucket(order.clientOrderId);
+  /** Forgets all ids of an account, except the current ids of the orders that can still trade. */
+  void endDay(final Account account) {
+    account.day++;
+    size -= account.closed.size() + account.aliases.size();
+    forgotten.takeAll(account.closed);
+    forgotten.takeAll(account.aliases);
+  }
+
+  private void index(final Order order, final ClientOrderId id) {
+    final int bucket = bucket(order.owner, order.clientOrderId.set(id));
+    order.collision = buckets[bucket];
+    buckets[bucket] = order;
+  }
+
+  private void unindex(final Order order) {
+    final int bucket = bucket(order.owner, order.clientOrderId);
     if (buckets[bucket] == order) {
       buckets[bucket] = order.collision;
     } else {
@@ -151,25 +129,9 @@ final class OrderStore {
       }
       before.collision = order.collision;
     }
-    order.clientOrderId.set(id);
-    index(order);
   }
 
-  private Order lookUp(final ClientOrderId id) {
-    Order order = buckets[bucket(id)];
-    while (order != null && !order.clientOrderId.equals(id)) {
-      order = order.collision;
-    }
-    return order;
-  }
-
-  private void index(final Order order) {
-    final int bucket = bucket(order.clientOrderId);
-    order.collision = buckets[bucket];
-    buckets[bucket] = order;
-  }
-
-  private int bucket(final ClientOrderId id) {
-    return id.hashCode() & (buckets.length - 1);
+  private int bucket(final Account account, final ClientOrderId id) {
+    return (id.hashCode() + account.name().hashCode()) & (buckets.length - 1);
   }
 }

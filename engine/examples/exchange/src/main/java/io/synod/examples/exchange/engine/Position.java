@@ -7,7 +7,6 @@ final class Position {
   /** An upper bound of the heap that a position takes with its lists. */
   static final int HEAP_BYTES = 104;
 
-  final int accountIndex;
   final Instrument instrument;
   long netQuantity;
   private final OrderList buys = new OrderList();
@@ -15,8 +14,7 @@ final class Position {
   private long openBuyQuantity;
   private long openSellQuantity;
 
-  Position(final int accountIndex, final Instrument instrument) {
-    this.accountIndex = accountIndex;
+  Position(final Instrument instrument) {
     this.instrument = instrument;
   }
 

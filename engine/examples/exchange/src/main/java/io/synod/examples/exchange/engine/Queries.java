@@ -18,8 +18,6 @@ import io.synod.examples.exchange.codec.OpenOrdersEncoder;
 import io.synod.examples.exchange.codec.OpenOrdersQueryDecoder;
 import io.synod.examples.exchange.codec.OrderQueryDecoder;
 import io.synod.examples.exchange.codec.Reason;
-import io.synod.examples.exchange.codec.ReportsEncoder;
-import io.synod.examples.exchange.codec.ReportsQueryDecoder;
 import io.synod.examples.exchange.codec.ResultEncoder;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.AccountLimits;
@@ -36,7 +34,6 @@ final class Queries {
 
   private final MessageHeaderDecoder request = new MessageHeaderDecoder();
   private final OrderQueryDecoder orderQuery = new OrderQueryDecoder();
-  private final ReportsQueryDecoder reportsQuery = new ReportsQueryDecoder();
   private final AccountQueryDecoder accountQuery = new AccountQueryDecoder();
   private final DepthQueryDecoder depthQuery = new DepthQueryDecoder();
   private final AccountsQueryDecoder accountsQuery = new AccountsQueryDecoder();
@@ -46,17 +43,17 @@ final class Queries {
   private final BookPageQueryDecoder bookPageQuery = new BookPageQueryDecoder();
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
   private final ResultEncoder result = new ResultEncoder();
-  private final ReportsEncoder reports = new ReportsEncoder();
   private final AccountStateEncoder accountState = new AccountStateEncoder();
   private final DepthEncoder depth = new DepthEncoder();
   private final InstrumentsEncoder instruments = new InstrumentsEncoder();
   private final BookPageEncoder bookPage = new BookPageEncoder();
   private final UnsafeBuffer reply = new UnsafeBuffer(new byte[Messages.MAX_REPLY_LENGTH]);
   private final ClientOrderId id = new ClientOrderId();
-  private final Reporter reporter = new Reporter();
+  private final Reporter reporter;
   private final Exchange exchange;
 
-  Queries(final Exchange exchange) {
+  Queries(final Exchange exchange, final Reporter reporter) {
+    this.reporter = reporter;
     this.exchange = exchange;
   }
 
@@ -67,8 +64,6 @@ final class Queries {
         switch (Messages.templateId(request, buffer, offset, length)) {
           case OrderQueryDecoder.TEMPLATE_ID ->
               order(context, account, orderQuery.wrapAndApplyHeader(buffer, offset, request));
-          case ReportsQueryDecoder.TEMPLATE_ID ->
-              reports(account, reportsQuery.wrapAndApplyHeader(buffer, offset, request));
           case AccountQueryDecoder.TEMPLATE_ID ->
               account(context, accountQuery.wrapAndApplyHeader(buffer, offset, request));
           case AccountsQueryDecoder.TEMPLATE_ID ->
@@ -91,33 +86,13 @@ final class Queries {
       return fail(Reason.UNKNOWN_ACCOUNT);
     }
     id.read(query.buffer(), query.offset() + OrderQueryDecoder.clientOrderIdEncodingOffset());
-    final Order order = account.orders.find(id);
+    final Order order = exchange.orders.find(account, id);
     if (order == null) {
       return fail(Reason.UNKNOWN_ORDER);
     }
-    reporter.encodeStatus(reply, account, order, id, context.clusterTimeNs());
+    reply.putBytes(
+        0, reporter.encodeStatus(order, id, context.clusterTimeNs()), 0, Messages.REPORT_LENGTH);
     return Messages.REPORT_LENGTH;
-  }
-
-  private int reports(final Account account, final ReportsQueryDecoder query) {
-    if (account == null) {
-      return fail(Reason.UNKNOWN_ACCOUNT);
-    }
-    final ReportRing log = account.reports;
-    final long from = Math.max(query.fromSequence(), log.firstSequence());
-    final int count =
-        (int) Math.max(0, Math.min(log.lastSequence() + 1 - from, Messages.MAX_REPORTS_PER_QUERY));
-    reports
-        .wrapAndApplyHeader(reply, 0, header)
-        .firstSequence(log.firstSequence())
-        .lastSequence(log.lastSequence())
-        .count(count);
-    int length = reports.limit();
-    for (int i = 0; i < count; i++) {
-      reply.putBytes(length, log.buffer(), log.offset(from + i), Messages.REPORT_LENGTH);
-      length += Messages.REPORT_LENGTH;
-    }
-    return length;
   }
 
   private int account(final QueryContext context, final AccountQueryDecoder query) {
@@ -133,14 +108,16 @@ final class Queries {
     accountState
         .wrapAndApplyHeader(reply, 0, header)
         .lastRequestId(account.lastRequestId)
-        .firstSequence(account.reports.firstSequence())
-        .lastSequence(account.reports.lastSequence())
+        .putName(account.encodedName, 0)
+        .lastSequence(account.lastSequence)
+        .lastEvent(exchange.lastEvent)
+        .dayEndNs(account.dayEndNs)
+        .remainingIds(exchange.orders.remaining(account))
         .openNotional(account.openNotional)
         .maxOrderQuantity(limits.maxOrderQuantity())
         .maxPosition(limits.maxPosition())
         .maxNotional(limits.maxNotional())
         .maxOpenOrders(limits.maxOpenOrders())
-        .maxReports(limits.maxReports())
         .maxOrderValue(limits.maxOrderValue())
         .maxMessageRate(limits.maxMessageRate())
         .suspended(account.isSuspended ? Flag.YES : Flag.NO)
@@ -193,13 +170,14 @@ final class Queries {
     }
     final OpenOrdersEncoder.EntriesEncoder entries =
         openOrders.wrapAndApplyHeader(reply, 0, header).entriesCount(PAGE_LENGTH);
-    final int first = Math.min(Math.max(0, query.cursor()), account.orders.size());
-    // The closed orders count too, which bounds the work of one query.
-    final int end = Math.min(account.orders.size(), first + 32 * PAGE_LENGTH);
+    final OrderSlots slots = exchange.orders.open;
+    final int first = Math.min(Math.max(0, query.cursor()), slots.end);
+    // The orders of other accounts count too, which bounds the work of one query.
+    final int end = Math.min(slots.end, first + 32 * PAGE_LENGTH);
     int slot = first;
     for (int count = 0; slot < end && count < PAGE_LENGTH; slot++) {
-      final Order order = account.orders.atSlot(slot);
-      if (order.isOpen()) {
+      final Order order = slots.get(slot);
+      if (order != null && order.owner == account) {
         order.clientOrderId.write(
             reply,
             openOrders.limit() + OpenOrdersEncoder.EntriesEncoder.clientOrderIdEncodingOffset());
@@ -209,7 +187,7 @@ final class Queries {
       }
     }
     entries.resetCountToIndex();
-    return openOrders.nextCursor(slot < account.orders.size() ? slot : 0).limit();
+    return openOrders.nextCursor(slot < slots.end ? slot : 0).limit();
   }
 
   private int depth(final DepthQueryDecoder query) {
@@ -267,6 +245,7 @@ final class Queries {
     bookPage
         .wrapAndApplyHeader(reply, 0, header)
         .lastEvent(exchange.lastEvent)
+        .lastSequence(exchange.lastMarketDataSequence)
         .timeNs(context.clusterTimeNs());
     final long next = exchange.publicOrders.encodePage(query.cursor(), bookPage);
     final int count = next == 0 ? exchange.instruments.size() : 0;

@@ -10,105 +10,90 @@ import io.synod.examples.exchange.codec.MessageHeaderEncoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Messages;
-import org.agrona.MutableDirectBuffer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Appends execution reports to the log of an account, and pushes them to its subscriber. A push may
- * be lost, in which case the client fetches the report from the log.
+ * Publishes execution reports to the event feed, which is their only record. The account's
+ * subscriber also gets each one as a push, which is faster but may be lost.
  */
 final class Reporter {
   private static final ClientOrderId EMPTY = new ClientOrderId();
 
-  private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-  private final ExecutionReportEncoder encoder = new ExecutionReportEncoder();
+  private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Messages.REPORT_LENGTH]);
+  private final ExecutionReportEncoder encoder =
+      new ExecutionReportEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+  private final Exchange exchange;
+
+  Reporter(final Exchange exchange) {
+    this.exchange = exchange;
+  }
 
   /** Reports an event that no cancel or replace request has caused. */
   void report(
-      final EventContext context,
-      final Account account,
-      final Order order,
-      final ExecType type,
-      final Reason reason) {
-    report(context, account, order, type, reason, order.clientOrderId, EMPTY, 0);
+      final EventContext context, final Order order, final ExecType type, final Reason reason) {
+    report(context, order, type, reason, order.clientOrderId, EMPTY, 0);
   }
 
   /** Reports the outcome of a request, with the ids that the request had. */
   void report(
       final EventContext context,
-      final Account account,
       final Order order,
       final ExecType type,
       final Reason reason,
       final ClientOrderId id,
       final ClientOrderId origId,
       final int refusedTag) {
-    begin(context, account, order, id, origId).execType(type).reason(reason).refusedTag(refusedTag);
-    commit(context, account);
+    encode(order, id, origId, context.clusterTimeNs())
+        .execType(type)
+        .reason(reason)
+        .refusedTag(refusedTag);
+    publish(context, order.owner);
   }
 
   /** Reports the state of an order that a resent request has named. */
-  void reportStatus(
-      final EventContext context,
-      final Account account,
-      final Order order,
-      final ClientOrderId name) {
-    begin(context, account, order, order.clientOrderId, other(order, name))
-        .execType(ExecType.STATUS);
-    commit(context, account);
+  void reportStatus(final EventContext context, final Order order, final ClientOrderId name) {
+    encodeStatus(order, name, context.clusterTimeNs());
+    publish(context, order.owner);
   }
 
-  /** Reports the fills of an order that have no report yet. */
+  /** Reports one side of the latest trade. */
   void reportTrade(
       final EventContext context,
-      final Account account,
       final Order order,
       final long price,
+      final long shares,
       final Flag aggressor) {
-    begin(context, account, order, order.clientOrderId, EMPTY)
+    encode(order, order.clientOrderId, EMPTY, context.clusterTimeNs())
         .execType(ExecType.TRADE)
-        .tradeId(order.lastTradeId)
+        .tradeId(exchange.lastTradeId)
         .lastPrice(price)
-        .lastQuantity(order.unreportedQuantity)
+        .lastQuantity(shares)
         .aggressor(aggressor);
-    commit(context, account);
+    publish(context, order.owner);
   }
 
-  /** Encodes the state of an order at index 0 of a buffer, without appending it to the log. */
-  void encodeStatus(
-      final MutableDirectBuffer buffer,
-      final Account account,
-      final Order order,
-      final ClientOrderId name,
-      final long nowNs) {
-    encoder.wrapAndApplyHeader(buffer, 0, header).sequence(account.reports.lastSequence());
-    encode(order, order.clientOrderId, other(order, name), nowNs).execType(ExecType.STATUS);
-  }
-
-  private static ClientOrderId other(final Order order, final ClientOrderId name) {
-    return name.equals(order.clientOrderId) ? EMPTY : name;
-  }
-
-  private ExecutionReportEncoder begin(
-      final EventContext context,
-      final Account account,
-      final Order order,
-      final ClientOrderId id,
-      final ClientOrderId origId) {
-    final ReportRing log = account.reports;
-    encoder.wrapAndApplyHeader(log.buffer(), log.claim(), header).sequence(log.lastSequence() + 1);
-    return encode(order, id, origId, context.clusterTimeNs());
+  /**
+   * Encodes the state of an order without publishing it. The result is valid until the next call.
+   */
+  DirectBuffer encodeStatus(final Order order, final ClientOrderId name, final long nowNs) {
+    encode(order, order.clientOrderId, name.equals(order.clientOrderId) ? EMPTY : name, nowNs)
+        .execType(ExecType.STATUS)
+        .sequence(order.owner.lastSequence)
+        .eventNumber(exchange.lastEvent);
+    return buffer;
   }
 
   private ExecutionReportEncoder encode(
       final Order order, final ClientOrderId id, final ClientOrderId origId, final long nowNs) {
     final int offset = encoder.offset();
-    id.write(encoder.buffer(), offset + ExecutionReportEncoder.clientOrderIdEncodingOffset());
-    origId.write(
-        encoder.buffer(), offset + ExecutionReportEncoder.origClientOrderIdEncodingOffset());
+    id.write(buffer, offset + ExecutionReportEncoder.clientOrderIdEncodingOffset());
+    origId.write(buffer, offset + ExecutionReportEncoder.origClientOrderIdEncodingOffset());
     final int label = offset + ExecutionReportEncoder.labelEncodingOffset();
-    encoder.buffer().putLong(label, order.label0, LITTLE_ENDIAN);
-    encoder.buffer().putLong(label + Long.BYTES, order.label1, LITTLE_ENDIAN);
+    buffer.putLong(label, order.label0, LITTLE_ENDIAN);
+    buffer.putLong(label + Long.BYTES, order.label1, LITTLE_ENDIAN);
     return encoder
+        .putAccount(order.owner.encodedName, 0)
         .timeNs(nowNs)
         .orderId(order.orderId)
         .reference(order.reference)
@@ -131,11 +116,11 @@ final class Reporter {
         .refusedTag(0);
   }
 
-  private void commit(final EventContext context, final Account account) {
-    final int offset = encoder.offset() - Messages.HEADER_LENGTH;
-    account.reports.commit();
+  private void publish(final EventContext context, final Account account) {
+    encoder.sequence(++account.lastSequence).eventNumber(++exchange.lastEvent);
+    context.publish(buffer, 0, Messages.REPORT_LENGTH);
     if (account.subscriber != Order.NO_SESSION) {
-      context.push(account.subscriber, encoder.buffer(), offset, Messages.REPORT_LENGTH);
+      context.push(account.subscriber, buffer, 0, Messages.REPORT_LENGTH);
     }
   }
 }

@@ -10,7 +10,6 @@ import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
-import io.synod.examples.exchange.protocol.Messages;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +39,7 @@ final class StateReader {
     exchange.lastReference = get();
     exchange.lastTradeId = get();
     exchange.lastEvent = get();
+    exchange.lastMarketDataSequence = get();
     read(exchange.cancelBudget);
     exchange.isCancelling = get() != 0;
     for (long i = get(); i > 0; i--) {
@@ -51,23 +51,27 @@ final class StateReader {
       instrument.discardedQuantity = get();
     }
     for (long i = get(); i > 0; i--) {
-      exchange.closedAccounts.put(input.readString(), new Exchange.ClosedAccount(get(), get()));
+      final Account account = readAccount();
+      exchange.closedAccounts.put(account.name(), account);
     }
     for (long i = get(); i > 0; i--) {
-      final Account account = readAccount();
+      final Account account = exchange.addAccount(readAccount());
       exchange.instruments.forEach(instrument -> account.position(instrument).netQuantity = get());
-      readOrders(account);
-      readPendingWork(account);
-      readReports(account.reports);
+    }
+    exchange.orders.capacity = (int) get();
+    exchange.orders.peak = (int) get();
+    exchange.orders.open.end = (int) get();
+    for (long i = get(); i > 0; i--) {
+      exchange.orders.open.unused.addInt((int) get());
     }
     // The queues of the books and the lists of the positions are in the order of the references.
     openOrders.sort(Comparator.comparingLong(Order::reference));
     for (final Order order : openOrders) {
-      exchange.owner(order).addOpenOrder(order);
+      order.owner.addOpenOrder(order);
       order.position.instrument.book.add(order);
       exchange.publicOrders.add(order);
       if (order.sessionId != Order.NO_SESSION) {
-        exchange.accountsBySession.put(order.sessionId, exchange.owner(order));
+        exchange.accountsBySession.put(order.sessionId, order.owner);
       }
     }
   }
@@ -84,64 +88,59 @@ final class StateReader {
   }
 
   private Account readAccount() {
-    final Account account = exchange.addAccount((int) get(), input.readString());
-    account.limits(
-        new AccountLimits(get(), get(), get(), (int) get(), (int) get(), get(), (int) get()));
-    account.burstRestoredNs = get();
+    final Account account = new Account(input.readString());
+    account.limits(new AccountLimits(get(), get(), get(), (int) get(), get(), (int) get()));
+    account.index = (int) get();
     account.isSuspended = get() != 0;
-    account.reserve((int) get(), (int) get());
+    account.dayEndNs = get();
     account.lastRequestId = get();
+    account.lastSequence = get();
     account.subscriber = get();
     account.throttledUntilNs = get();
+    read(account.sweepBudget);
+    for (long i = get(); i > 0; i--) {
+      readOrder(exchange.orders.create(account, getId()));
+    }
+    for (long i = get(); i > 0; i--) {
+      final Order target = exchange.orders.find(account, getId());
+      exchange.orders.alias(target, getId());
+    }
     return account;
   }
 
-  private void readOrders(final Account account) {
-    for (long i = get(); i > 0; i--) {
-      input.read(field, 0, ClientOrderId.LENGTH);
-      final Order order = account.orders.append(id.read(field, 0));
-      order.orderId = get();
-      order.reference = get();
-      order.symbol = get();
-      order.price = get();
-      order.quantity = get();
-      order.filledQuantity = get();
-      order.filledNotional = get();
-      order.sessionId = get();
-      order.expireTimeNs = get();
-      order.label0 = get();
-      order.label1 = get();
-      order.side = Side.get(input.readByte());
-      order.type = OrderType.get(input.readByte());
-      order.timeInForce = TimeInForce.get(input.readByte());
-      order.selfTradePrevention = SelfTradePrevention.get(input.readByte());
-      order.status = OrderStatus.get(input.readByte());
-      if (order.isOpen()) {
-        order.position = account.position(exchange.instrument(order.symbol));
-        openOrders.add(order);
-      }
-    }
-    account.orders.hasForgotten = get() != 0;
-    for (long i = get(); i > 0; i--) {
-      account.orders.history().add(account.orders.atSlot((int) get()));
-    }
-    for (long slot = get(); slot != StateWriter.END_OF_LIST; slot = get()) {
-      account.orders.pin(account.orders.atSlot((int) slot));
+  private void readOrder(final Order order) {
+    order.orderId = get();
+    order.reference = get();
+    order.symbol = get();
+    order.price = get();
+    order.quantity = get();
+    order.filledQuantity = get();
+    order.filledNotional = get();
+    order.sessionId = get();
+    order.expireTimeNs = get();
+    order.label0 = get();
+    order.label1 = get();
+    order.side = Side.get(input.readByte());
+    order.type = OrderType.get(input.readByte());
+    order.timeInForce = TimeInForce.get(input.readByte());
+    order.selfTradePrevention = SelfTradePrevention.get(input.readByte());
+    order.status = OrderStatus.get(input.readByte());
+    if (order.isOpen()) {
+      readOpenOrder(order);
+    } else {
+      exchange.orders.retire(order);
     }
   }
 
-  private void readPendingWork(final Account account) {
-    read(account.sweepBudget);
-    for (long slot = get(); slot != StateWriter.END_OF_LIST; slot = get()) {
-      final Order order = account.orders.atSlot((int) slot);
-      order.closeReason = Reason.get(input.readByte());
-      account.marked.add(order);
-    }
-    for (long slot = get(); slot != StateWriter.END_OF_LIST; slot = get()) {
-      final Order order = account.orders.atSlot((int) slot);
-      order.unreportedQuantity = (int) get();
-      order.lastTradeId = get();
-      account.unreported.add(order);
+  private void readOpenOrder(final Order order) {
+    order.position = order.owner.position(exchange.instrument(order.symbol));
+    exchange.orders.open.put((int) get(), order);
+    openOrders.add(order);
+    final Reason reason = Reason.get((short) Byte.toUnsignedInt(input.readByte()));
+    if (reason != Reason.NULL_VAL) {
+      order.closeReason = reason;
+      order.day = get();
+      order.owner.marked.add(order);
     }
   }
 
@@ -150,11 +149,9 @@ final class StateReader {
     budget.used = (int) get();
   }
 
-  private void readReports(final ReportRing log) {
-    log.restore(get(), get());
-    for (long sequence = log.firstSequence(); sequence <= log.lastSequence(); sequence++) {
-      input.read(log.buffer(), log.offset(sequence), Messages.REPORT_LENGTH);
-    }
+  private ClientOrderId getId() {
+    input.read(field, 0, ClientOrderId.LENGTH);
+    return id.read(field, 0);
   }
 
   private long get() {

@@ -1,18 +1,17 @@
 package io.synod.examples.exchange.engine;
 
 import io.synod.api.SnapshotOutput;
+import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
-import io.synod.examples.exchange.protocol.Messages;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Writes the state in the format that {@link StateReader} reads. */
 final class StateWriter {
   /** The first eight bytes of a snapshot, which are "EXCHANGE" in ASCII. */
   static final long MAGIC = 0x4547_4E41_4843_5845L;
-
-  static final long END_OF_LIST = -1;
 
   private final UnsafeBuffer id = new UnsafeBuffer(new byte[ClientOrderId.LENGTH]);
   private final SnapshotOutput output;
@@ -24,7 +23,7 @@ final class StateWriter {
   void write(final Exchange exchange, final long maxHeapBytes) {
     put(MAGIC).put(maxHeapBytes);
     put(exchange.lastOrderId).put(exchange.lastReference).put(exchange.lastTradeId);
-    put(exchange.lastEvent);
+    put(exchange.lastEvent).put(exchange.lastMarketDataSequence);
     put(exchange.cancelBudget).put(exchange.isCancelling ? 1 : 0);
     put(exchange.instruments.size());
     for (final Instrument instrument : exchange.instruments) {
@@ -35,85 +34,68 @@ final class StateWriter {
       put(instrument.discardedQuantity);
     }
     put(exchange.closedAccounts.size());
-    exchange.closedAccounts.forEach(
-        (name, closed) -> putName(name).put(closed.lastRequestId()).put(closed.lastSequence()));
+    exchange.closedAccounts.values().forEach(account -> writeAccount(exchange, account));
     put(exchange.accounts.size());
     for (final Account account : exchange.accounts) {
-      writeAccount(account);
+      writeAccount(exchange, account);
       exchange.instruments.forEach(instrument -> put(account.netQuantity(instrument)));
-      writeOrders(account.orders);
-      writePendingWork(account);
-      writeReports(account.reports);
     }
+    final OrderSlots slots = exchange.orders.open;
+    put(exchange.orders.capacity).put(exchange.orders.peak).put(slots.end).put(slots.unused.size());
+    slots.unused.forEachInt(this::put);
   }
 
-  private void writeAccount(final Account account) {
-    put(account.index).putName(account.name());
+  private void writeAccount(final Exchange exchange, final Account account) {
+    output.writeString(account.name());
     final AccountLimits limits = account.limits();
     put(limits.maxOrderQuantity()).put(limits.maxPosition()).put(limits.maxNotional());
-    put(limits.maxOpenOrders()).put(limits.maxReports());
-    put(limits.maxOrderValue()).put(limits.maxMessageRate());
-    put(account.burstRestoredNs).put(account.isSuspended ? 1 : 0);
-    put(account.reservedOrders).put(account.reservedReports);
-    put(account.lastRequestId).put(account.subscriber).put(account.throttledUntilNs);
-  }
-
-  /** Orders keep their slots, because the ids of their timers depend on them. */
-  private void writeOrders(final OrderStore orders) {
-    put(orders.size());
-    for (int slot = 0; slot < orders.size(); slot++) {
-      final Order order = orders.atSlot(slot);
-      order.clientOrderId.write(id, 0);
-      output.write(id, 0, ClientOrderId.LENGTH);
-      put(order.orderId).put(order.reference).put(order.symbol).put(order.price);
-      put(order.quantity).put(order.filledQuantity).put(order.filledNotional).put(order.sessionId);
-      put(order.expireTimeNs).put(order.label0).put(order.label1);
-      putEnum(order.side.value()).putEnum(order.type.value()).putEnum(order.timeInForce.value());
-      putEnum(order.selfTradePrevention.value()).putEnum(order.status.value());
-    }
-    put(orders.hasForgotten ? 1 : 0).put(orders.history().size());
-    for (Order order = orders.history().first(); order != null; order = order.next) {
-      put(order.slot);
-    }
-    for (int slot = 0; slot < orders.size(); slot++) {
-      if (orders.atSlot(slot).alias != null) {
-        put(orders.atSlot(slot).alias.slot);
+    put(limits.maxOpenOrders()).put(limits.maxOrderValue()).put(limits.maxMessageRate());
+    put(account.index).put(account.isSuspended ? 1 : 0).put(account.dayEndNs);
+    put(account.lastRequestId).put(account.lastSequence).put(account.subscriber);
+    put(account.throttledUntilNs).put(account.sweepBudget);
+    // A marked order of an earlier day must be loaded before a newer order with the same id.
+    put(account.openOrders + account.closed.size()).writeOrders(account.marked);
+    for (final Instrument instrument : exchange.instruments) {
+      final Position position = account.findPosition(instrument);
+      if (position != null) {
+        writeOrders(position.orders(Side.BUY)).writeOrders(position.orders(Side.SELL));
       }
     }
-    put(END_OF_LIST);
+    writeOrders(account.closed).put(account.aliases.size());
+    for (Order alias = account.aliases.first(); alias != null; alias = alias.next) {
+      put(alias.target.clientOrderId).put(alias.clientOrderId);
+    }
   }
 
-  private void writePendingWork(final Account account) {
-    put(account.sweepBudget);
-    for (Order order = account.marked.first(); order != null; order = order.next) {
-      put(order.slot).putEnum(order.closeReason.value());
+  private StateWriter writeOrders(final OrderList orders) {
+    for (Order order = orders.first(); order != null; order = order.next) {
+      put(order.clientOrderId).put(order.orderId).put(order.reference).put(order.symbol);
+      put(order.price).put(order.quantity).put(order.filledQuantity).put(order.filledNotional);
+      put(order.sessionId).put(order.expireTimeNs).put(order.label0).put(order.label1);
+      putEnum(order.side.value()).putEnum(order.type.value()).putEnum(order.timeInForce.value());
+      putEnum(order.selfTradePrevention.value()).putEnum(order.status.value());
+      if (order.isOpen()) {
+        put(order.slot).putEnum((order.isMarked() ? order.closeReason : Reason.NULL_VAL).value());
+      }
+      if (order.isMarked()) {
+        put(order.day == order.owner.day ? 0 : -1);
+      }
     }
-    put(END_OF_LIST);
-    final UnreportedFills unreported = account.unreported;
-    for (Order order = unreported.first(); order != null; order = unreported.next(order)) {
-      put(order.slot).put(order.unreportedQuantity).put(order.lastTradeId);
-    }
-    put(END_OF_LIST);
+    return this;
+  }
+
+  private StateWriter put(final ClientOrderId value) {
+    value.write(id, 0);
+    output.write(id, 0, ClientOrderId.LENGTH);
+    return this;
   }
 
   private StateWriter put(final Budget budget) {
     return put(budget.instance).put(budget.used);
   }
 
-  private void writeReports(final ReportRing log) {
-    put(log.firstSequence()).put(log.lastSequence());
-    for (long sequence = log.firstSequence(); sequence <= log.lastSequence(); sequence++) {
-      output.write(log.buffer(), log.offset(sequence), Messages.REPORT_LENGTH);
-    }
-  }
-
   private StateWriter put(final long value) {
     output.writeLong(value);
-    return this;
-  }
-
-  private StateWriter putName(final String name) {
-    output.writeString(name);
     return this;
   }
 

@@ -12,8 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.mina.core.buffer.IoBuffer;
 import org.apache.mina.core.filterchain.IoFilterAdapter;
 import org.apache.mina.core.session.IdleStatus;
@@ -41,9 +39,6 @@ final class ConnectionGuard extends IoFilterAdapter {
 
   /** The largest number of connections that have not logged on yet. */
   static final int MAX_ANONYMOUS = 512;
-
-  static final int TRAILER_LENGTH = "10=000\001".length();
-  static final Pattern HEADER = Pattern.compile("8=FIXT?\\..\\..\0019=(\\d++)\001");
 
   private static final int LOGON_TIMEOUT_S = 10;
   private static final String TOO_LONG =
@@ -91,21 +86,18 @@ final class ConnectionGuard extends IoFilterAdapter {
   public void messageReceived(final NextFilter next, final IoSession socket, final Object bytes) {
     final Peer peer = peer(socket);
     final String input = peer.input + ISO_8859_1.decode(((IoBuffer) bytes).buf());
-    final Matcher header = HEADER.matcher(input);
     int consumed = 0;
-    for (int from = 0; !socket.isClosing() && header.find(from); ) {
-      // A double cannot overflow.
-      final double end = header.end() + Double.parseDouble(header.group(1)) + TRAILER_LENGTH;
-      if (end - consumed > MAX_MESSAGE_LENGTH) {
+    for (Frame frame = Frame.find(input, 0);
+        frame != null && !socket.isClosing();
+        frame = Frame.find(input, frame.end() - Frame.TRAILER_LENGTH)) {
+      if (frame.end() - consumed > MAX_MESSAGE_LENGTH) {
         close(socket, TOO_LONG);
         return;
-      } else if (end > input.length()) {
+      } else if (frame.end() > input.length()) {
         break;
-      }
-      from = (int) end - TRAILER_LENGTH;
-      if (input.startsWith("\00110=", from - 1) && input.charAt((int) end - 1) == '\001') {
-        consumed = (int) end;
-        onMessage(socket, peer, input.substring(header.start(), consumed));
+      } else if (frame.hasTrailer(input)) {
+        consumed = frame.end();
+        onMessage(socket, peer, input.substring(frame.start(), consumed));
       } else if (peer.connection == null) {
         close(socket, "the first message has a wrong BodyLength");
       }

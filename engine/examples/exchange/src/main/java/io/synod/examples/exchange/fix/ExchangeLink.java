@@ -5,21 +5,17 @@ import io.synod.client.ClientContext;
 import io.synod.examples.exchange.client.ExchangeClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.client.ExchangeListener;
+import io.synod.examples.exchange.client.ReportPosition;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
-import io.synod.examples.exchange.codec.MessageHeaderEncoder;
-import io.synod.examples.exchange.codec.PipelinedEncoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.protocol.ClientOrderId;
-import io.synod.examples.exchange.protocol.Messages;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import quickfix.FieldNotFound;
 import quickfix.Message;
@@ -27,22 +23,20 @@ import quickfix.Session;
 import quickfix.field.BodyLength;
 import quickfix.field.MsgSeqNum;
 import quickfix.field.PossDupFlag;
+import quickfix.field.PossResend;
 
 /**
  * The Synod session behind one FIX connection. It exists from the Logon to the disconnection, so
- * the reports of a client that is logged out wait in the replicated state.
+ * the reports of a client that is logged out wait in the event feed.
  *
- * <p>Commands are pipelined. Each names its predecessor, so the exchange refuses all that follow a
- * refused one, and the link sends them again. A request that the gateway answers itself holds back
- * the later ones, which keeps the responses in order.
+ * <p>Commands are pipelined. A request that the gateway answers itself holds back the later ones,
+ * which keeps the responses in order. A request beyond the account's message rate is rejected, so
+ * that no cancel has to wait behind it.
  */
 final class ExchangeLink implements ExchangeListener, AutoCloseable {
   private static final int MAX_IN_FLIGHT = 256;
-  private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final long RATE_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
-  /** An acknowledgement is a command, which would otherwise delay each following request. */
-  private static final long ACKNOWLEDGE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final String RECONCILE =
+      ": reconcile your orders, and log on with ResetSeqNumFlag=Y";
 
   /** Creates the response to a request from its outcome. */
   interface Answer<T> {
@@ -50,12 +44,14 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   }
 
   private static final class Request {
+    Message message;
     int sequence;
     int length;
     boolean isResent;
+    boolean isThrottled;
 
     /** The command or the query, or null if the request needs neither. */
-    byte[] bytes;
+    DirectBuffer bytes;
 
     boolean isQuery;
 
@@ -69,31 +65,28 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     long lastReport;
   }
 
-  // A request moves from waiting to inFlight, and then to decided or, through refused, back.
+  // A request moves from waiting to inFlight, and then to decided.
   private final Deque<Request> waiting = new ArrayDeque<>();
   private final Deque<Request> inFlight = new ArrayDeque<>();
-  private final Deque<Request> refused = new ArrayDeque<>();
   private final Deque<Request> decided = new ArrayDeque<>();
   private final ExchangeCommands queries = new ExchangeCommands();
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-  private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-  private final PipelinedEncoder prefix =
-      new PipelinedEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
   private final Session session;
   private final SessionStore store;
   private final Duration timeout;
   private final ExchangeClient client;
   private Request current;
   private int queuedBytes;
-  private int maxWindow;
-  private int window;
-  private long delivered;
-  private long stored;
-  private long acknowledged;
   private long progressNs = System.nanoTime();
-  private long retryNs = progressNs;
-  private long acknowledgeNs = progressNs;
-  private boolean isClosed;
+
+  /** The client may have received the reports through this sequence before its reset. */
+  private long possiblySent;
+
+  /**
+   * True while a throttled request's rejection is not durable. After a crash the request would be
+   * resent, and the exchange would ignore it if a later one had been entered.
+   */
+  private boolean isRejectionUnstored;
 
   /**
    * Connects to the cluster, and checks that the store matches the account's state.
@@ -104,15 +97,17 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
       final Session session,
       final SessionStore store,
       final ClientContext context,
-      final Duration timeout,
+      final SessionOptions options,
       final boolean isFirstMessage) {
     this.session = session;
     this.store = store;
-    this.timeout = timeout;
+    timeout = options.clusterTimeout();
     context.maxInFlightBytes(256 * 1024).queryTimeoutMs(timeout.toMillis());
-    client = ExchangeClient.connect(context, ExchangeClient.OLDEST, this);
+    client = ExchangeClient.connect(context, store.reports(), this);
     try {
       checkStore(isFirstMessage);
+      queries.setDayEnd(options.dayEnd().toSecondOfDay());
+      client.synod().call(queries.buffer(), 0, queries.length(), timeout);
     } catch (final RuntimeException e) {
       client.close();
       throw e;
@@ -123,6 +118,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   long begin(final Message request) throws FieldNotFound {
     final Message.Header fields = request.getHeader();
     current = new Request();
+    current.message = request;
     current.sequence = fields.getInt(MsgSeqNum.FIELD);
     current.length = fields.getInt(BodyLength.FIELD);
     current.isResent = fields.isSetField(PossDupFlag.FIELD) && fields.getBoolean(PossDupFlag.FIELD);
@@ -131,19 +127,19 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
 
   /** Queues a command whose reports are its response. */
   void execute(final ExchangeCommands command) {
-    add(command.toBytes(), null);
+    add(command, null);
   }
 
   /** Queues a command that is answered after its reports. */
   void execute(final ExchangeCommands command, final Answer<Reason> answer) {
-    add(command.toBytes(), request -> answer.to(request.reason));
+    add(command, request -> answer.to(request.reason));
   }
 
   /** Queues a query for the state of an order, which is null if the order is unknown. */
   void find(final ClientOrderId id, final Answer<ExecutionReportDecoder> answer) {
     queries.orderQuery(id);
     current.isQuery = true;
-    add(queries.toBytes(), request -> answer.to(request.order));
+    add(queries, request -> answer.to(request.order));
   }
 
   /** Queues a response that does not depend on the exchange. */
@@ -158,79 +154,76 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
 
   /** Returns the MsgSeqNum of the oldest incomplete request, or the argument if there is none. */
   int oldestRequest(final int next) {
-    final Deque<Request> unsent = refused.isEmpty() && inFlight.isEmpty() ? waiting : inFlight;
     final Request oldest =
-        (!decided.isEmpty() ? decided : refused.isEmpty() ? unsent : refused).peek();
+        (!decided.isEmpty() ? decided : inFlight.isEmpty() ? waiting : inFlight).peek();
     return oldest == null ? next : oldest.sequence;
   }
 
-  /** Declares that all reports so far are durable, so that they can be acknowledged. */
+  /** Declares that all responses so far are durable. */
   void onStored() {
-    stored = delivered;
+    isRejectionUnstored = false;
   }
 
   /** Runs one duty cycle, and returns the amount of work. */
   int poll() {
-    final long nowNs = System.nanoTime();
-    if (nowNs - acknowledgeNs >= 0 || window < maxWindow || stored - acknowledged > maxWindow / 2) {
-      acknowledged = stored;
-      client.acknowledge(stored);
-      acknowledgeNs = nowNs + ACKNOWLEDGE_NS;
-    }
     int work = 0;
-    while (nowNs - retryNs >= 0 && offerNext()) {
+    while (offerNext()) {
       work++;
     }
     work += client.poll();
-    if (queuedBytes > 0 && nowNs - progressNs > timeout.toNanos()) {
-      throw new IllegalStateException(
-          window == 1 ? "the exchange keeps refusing a request" : "the exchange is unavailable");
+    final ReportPosition position = client.position();
+    if (!position.equals(store.reports())) {
+      store.reported(position);
+      progressNs = inFlight.isEmpty() ? System.nanoTime() : progressNs;
+      complete();
+    }
+    if (queuedBytes > 0 && System.nanoTime() - progressNs > timeout.toNanos()) {
+      throw new IllegalStateException("the exchange is unavailable");
     }
     return work;
   }
 
   @Override
   public void onReport(final ExecutionReportDecoder report) {
-    if (report.sequence() > store.lastReport()) {
-      session.send(Outbound.of(report));
-      store.reported(report.sequence());
+    final Outbound message = Outbound.of(report);
+    if (report.sequence() <= possiblySent) {
+      message.getHeader().setBoolean(PossResend.FIELD, true);
     }
-    delivered = report.sequence();
+    session.send(message);
+    store.reported(new ReportPosition(report.sequence(), report.eventNumber()));
     progressNs = inFlight.isEmpty() ? System.nanoTime() : progressNs;
     complete();
+  }
+
+  /** The client must notice the loss, so it can continue only after a reset. */
+  @Override
+  public void onLost(final long from, final long through) {
+    store.reported(new ReportPosition(through, client.position().event()));
+    store.begin(SessionStore.NO_EPOCH);
+    throw new IllegalStateException(
+        "the exchange no longer has the reports with ExecID "
+            + from
+            + " to "
+            + through
+            + RECONCILE);
   }
 
   @Override
   public void onResult(final long sequence, final ResultDecoder result) {
     final Request request = inFlight.element();
     final Reason reason = result.reason();
-    final boolean isRefused =
-        reason == Reason.REPORT_BACKLOG
-            || reason == Reason.RATE_LIMIT
-            || reason == Reason.OUT_OF_ORDER;
     if (reason == Reason.UNKNOWN_ACCOUNT || reason == Reason.MALFORMED) {
       throw new IllegalStateException("the exchange has refused a request: " + reason);
     } else if (reason == Reason.DUPLICATE_REQUEST && !request.isResent) {
       // Otherwise the client would resend the request, which would then be dropped silently.
-      store.begin(SessionStore.NO_EPOCH, store.lastReport());
+      store.begin(SessionStore.NO_EPOCH);
       throw new IllegalStateException(
           "the account has used this request id: use one gateway for an account, and log on with"
               + " ResetSeqNumFlag=Y");
     }
     request.reason = reason;
     request.lastReport = result.lastSequence();
-    if (isRefused || !refused.isEmpty()) {
-      // A late command of the previous connection can have closed the gap before this one.
-      request.isResent |= !isRefused;
-      if (refused.isEmpty()) {
-        retryNs = System.nanoTime() + (reason == Reason.RATE_LIMIT ? RATE_RETRY_NS : RETRY_NS);
-      }
-      refused.add(inFlight.remove());
-      window = 1;
-    } else {
-      window = Math.min(window + 1, maxWindow);
-      decide(inFlight.remove());
-    }
+    decide(inFlight.remove());
   }
 
   @Override
@@ -246,51 +239,50 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     decide(request);
   }
 
-  /** Ends the Synod session, after an attempt to acknowledge the stored reports. */
+  /** Ends the Synod session. */
   @Override
   public void close() {
-    if (!isClosed) {
-      isClosed = true;
-      try (client) {
-        queries.acknowledge(stored);
-        client.offer(queries);
-      }
-    }
+    client.close();
   }
 
-  private void add(final byte[] bytes, final Answer<Request> answer) {
+  private void add(final ExchangeCommands command, final Answer<Request> answer) {
     progressNs = queuedBytes == 0 ? System.nanoTime() : progressNs;
-    current.bytes = bytes;
+    current.bytes = command == null ? null : new UnsafeBuffer(command.toBytes());
     current.answer = answer;
     queuedBytes += current.length;
     waiting.add(current);
   }
 
   private boolean offerNext() {
-    while (inFlight.isEmpty() && !refused.isEmpty()) {
-      waiting.addFirst(refused.removeLast());
-    }
     final Request next = waiting.peek();
+    if (next == null) {
+      return false;
+    }
+    rejectIfThrottled(next);
     final Request previous = (inFlight.isEmpty() ? decided : inFlight).peekLast();
-    if (next == null
-        || !refused.isEmpty()
-        || inFlight.size() >= window
+    if (inFlight.size() >= MAX_IN_FLIGHT
         || (previous != null && (previous.answer != null || next.isQuery || next.bytes == null))) {
       return false;
     }
     if (next.bytes == null) {
+      isRejectionUnstored |= next.isThrottled;
       decide(waiting.remove());
       return true;
     }
-    final int start = inFlight.isEmpty() ? Messages.PIPELINED_LENGTH : 0;
-    final int length = Messages.PIPELINED_LENGTH + next.bytes.length - start;
-    prefix.previousRequestId(inFlight.isEmpty() ? 0 : requestId(previous));
-    buffer.putBytes(Messages.PIPELINED_LENGTH, next.bytes);
-    final long result =
-        next.isQuery
-            ? client.synod().offerQuery(buffer, start, length, ReadConsistency.LINEARIZABLE)
-            : client.synod().offer(buffer, start, length);
-    return result > 0 && inFlight.add(waiting.remove());
+    return !isRejectionUnstored
+        && client.offer(next.bytes, next.bytes.capacity()) > 0
+        && inFlight.add(waiting.remove());
+  }
+
+  /** A resent request waits instead, because it may have been entered before. */
+  private void rejectIfThrottled(final Request request) {
+    if (request.bytes != null
+        && !request.isResent
+        && client.isThrottled(request.bytes, request.bytes.capacity())) {
+      request.isThrottled = true;
+      request.bytes = null;
+      request.answer = throttled -> Outbound.businessReject(throttled.message, "RATE_LIMIT");
+    }
   }
 
   private void decide(final Request request) {
@@ -300,7 +292,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   }
 
   private void complete() {
-    while (!decided.isEmpty() && decided.peek().lastReport <= store.lastReport()) {
+    while (!decided.isEmpty() && decided.peek().lastReport <= store.reports().sequence()) {
       final Request request = decided.peek();
       try {
         if (request.answer != null) {
@@ -329,19 +321,19 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     }
     final AccountStateDecoder account =
         new AccountStateDecoder().wrapAndApplyHeader(reply, 0, header);
-    // The reports of one window are acknowledged while the next two are in flight.
-    window = maxWindow = Math.max(2, Math.min(account.maxReports() / 3, MAX_IN_FLIGHT));
     final int usedEpoch = (int) (account.lastRequestId() >>> Integer.SIZE);
-    final long discarded = account.firstSequence() - 1;
-    final long last = store.lastReport();
-    final boolean isContiguous = last >= discarded && last <= account.lastSequence();
-    if (store.epoch() == SessionStore.NO_EPOCH && (isFirstMessage || usedEpoch == 0)) {
-      store.begin(Math.addExact(usedEpoch, 1), isContiguous ? last : discarded);
-    } else if (store.epoch() < usedEpoch || !isContiguous) {
-      // Continuing could enter resent orders twice, or skip reports.
+    if (store.reports().sequence() > account.lastSequence()
+        || store.reports().event() > account.lastEvent()) {
+      store.reported(ReportPosition.OLDEST);
+      store.begin(SessionStore.NO_EPOCH);
+      throw new IllegalStateException("the exchange has lost reports that were sent" + RECONCILE);
+    } else if (store.epoch() == SessionStore.NO_EPOCH && (isFirstMessage || usedEpoch == 0)) {
+      store.begin(Math.addExact(usedEpoch, 1));
+      possiblySent = usedEpoch == 0 ? 0 : account.lastSequence();
+    } else if (store.epoch() < usedEpoch) {
+      // Continuing could enter resent orders twice.
       throw new IllegalStateException(
-          "the gateway's message store is lost or out of date: reconcile your orders, and log on"
-              + " with ResetSeqNumFlag=Y");
+          "the gateway's message store is lost or out of date" + RECONCILE);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.examples.exchange.fix;
 
+import io.synod.examples.exchange.codec.Flag;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
@@ -9,6 +10,7 @@ import quickfix.FieldNotFound;
 import quickfix.Message;
 import quickfix.RejectLogon;
 import quickfix.field.EncryptMethod;
+import quickfix.field.HeartBtInt;
 import quickfix.field.MaxMessageSize;
 import quickfix.field.MsgType;
 import quickfix.field.SenderCompID;
@@ -19,6 +21,9 @@ import quickfix.field.Username;
 final class Fields {
   /** An answer can repeat most of its request. */
   private static final int MAX_ANSWER_LENGTH = 2 * ConnectionGuard.MAX_MESSAGE_LENGTH;
+
+  /** Only missing heartbeats reveal a dead link, after which orders must be cancelled. */
+  private static final int MAX_HEARTBEAT_S = 60;
 
   /** The required header and trailer, the fields of a resend, and LastMsgSeqNumProcessed. */
   private static final Set<Integer> ENVELOPE =
@@ -44,7 +49,8 @@ final class Fields {
   }
 
   /** Rejects a Logon that asks for something which the gateway does not provide. */
-  static void checkLogon(final Message logon) throws FieldNotFound, RejectLogon {
+  static void checkLogon(final Message logon, final SessionOptions options)
+      throws FieldNotFound, RejectLogon {
     try {
       check(logon);
     } catch (final Refusal refusal) {
@@ -56,6 +62,11 @@ final class Fields {
     if (logon.isSetField(MaxMessageSize.FIELD)
         && logon.getInt(MaxMessageSize.FIELD) < MAX_ANSWER_LENGTH) {
       throw new RejectLogon("MaxMessageSize (383) must be at least " + MAX_ANSWER_LENGTH);
+    }
+    final int interval = logon.getInt(HeartBtInt.FIELD);
+    if (options.cancelOnDisconnect() == Flag.YES && (interval < 1 || interval > MAX_HEARTBEAT_S)) {
+      throw new RejectLogon(
+          "with CancelOnDisconnect, HeartBtInt (108) must be from 1 to " + MAX_HEARTBEAT_S);
     }
   }
 

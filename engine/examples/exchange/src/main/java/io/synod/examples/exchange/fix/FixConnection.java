@@ -2,8 +2,6 @@ package io.synod.examples.exchange.fix;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Field;
-import java.util.Collection;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,7 +22,6 @@ import quickfix.MessageUtils;
 import quickfix.RejectLogon;
 import quickfix.Responder;
 import quickfix.Session;
-import quickfix.SessionState;
 import quickfix.UnsupportedMessageType;
 import quickfix.field.BeginSeqNo;
 import quickfix.field.HeartBtInt;
@@ -47,7 +44,10 @@ final class FixConnection implements Responder {
   /** Bounds each of the unread input and the requests that wait for the exchange, in bytes. */
   static final int MAX_QUEUED_BYTES = 256 * 1024;
 
-  /** Bounds the messages that QuickFIX/J keeps until a sequence gap is filled, in bytes. */
+  /**
+   * Bounds the bytes that follow sequence gaps during one connection. QuickFIX/J keeps a message
+   * until its gap is filled, and one that is skipped until the connection ends.
+   */
   static final int MAX_AHEAD_BYTES = 256 * 1024;
 
   private static final int MESSAGES_PER_CYCLE = 128;
@@ -65,9 +65,6 @@ final class FixConnection implements Responder {
   private final SessionStore store;
   private final IoSession socket;
 
-  /** The MsgSeqNums of the messages that QuickFIX/J keeps until a gap is filled. */
-  private final Collection<Integer> ahead;
-
   private volatile Thread thread;
   private volatile String inputError;
   private volatile boolean isDisconnected;
@@ -84,7 +81,6 @@ final class FixConnection implements Responder {
     this.socket = socket;
     session = owner.engine();
     store = owner.store;
-    ahead = state(session).getQueuedSeqNums();
     sender = new StoreSender(session, store, socket);
   }
 
@@ -157,7 +153,7 @@ final class FixConnection implements Responder {
   void onAdminMessage(final Message message) throws FieldNotFound, RejectLogon {
     switch (message.getHeader().getString(MsgType.FIELD)) {
       case MsgType.LOGON -> {
-        Fields.checkLogon(message);
+        Fields.checkLogon(message, owner.options);
         if (link != null) {
           return;
         }
@@ -240,13 +236,17 @@ final class FixConnection implements Responder {
             || logon.getOptionalString(Password.FIELD).orElse("").equals(password))) {
       throw new IllegalStateException(
           "a further Logon needs ResetSeqNumFlag=Y, MsgSeqNum=1 and the Password");
-    } else if (!sender.isDone() || !ahead.isEmpty()) {
-      throw new IllegalStateException("read all messages and fill any sequence gap before a reset");
+    } else if (!sender.isDone()) {
+      throw new IllegalStateException("read all messages before a reset");
     }
+    // Without a responder, this only discards the messages that have waited behind a gap.
+    session.setResponder(null);
+    session.disconnect("the sequence numbers are reset", false);
+    aheadBytes = 0;
     final int epoch = store.epoch();
     sender = new StoreSender(session, store, socket);
     logOn(logon);
-    store.begin(Math.addExact(epoch, 1), store.lastReport());
+    store.begin(Math.addExact(epoch, 1));
     commit();
   }
 
@@ -300,7 +300,11 @@ final class FixConnection implements Responder {
         reset(message);
         return;
       }
-      limitGap(sequence(message), text.length());
+      aheadBytes += sequence(message) > store.getNextTargetMsgSeqNum() ? text.length() : 0;
+      if (aheadBytes > MAX_AHEAD_BYTES) {
+        throw new IllegalStateException(
+            "too many messages follow a sequence gap: answer the ResendRequest");
+      }
       next(message);
     } catch (final InvalidMessage e) {
       owner.onErrorEvent("Invalid message: " + e.getMessage());
@@ -315,27 +319,6 @@ final class FixConnection implements Responder {
     }
   }
 
-  /** QuickFIX/J offers no other access to its queue. */
-  private static SessionState state(final Session session) {
-    try {
-      final Field field = Session.class.getDeclaredField("state");
-      field.setAccessible(true);
-      return (SessionState) field.get(session);
-    } catch (final ReflectiveOperationException e) {
-      throw new IllegalStateException("the gateway does not support this QuickFIX/J version", e);
-    }
-  }
-
-  private void limitGap(final int sequence, final int length) {
-    if (sequence > store.getNextTargetMsgSeqNum()) {
-      aheadBytes = length + (ahead.isEmpty() ? 0 : aheadBytes);
-      if (aheadBytes > MAX_AHEAD_BYTES) {
-        throw new IllegalStateException(
-            "too many messages follow a sequence gap: answer the ResendRequest");
-      }
-    }
-  }
-
   private void next(final Message message) throws IOException {
     final int expected = store.getNextTargetMsgSeqNum();
     final boolean isExpected = sequence(message) == expected;
@@ -345,8 +328,6 @@ final class FixConnection implements Responder {
       if (isDisconnected && !isExpected && next == expected + 1) {
         // QuickFIX/J counts an invalid Logon or BeginString in place of the missing message.
         store.setNextTargetMsgSeqNum(expected);
-      } else if (next != expected && !ahead.isEmpty()) {
-        ahead.removeIf(queued -> queued < next);
       }
     } catch (final FieldNotFound
         | RejectLogon

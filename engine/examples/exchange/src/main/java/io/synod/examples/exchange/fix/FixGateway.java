@@ -39,7 +39,7 @@ import quickfix.mina.message.FIXProtocolCodecFactory;
  *
  * <p>Three rules make a crash at any point harmless. A request counts as received only after the
  * cluster has committed it. Its request id is derived from its MsgSeqNum, so the exchange ignores
- * it if it is resent. A report is acknowledged only after it has been stored with its sequence.
+ * it if it is resent. A report is stored together with its position in the event feed.
  */
 public final class FixGateway implements AutoCloseable {
 

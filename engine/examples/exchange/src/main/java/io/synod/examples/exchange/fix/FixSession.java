@@ -107,12 +107,7 @@ final class FixSession implements Log {
   /** Connects to the cluster for a Logon, which may have MsgSeqNum 1. */
   ExchangeLink connect(final boolean isFirstMessage) {
     final ExchangeLink link =
-        new ExchangeLink(
-            engine(),
-            store,
-            options.secure(cluster.get()),
-            options.clusterTimeout(),
-            isFirstMessage);
+        new ExchangeLink(engine(), store, options.secure(cluster.get()), options, isFirstMessage);
     AUDIT.info("{} logged on from {}", id.getTargetCompID(), engine().getRemoteAddress());
     return link;
   }

@@ -33,7 +33,7 @@ public final class GatewaySettings {
   /** Y cancels the orders that were entered on a connection when that connection ends. */
   public static final String CANCEL_ON_DISCONNECT = "CancelOnDisconnect";
 
-  /** The time of day in UTC at which Day orders expire, as HH:MM:SS. */
+  /** The time of day in UTC at which the trading day ends and Day orders expire, as HH:MM:SS. */
   public static final String DAY_END = "DayEnd";
 
   /** The number of seconds for which a request waits for the cluster before the logout. */

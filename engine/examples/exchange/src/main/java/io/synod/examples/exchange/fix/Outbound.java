@@ -117,9 +117,7 @@ final class Outbound extends Message {
       if (order != null
           && request.isSetField(tag)
           && !request.getOptionalString(tag).equals(status.getOptionalString(tag))) {
-        final Outbound reject = businessReject(request, new Refusal(tag));
-        reject.setString(Text.FIELD, "tag " + tag + " differs from the order's");
-        return reject;
+        return businessReject(request, "tag " + tag + " differs from the order's");
       }
     }
     return status;
@@ -154,14 +152,13 @@ final class Outbound extends Message {
   }
 
   /** Rejects a request without saying anything about an order. */
-  static Outbound businessReject(final Message request, final Refusal refusal)
-      throws FieldNotFound {
+  static Outbound businessReject(final Message request, final String text) throws FieldNotFound {
     final Outbound message = answer(MsgType.BUSINESS_MESSAGE_REJECT, request);
     message.setInt(RefSeqNum.FIELD, request.getHeader().getInt(MsgSeqNum.FIELD));
     message.setString(RefMsgType.FIELD, request.getHeader().getString(MsgType.FIELD));
     message.setString(BusinessRejectRefID.FIELD, request.getString(ClOrdID.FIELD));
     message.setInt(BusinessRejectReason.FIELD, BusinessRejectReason.OTHER);
-    message.setString(Text.FIELD, refusal.getMessage());
+    message.setString(Text.FIELD, text);
     return message;
   }
 
@@ -336,9 +333,10 @@ final class Outbound extends Message {
           ORDER_VALUE_LIMIT,
           OPEN_ORDER_LIMIT,
           POSITION_LIMIT,
-          NOTIONAL_LIMIT ->
+          NOTIONAL_LIMIT,
+          NO_CAPACITY ->
           OrdRejReason.ORDER_EXCEEDS_LIMIT;
-      case DUPLICATE_CLIENT_ORDER_ID, POSSIBLE_DUPLICATE -> OrdRejReason.DUPLICATE_ORDER;
+      case DUPLICATE_CLIENT_ORDER_ID -> OrdRejReason.DUPLICATE_ORDER;
       case INVALID_QUANTITY -> OrdRejReason.INCORRECT_QUANTITY;
       default -> OrdRejReason.OTHER;
     };

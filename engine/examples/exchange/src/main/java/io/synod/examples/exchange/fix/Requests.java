@@ -143,7 +143,7 @@ final class Requests {
       Fields.check(request);
       link.find(id(request, ClOrdID.FIELD), order -> Outbound.checkedStatus(request, order));
     } catch (final Refusal refusal) {
-      link.send(Outbound.businessReject(request, refusal));
+      link.send(Outbound.businessReject(request, refusal.getMessage()));
     }
   }
 

@@ -53,6 +53,7 @@ record SessionOptions(
           Map.entry("ResetOnLogout", "N"),
           Map.entry("NonStopSession", "Y"),
           Map.entry("ResetOnError", "N"),
+          Map.entry("DisableHeartBeatCheck", "N"),
           Map.entry("ResendRequestChunkSize", "0"));
 
   static SessionOptions of(final SessionSettings settings, final SessionID id) throws ConfigError {

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.synod.examples.exchange.client.ReportPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -39,8 +40,8 @@ final class SessionStore implements MessageStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(SessionStore.class);
 
-  /** A checksum, the messages' length, both sequence numbers, the epoch and the last report. */
-  private static final int HEADER_LENGTH = 5 * Integer.BYTES + Long.BYTES;
+  /** A checksum, the messages' length, both sequence numbers, the epoch and the position. */
+  private static final int HEADER_LENGTH = 5 * Integer.BYTES + 2 * Long.BYTES;
 
   /** A longer record is corrupt, because the input of one duty cycle is bounded. */
   private static final int MAX_BATCH_BYTES = 64 << 20;
@@ -68,7 +69,7 @@ final class SessionStore implements MessageStore {
   private int received = 1;
 
   private int epoch = NO_EPOCH;
-  private long lastReport;
+  private ReportPosition reports = ReportPosition.OLDEST;
   private boolean isChanged;
   private boolean isNewEpoch;
 
@@ -85,7 +86,7 @@ final class SessionStore implements MessageStore {
       nextSender = record.position(2 * Integer.BYTES).getInt();
       nextTarget = received = record.getInt();
       epoch = record.getInt();
-      lastReport = record.getLong();
+      reports = new ReportPosition(record.getLong(), record.getLong());
       advance(record.limit(), nextSender);
     }
     if (end < size) {
@@ -101,9 +102,9 @@ final class SessionStore implements MessageStore {
     return epoch;
   }
 
-  /** Returns the sequence of the last execution report that has been added, or 0. */
-  long lastReport() {
-    return lastReport;
+  /** Returns the position after the execution reports that have been added. */
+  ReportPosition reports() {
+    return reports;
   }
 
   /** Returns the number of committed bytes. */
@@ -112,15 +113,14 @@ final class SessionStore implements MessageStore {
   }
 
   /** Starts an epoch. Its commit is always synced, because request ids depend on it. */
-  void begin(final int newEpoch, final long newLastReport) {
+  void begin(final int newEpoch) {
     epoch = newEpoch;
-    lastReport = newLastReport;
     isChanged = isNewEpoch = true;
   }
 
-  /** Declares that the message of a report has been added. */
-  void reported(final long sequence) {
-    lastReport = sequence;
+  /** Declares that the messages of all reports before a position have been added. */
+  void reported(final ReportPosition position) {
+    reports = position;
   }
 
   /** Declares that the responses to all inbound messages before this one have been added. */
@@ -152,7 +152,7 @@ final class SessionStore implements MessageStore {
     }
     final ByteBuffer record = ByteBuffer.allocate(HEADER_LENGTH + messages.length());
     record.putInt(0).putInt(messages.length()).putInt(next);
-    record.putInt(received).putInt(epoch).putLong(lastReport);
+    record.putInt(received).putInt(epoch).putLong(reports.sequence()).putLong(reports.event());
     record.put(messages.getBytes(ISO_8859_1)).flip().putInt(0, checksum(record));
     try {
       while (record.hasRemaining()) {
@@ -245,7 +245,7 @@ final class SessionStore implements MessageStore {
     return creationTime;
   }
 
-  /** Replaces the file atomically. Only the last report survives. */
+  /** Replaces the file atomically. Only the position in the reports survives. */
   @Override
   public void reset() throws IOException {
     commit();
@@ -257,7 +257,7 @@ final class SessionStore implements MessageStore {
     synchronized (this) {
       nextSender = nextTarget = received = 1;
     }
-    begin(NO_EPOCH, lastReport);
+    begin(NO_EPOCH);
     commit();
     try {
       Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);

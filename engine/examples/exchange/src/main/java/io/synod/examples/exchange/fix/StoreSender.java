@@ -7,7 +7,6 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.regex.Matcher;
 import org.apache.mina.core.buffer.IoBuffer;
 import org.apache.mina.core.future.WriteFuture;
 import org.apache.mina.core.session.IoSession;
@@ -120,10 +119,9 @@ final class StoreSender {
 
   private void repeat(final Resend resend, final SessionStore.Batch batch)
       throws InvalidMessage, FieldNotFound {
-    final Matcher header = ConnectionGuard.HEADER.matcher(batch.messages());
-    for (int end = 0; header.find(end); ) {
-      end = header.end() + Integer.parseInt(header.group(1)) + ConnectionGuard.TRAILER_LENGTH;
-      final String text = batch.messages().substring(header.start(), end);
+    final String messages = batch.messages();
+    for (Frame at = Frame.find(messages, 0); at != null; at = Frame.find(messages, at.end())) {
+      final String text = messages.substring(at.start(), at.end());
       final int sequence = Integer.parseInt(MessageUtils.getStringField(text, MsgSeqNum.FIELD));
       if (sequence < resend.first || sequence > resend.last) {
         continue;

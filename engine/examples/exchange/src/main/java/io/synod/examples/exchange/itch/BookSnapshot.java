@@ -3,6 +3,7 @@ package io.synod.examples.exchange.itch;
 import io.synod.examples.exchange.codec.BookPageDecoder;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.protocol.Messages;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,7 @@ final class BookSnapshot {
   private final Long2ObjectHashMap<Resting> orders = new Long2ObjectHashMap<>();
   private final List<Listing> listings = new ArrayList<>();
   private long lastEvent;
+  private long lastSequence;
   private long timeNs;
 
   /** Keeps a copy of the result of a BookPageQuery, and returns the next cursor or 0. */
@@ -68,10 +70,18 @@ final class BookSnapshot {
   }
 
   /** Applies the event with the number {@link #nextEvent}, unless the snapshot is complete. */
-  void onEvent(final DirectBuffer event, final int offset) {
+  void onEvent(final DirectBuffer event, final int offset, final int length) {
     if (isComplete()) {
       return;
     }
+    if (Messages.marketDataSequence(event, offset, length) > 0) {
+      apply(event, offset + Messages.ITCH_OFFSET);
+    }
+    lastEvent++;
+    insertDuePages();
+  }
+
+  private void apply(final DirectBuffer event, final int offset) {
     final int locate = event.getShort(offset + 1, ByteOrder.BIG_ENDIAN);
     final int body = offset + 11;
     switch (event.getByte(offset)) {
@@ -87,8 +97,6 @@ final class BookSnapshot {
         // The last page has the directory and the trading states.
       }
     }
-    lastEvent++;
-    insertDuePages();
   }
 
   /** Returns the messages of GLIMPSE 5.0 as SoupBinTCP packets, followed by End of Session. */
@@ -117,7 +125,7 @@ final class BookSnapshot {
           .put((byte) (isBid(order) ? 'B' : 'S'));
       out.putInt(order.shares).putLong(listings.get(order.locate - 1).stock).putInt(order.price);
     }
-    out.put(SoupConnection.packet('S', String.format(Locale.ROOT, "G%20d", nextEvent())));
+    out.put(SoupConnection.packet('S', String.format(Locale.ROOT, "G%20d", lastSequence + 1)));
     return out.put(SoupConnection.packet('Z', "")).flip();
   }
 
@@ -125,6 +133,7 @@ final class BookSnapshot {
     while (!pages.isEmpty() && pages.peek().lastEvent() == lastEvent) {
       final BookPageDecoder page = pages.remove();
       timeNs = page.timeNs();
+      lastSequence = page.lastSequence();
       for (final BookPageDecoder.OrdersDecoder order : page.orders()) {
         put(order.reference(), order.stockLocate(), order.price(), order.shares());
       }

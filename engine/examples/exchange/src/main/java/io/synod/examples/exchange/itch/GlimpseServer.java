@@ -223,7 +223,7 @@ public final class GlimpseServer implements Runnable {
       }
       if (feed.read(
               books.nextEvent(),
-              (number, timeNs, event, offset, length) -> books.onEvent(event, offset))
+              (number, timeNs, event, offset, length) -> books.onEvent(event, offset, length))
           == 0) {
         Thread.sleep(1);
       }

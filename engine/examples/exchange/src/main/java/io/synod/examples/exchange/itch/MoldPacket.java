@@ -33,15 +33,6 @@ final class MoldPacket {
     bytes.put(String.format("%10s", session).getBytes(StandardCharsets.US_ASCII));
   }
 
-  static void checkLength(final long sequence, final int messageLength) {
-    if (messageLength > MAX_MESSAGE_LENGTH) {
-      throw new IllegalStateException(
-          "event "
-              + sequence
-              + " is not an ITCH message: check that the cluster runs the exchange");
-    }
-  }
-
   /** Empties the packet. Without messages, it is a heartbeat that announces the next number. */
   void begin(final long sequence) {
     bytes.clear().putLong(SEQUENCE_OFFSET, sequence);

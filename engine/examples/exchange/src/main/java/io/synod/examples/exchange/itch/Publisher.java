@@ -1,14 +1,21 @@
 package io.synod.examples.exchange.itch;
 
+import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedSubscriber;
+import io.synod.client.SynodClient;
+import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.codec.BookPageDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.protocol.Messages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
@@ -22,7 +29,14 @@ public final class Publisher implements AutoCloseable {
   private final DatagramChannel channel;
   private final List<InetSocketAddress> destinations;
   private final Warnings warnings;
-  private final FeedSubscriber feed;
+  private final ClientContext cluster;
+
+  /** Asks where the feed ends, and is then closed. */
+  private final SynodClient starter;
+
+  private FeedSubscriber feed;
+  private boolean hasAsked;
+  private long nextSequence;
   private long sentNs;
 
   /**
@@ -43,7 +57,8 @@ public final class Publisher implements AutoCloseable {
     this.channel = channel;
     this.destinations = List.copyOf(destinations);
     warnings = new Warnings(logger);
-    feed = FeedSubscriber.connect(cluster, FeedSubscriber.NOW, new Listener());
+    this.cluster = cluster;
+    starter = SynodClient.connect(cluster.readOnly(true).queryListener(this::start));
     sentNs = System.nanoTime() - HEARTBEAT_NS;
   }
 
@@ -54,15 +69,16 @@ public final class Publisher implements AutoCloseable {
    * @throws IllegalStateException if the nodes have no event feed.
    */
   public int poll() {
-    final int work = feed.poll();
+    final int work = feed == null ? pollStarter() : feed.poll();
     flush();
     if (System.nanoTime() - sentNs >= HEARTBEAT_NS) {
-      if (feed.connectionProblem().isEmpty()) {
-        packet.begin(feed.nextEventNumber());
+      final String problem = feed == null ? starter.connectionProblem() : feed.connectionProblem();
+      if (feed != null && problem.isEmpty()) {
+        packet.begin(nextSequence);
         send();
       } else if (System.nanoTime() - sentNs >= 3 * HEARTBEAT_NS) {
         // The missing heartbeats tell subscribers that this stream is stale.
-        warnings.warn(feed.connectionProblem() + "; this warning repeats until a node answers");
+        warnings.warn(problem + "; this warning repeats until a node answers");
       }
     }
     return work;
@@ -70,7 +86,29 @@ public final class Publisher implements AutoCloseable {
 
   @Override
   public void close() {
-    feed.close();
+    CloseHelper.closeAll(starter, feed);
+  }
+
+  private int pollStarter() {
+    if (!hasAsked && starter.isConnected()) {
+      final ExchangeCommands query = new ExchangeCommands();
+      query.bookPageQuery(0);
+      hasAsked = starter.offerQuery(query.buffer(), 0, query.length(), ReadConsistency.STALE) > 0;
+    }
+    return starter.poll();
+  }
+
+  private void start(
+      final long number,
+      final long instance,
+      final DirectBuffer result,
+      final int offset,
+      final int length) {
+    final BookPageDecoder page =
+        new BookPageDecoder().wrapAndApplyHeader(result, offset, new MessageHeaderDecoder());
+    nextSequence = page.lastSequence() + 1;
+    feed = FeedSubscriber.connect(cluster, page.lastEvent() + 1, new Listener());
+    starter.close();
   }
 
   private void flush() {
@@ -99,22 +137,25 @@ public final class Publisher implements AutoCloseable {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      MoldPacket.checkLength(number, length);
-      if (!packet.hasRoomFor(length)) {
+      final long sequence = Messages.marketDataSequence(buffer, offset, length);
+      if (sequence == 0) {
+        return;
+      }
+      if (!packet.hasRoomFor(length - Messages.ITCH_OFFSET)) {
         send();
       }
       if (packet.count() == 0) {
-        packet.begin(number);
+        packet.begin(sequence);
       }
-      packet.append(buffer, offset, length);
+      packet.append(buffer, offset + Messages.ITCH_OFFSET, length - Messages.ITCH_OFFSET);
+      nextSequence = sequence + 1;
     }
 
     /** Subscribers see the gap, and may have received its messages from another publisher. */
     @Override
     public void onLost(final long from, final long through) {
       flush();
-      warnings.warn(
-          "no node retains messages " + from + " to " + through + ": raise feed.max.bytes");
+      warnings.warn("no node retains events " + from + " to " + through + ": raise feed.max.bytes");
     }
   }
 }

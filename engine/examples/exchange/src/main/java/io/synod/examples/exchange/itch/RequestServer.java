@@ -1,7 +1,9 @@
 package io.synod.examples.exchange.itch;
 
 import io.synod.client.ClientContext;
+import io.synod.client.FeedListener;
 import io.synod.client.FeedReader;
+import io.synod.examples.exchange.protocol.Messages;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,6 +13,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -32,6 +35,8 @@ public final class RequestServer implements Runnable {
   private static final int READ_COST = 10;
 
   private static final int MESSAGES_PER_PACKET = 40;
+  private static final int MAX_READS_PER_REQUEST = 64;
+  private static final int MAX_LANDMARKS = 1 << 16;
 
   // A direct-mapped cache. A read fills it with the messages of about a hundred responses.
   private final long[] sequences = new long[CACHED_MESSAGES];
@@ -43,12 +48,25 @@ public final class RequestServer implements Runnable {
   private final ByteBuffer request = ByteBuffer.allocateDirect(MoldPacket.HEADER_LENGTH + 1);
 
   private final Map<InetAddress, Integer> requestsThisSecond = new HashMap<>();
+
+  /**
+   * Maps the sequences of a few messages to event numbers that are not after theirs. A later
+   * message is at least as many events further on, because each has an event of its own.
+   */
+  private final TreeMap<Long, Long> landmarks = new TreeMap<>();
+
+  private final FeedListener cache = new Cache();
   private final MoldPacket response;
   private final FeedReader reader;
   private final DatagramChannel channel;
   private final List<Network> subscribers;
   private final int maxRate;
   private final Warnings warnings;
+
+  /** The message and the event that follow those of the latest read. */
+  private long nextSequence;
+
+  private long nextEvent;
   private long secondStartNs = System.nanoTime();
 
   /**
@@ -115,13 +133,17 @@ public final class RequestServer implements Runnable {
   private void answer(final InetSocketAddress source) throws IOException, InterruptedException {
     final long first = request.getLong(MoldPacket.SEQUENCE_OFFSET);
     final int count = Short.toUnsignedInt(request.getShort(MoldPacket.COUNT_OFFSET));
-    if (first < 1 || count == 0) {
+    if (first < 1 || first > Long.MAX_VALUE / 2 || count == 0) {
       return;
     }
-    if (sequences[slot(first)] != first) {
+    nextEvent = 1;
+    for (int i = 0; i < MAX_READS_PER_REQUEST && sequences[slot(first)] != first; i++) {
       requestsThisSecond.merge(source.getAddress(), READ_COST, Integer::sum);
-      final int read = reader.read(first, this::cache);
+      final int read = readTowards(first);
       requestsThisSecond.merge(source.getAddress(), read / MESSAGES_PER_PACKET, Integer::sum);
+      if (read == 0 || nextSequence > first) {
+        break;
+      }
     }
     response.begin(first);
     for (long next = first; response.count() < count; next++) {
@@ -136,17 +158,51 @@ public final class RequestServer implements Runnable {
     }
   }
 
-  private void cache(
-      final long sequence,
-      final long clusterTimeNs,
-      final DirectBuffer buffer,
-      final int offset,
-      final int length) {
-    MoldPacket.checkLength(sequence, length);
-    final int slot = slot(sequence);
-    sequences[slot] = sequence;
-    lengths[slot] = (byte) length;
-    messages.putBytes(slot * MoldPacket.MAX_MESSAGE_LENGTH, buffer, offset, length);
+  /** Reads from the earliest event that can be the given message, and returns the event count. */
+  private int readTowards(final long sequence) throws InterruptedException {
+    if (landmarks.size() == MAX_LANDMARKS) {
+      landmarks.clear();
+    }
+    final Map.Entry<Long, Long> landmark = landmarks.floorEntry(sequence);
+    final long distance = landmark == null ? 0 : landmark.getValue() - landmark.getKey();
+    final long from = Math.max(nextEvent, sequence + distance);
+    nextSequence = 0;
+    final int count = reader.read(from, cache);
+    if (nextSequence > 0) {
+      landmarks.put(nextSequence, nextEvent);
+    } else if (count > 0 && nextEvent == from + count && from == sequence + distance) {
+      // No event was skipped as lost, so the message comes after all of these.
+      landmarks.put(sequence, nextEvent);
+    }
+    return count;
+  }
+
+  private final class Cache implements FeedListener {
+    @Override
+    public void onEvent(
+        final long number,
+        final long clusterTimeNs,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      final long sequence = Messages.marketDataSequence(buffer, offset, length);
+      nextEvent = number + 1;
+      if (sequence > 0) {
+        final int slot = slot(sequence);
+        nextSequence = sequence + 1;
+        sequences[slot] = sequence;
+        lengths[slot] = (byte) (length - Messages.ITCH_OFFSET);
+        messages.putBytes(
+            slot * MoldPacket.MAX_MESSAGE_LENGTH,
+            buffer,
+            offset + Messages.ITCH_OFFSET,
+            lengths[slot]);
+      }
+    }
+
+    /** The search may begin before the oldest event, although the wanted message is retained. */
+    @Override
+    public void onLost(final long from, final long through) {}
   }
 
   private static int slot(final long sequence) {

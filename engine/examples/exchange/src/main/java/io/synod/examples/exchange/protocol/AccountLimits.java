@@ -10,52 +10,42 @@ package io.synod.examples.exchange.protocol;
  * @param maxNotional the largest sum of price times open quantity of all open orders, in units of
  *     0.0001, at least 0. An incoming order is valued at the highest price at which it can trade.
  * @param maxOpenOrders the largest number of resting orders, from 0 to {@value #MAX_COUNT}.
- * @param maxReports the number of unacknowledged execution reports at which the account stops
- *     trading, from 1 to {@value #MAX_COUNT}. This limits the number of prices in one sweep. The
- *     exchange also remembers at least this many client order ids that are no longer in use.
  * @param maxOrderValue the largest value of one order with its fills, in units of 0.0001, at least
  *     0.
- * @param maxMessageRate the number of new orders, replaces and invalid cancels per second, at least
- *     1. An account that has been idle for a second may send that many at once.
+ * @param maxMessageRate the messages per second of each kind that the {@link MessageThrottle}
+ *     distinguishes, at least 1.
  */
 public record AccountLimits(
     long maxOrderQuantity,
     long maxPosition,
     long maxNotional,
     int maxOpenOrders,
-    int maxReports,
     long maxOrderValue,
     int maxMessageRate) {
-  /** The upper bound of {@link #maxOpenOrders} and {@link #maxReports}. */
+  /** The upper bound of {@link #maxOpenOrders}. */
   public static final int MAX_COUNT = 1 << 20;
 
-  /** The default of {@link #maxOpenOrders}. With both defaults, 1,000 accounts fit a node. */
-  public static final int DEFAULT_OPEN_ORDERS = 50;
-
-  /** The default of {@link #maxReports}. */
-  public static final int DEFAULT_REPORTS = 100;
+  /** The default of {@link #maxOpenOrders}. */
+  public static final int DEFAULT_OPEN_ORDERS = 10_000;
 
   /** Creates limits that restrict neither the value of one order nor the message rate. */
   public AccountLimits(
       final long maxOrderQuantity,
       final long maxPosition,
       final long maxNotional,
-      final int maxOpenOrders,
-      final int maxReports) {
+      final int maxOpenOrders) {
     this(
         maxOrderQuantity,
         maxPosition,
         maxNotional,
         maxOpenOrders,
-        maxReports,
         Long.MAX_VALUE,
         Integer.MAX_VALUE);
   }
 
-  /** Returns limits that restrict only the numbers of open orders and unacknowledged reports. */
-  public static AccountLimits ofCapacity(final int maxOpenOrders, final int maxReports) {
-    return new AccountLimits(
-        Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, maxOpenOrders, maxReports);
+  /** Returns limits that restrict only the number of open orders. */
+  public static AccountLimits ofOpenOrders(final int maxOpenOrders) {
+    return new AccountLimits(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, maxOpenOrders);
   }
 
   /** Returns true if all limits are within their bounds. */
@@ -66,8 +56,6 @@ public record AccountLimits(
         && maxOrderValue >= 0
         && maxMessageRate >= 1
         && maxOpenOrders >= 0
-        && maxOpenOrders <= MAX_COUNT
-        && maxReports >= 1
-        && maxReports <= MAX_COUNT;
+        && maxOpenOrders <= MAX_COUNT;
   }
 }

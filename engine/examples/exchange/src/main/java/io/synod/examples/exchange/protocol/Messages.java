@@ -1,8 +1,9 @@
 package io.synod.examples.exchange.protocol;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.synod.examples.exchange.codec.AccountQueryDecoder;
 import io.synod.examples.exchange.codec.AccountsQueryDecoder;
-import io.synod.examples.exchange.codec.AcknowledgeDecoder;
 import io.synod.examples.exchange.codec.BookPageQueryDecoder;
 import io.synod.examples.exchange.codec.CancelOrderDecoder;
 import io.synod.examples.exchange.codec.CloseAccountDecoder;
@@ -12,14 +13,14 @@ import io.synod.examples.exchange.codec.DepthQueryDecoder;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.InstrumentsQueryDecoder;
 import io.synod.examples.exchange.codec.KillOrdersDecoder;
+import io.synod.examples.exchange.codec.MarketDataDecoder;
 import io.synod.examples.exchange.codec.MassCancelDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.NewOrderDecoder;
 import io.synod.examples.exchange.codec.OpenOrdersQueryDecoder;
 import io.synod.examples.exchange.codec.OrderQueryDecoder;
-import io.synod.examples.exchange.codec.PipelinedDecoder;
 import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
-import io.synod.examples.exchange.codec.ReportsQueryDecoder;
+import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
@@ -36,8 +37,8 @@ public final class Messages {
   /** The length of the longest command or query, in bytes. */
   public static final int MAX_REQUEST_LENGTH = HEADER_LENGTH + ReplaceOrderDecoder.BLOCK_LENGTH;
 
-  /** The length of the prefix of a pipelined command, in bytes. */
-  public static final int PIPELINED_LENGTH = HEADER_LENGTH + PipelinedDecoder.BLOCK_LENGTH;
+  /** The offset of the ITCH message in a market data event, in bytes. */
+  public static final int ITCH_OFFSET = HEADER_LENGTH + MarketDataDecoder.BLOCK_LENGTH;
 
   /** The length of an execution report with its header, in bytes. */
   public static final int REPORT_LENGTH = HEADER_LENGTH + ExecutionReportDecoder.BLOCK_LENGTH;
@@ -45,14 +46,11 @@ public final class Messages {
   /** No reply is longer than this many bytes, which is the default of {@code max.reply.length}. */
   public static final int MAX_REPLY_LENGTH = 16 * 1024;
 
-  /** The largest number of reports in the result of a ReportsQuery. */
-  public static final int MAX_REPORTS_PER_QUERY = 64;
-
   /** The largest number of levels per side in a DepthQuery. */
   public static final int MAX_DEPTH = 256;
 
-  /** The sequence that acknowledges all reports, for a client that does not read them. */
-  public static final long ALL_REPORTS = Long.MAX_VALUE;
+  /** The time of a SetDayEnd that ends the current trading day at once. */
+  public static final int END_DAY_NOW = -1;
 
   /** The request id of a command that need not be checked for repetition. */
   public static final long NO_REQUEST_ID = 0;
@@ -80,15 +78,48 @@ public final class Messages {
     return isValid ? header.templateId() : MALFORMED;
   }
 
+  /** Returns true if only the operator may send the message with this template id. */
+  public static boolean isOperatorCommand(final int templateId) {
+    return templateId >= DefineAccountDecoder.TEMPLATE_ID
+        && templateId <= CloseAccountDecoder.TEMPLATE_ID;
+  }
+
+  /** Returns the sequence of a market data event, or 0 for any other event. */
+  public static long marketDataSequence(
+      final DirectBuffer event, final int offset, final int length) {
+    return length > ITCH_OFFSET && hasTemplate(event, offset, MarketDataDecoder.TEMPLATE_ID)
+        ? event.getLong(offset + HEADER_LENGTH, LITTLE_ENDIAN)
+        : 0;
+  }
+
+  /** Returns true if an event is an execution report of the given account. */
+  public static boolean isReportOf(
+      final String account, final DirectBuffer event, final int offset, final int length) {
+    final int name = offset + HEADER_LENGTH + ExecutionReportDecoder.accountEncodingOffset();
+    boolean isEqual =
+        length == REPORT_LENGTH
+            && hasTemplate(event, offset, ExecutionReportDecoder.TEMPLATE_ID)
+            && account.length() <= ExecutionReportDecoder.accountLength();
+    for (int i = 0; isEqual && i < ExecutionReportDecoder.accountLength(); i++) {
+      isEqual = event.getByte(name + i) == (i < account.length() ? account.charAt(i) : 0);
+    }
+    return isEqual;
+  }
+
+  private static boolean hasTemplate(final DirectBuffer buffer, final int offset, final int id) {
+    final int field = offset + MessageHeaderDecoder.templateIdEncodingOffset();
+    return buffer.getInt(field, LITTLE_ENDIAN)
+        == (MessageHeaderDecoder.SCHEMA_ID << Short.SIZE | id);
+  }
+
   private static int blockLength(final int templateId) {
     return switch (templateId) {
       case NewOrderDecoder.TEMPLATE_ID -> NewOrderDecoder.BLOCK_LENGTH;
       case CancelOrderDecoder.TEMPLATE_ID -> CancelOrderDecoder.BLOCK_LENGTH;
       case ReplaceOrderDecoder.TEMPLATE_ID -> ReplaceOrderDecoder.BLOCK_LENGTH;
       case MassCancelDecoder.TEMPLATE_ID -> MassCancelDecoder.BLOCK_LENGTH;
-      case PipelinedDecoder.TEMPLATE_ID -> PipelinedDecoder.BLOCK_LENGTH;
       case SubscribeDecoder.TEMPLATE_ID -> SubscribeDecoder.BLOCK_LENGTH;
-      case AcknowledgeDecoder.TEMPLATE_ID -> AcknowledgeDecoder.BLOCK_LENGTH;
+      case SetDayEndDecoder.TEMPLATE_ID -> SetDayEndDecoder.BLOCK_LENGTH;
       case DefineAccountDecoder.TEMPLATE_ID -> DefineAccountDecoder.BLOCK_LENGTH;
       case DefineInstrumentDecoder.TEMPLATE_ID -> DefineInstrumentDecoder.BLOCK_LENGTH;
       case SetHaltedDecoder.TEMPLATE_ID -> SetHaltedDecoder.BLOCK_LENGTH;
@@ -98,7 +129,6 @@ public final class Messages {
       case AccountsQueryDecoder.TEMPLATE_ID -> AccountsQueryDecoder.BLOCK_LENGTH;
       case OpenOrdersQueryDecoder.TEMPLATE_ID -> OpenOrdersQueryDecoder.BLOCK_LENGTH;
       case OrderQueryDecoder.TEMPLATE_ID -> OrderQueryDecoder.BLOCK_LENGTH;
-      case ReportsQueryDecoder.TEMPLATE_ID -> ReportsQueryDecoder.BLOCK_LENGTH;
       case AccountQueryDecoder.TEMPLATE_ID -> AccountQueryDecoder.BLOCK_LENGTH;
       case DepthQueryDecoder.TEMPLATE_ID -> DepthQueryDecoder.BLOCK_LENGTH;
       case InstrumentsQueryDecoder.TEMPLATE_ID -> InstrumentsQueryDecoder.BLOCK_LENGTH;

@@ -41,7 +41,7 @@ class FixGatewayTest {
   @Test
   void shouldTradeWithAValidatingClient() throws Exception {
     venue.list("IBM");
-    try (FixGateway gateway = start(venue.open(64));
+    try (FixGateway gateway = start(venue.open());
         Trader trader = new Trader(gateway.clientSettings())) {
       enterOrders(trader);
       amendOrders(trader);
@@ -114,7 +114,7 @@ class FixGatewayTest {
       reasons.put(field, "103=11");
     }
     for (final Map.Entry<String, String> entry : reasons.entrySet()) {
-      trader.send("D", "11=r " + BUY + entry.getKey());
+      trader.send("D", "11=r" + entry.getKey().hashCode() + " " + BUY + entry.getKey());
       trader.expect("35=8 150=8 39=8 " + entry.getValue());
     }
   }
@@ -134,7 +134,7 @@ class FixGatewayTest {
   @Test
   @Tag("slow")
   void shouldRejectMalformedMessagesAsTheStandardPrescribes() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     final String order = "11=a 60=NOW " + BUY;
     final String[][] cases = {
       {"D", order.replace("54=1 ", ""), "35=3 371=54 372=D 373=1"},
@@ -178,14 +178,15 @@ class FixGatewayTest {
   @Test
   @Tag("slow")
   void shouldLimitTheMessagesThatWaitBehindAGap() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name);
         RawClient client = new RawClient(gateway, name, 1).logOn("")) {
       client.expect("35=A");
       client.next = 1_000_000;
-      client.send("0", "");
+      final String first = client.encode("0", "");
+      client.write(first);
       client.expect("35=2 7=2");
-      for (int i = 0; i < FixConnection.MAX_AHEAD_BYTES / 60; i++) {
+      for (int i = 0; i < FixConnection.MAX_AHEAD_BYTES / first.length(); i++) {
         client.send("0", "");
       }
       assertTrue(client.expect("35=5").getString(58).contains("sequence gap"));
@@ -195,8 +196,8 @@ class FixGatewayTest {
   @Test
   @Tag("slow")
   void shouldNotLetAnUnauthenticatedClientChangeASession() throws Exception {
-    final String name = venue.open(64);
-    final String other = venue.open(64);
+    final String name = venue.open();
+    final String other = venue.open();
     final GatewaySettings settings = settings(name);
     settings.session(other, venue.session(other)).session(other, Map.of("Password", "other"));
     try (FixGateway gateway = start(name, settings)) {
@@ -239,7 +240,7 @@ class FixGatewayTest {
   @Test
   @Tag("slow")
   void shouldResetASessionWithoutEndingItsConnection() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name, settings(name).set("CancelOnDisconnect", "Y"));
         RawClient client = new RawClient(gateway, name, 1)) {
       for (final String id : List.of("a", "b", "c")) {
@@ -257,7 +258,7 @@ class FixGatewayTest {
   @Test
   @Tag("slow")
   void shouldAcceptOnlyOneLogonOnAConnection() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name)) {
       try (RawClient client = new RawClient(gateway, name, 1).logOn("")) {
         client.expect("35=A 34=1");
@@ -278,7 +279,7 @@ class FixGatewayTest {
   /** QuickFIX/J alone would count to two billion for each of these messages. */
   @Test
   void shouldSkipAHugeGapAtOnceAndForgetItsMessages() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name);
         RawClient client = new RawClient(gateway, name, 1).logOn("")) {
       client.expect("35=A");
@@ -299,20 +300,40 @@ class FixGatewayTest {
 
   /** The waiting Logon would take the place of the third message after the reset. */
   @Test
-  void shouldRefuseAResetWhileTheLogonWaitsBehindAGap() throws Exception {
-    final String name = venue.open(64);
+  void shouldForgetALogonThatWaitsBehindAGapInAReset() throws Exception {
+    final String name = venue.open();
     try (FixGateway gateway = start(name);
         RawClient client = new RawClient(gateway, name, 3).logOn("")) {
       client.expect("35=A");
       client.expect("35=2 7=1");
       client.next = 1;
-      assertTrue(client.logOn("141=Y").expect("35=5").getString(58).contains("sequence gap"));
+      client.logOn("141=Y").expect("35=A 34=1");
+      for (final String id : List.of("a", "b", "c")) {
+        client.send("D", "11=" + id + " 60=NOW " + BUY);
+        client.expect("150=0 11=" + id);
+      }
     }
   }
 
   @Test
+  void shouldRequireHeartbeatsForCancelOnDisconnectAndSetTheDayEnd() throws Exception {
+    final String name = venue.open();
+    final GatewaySettings settings =
+        settings(name).set("CancelOnDisconnect", "Y").set("DayEnd", "00:01");
+    try (FixGateway gateway = start(name, settings)) {
+      for (final int interval : List.of(0, 61, 60)) {
+        try (RawClient client = new RawClient(gateway, name, 1)) {
+          client.send("A", "98=0 141=Y 108=" + interval + " 554=" + Venue.PASSWORD);
+          client.expect(interval == 60 ? "35=A" : "35=5");
+        }
+      }
+    }
+    assertEquals(60, venue.state(name).dayEndNs() / 1_000_000_000 % 86_400);
+  }
+
+  @Test
   void shouldNotCountARefusedLogonInPlaceOfAMissingRequest() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name)) {
       try (RawClient client = new RawClient(gateway, name, 3).logOn("4999=x")) {
         client.expect("35=5");
@@ -327,7 +348,7 @@ class FixGatewayTest {
 
   @Test
   void shouldResendARejectBecauseItIsTheResponseToARequest() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name);
         RawClient client = new RawClient(gateway, name, 1).logOn("")) {
       client.expect("35=A");
@@ -340,7 +361,7 @@ class FixGatewayTest {
 
   @Test
   void shouldResendFromTheFirstMessageIfBeginSeqNoIsZero() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name);
         RawClient client = new RawClient(gateway, name, 1).logOn("")) {
       client.expect("35=A");
@@ -359,6 +380,7 @@ class FixGatewayTest {
             "RejectMessageOnUnhandledException", "Y",
             "ResendRequestChunkSize", "100",
             "DayEnd", "5pm",
+            "DisableHeartBeatCheck", "Y",
             "ClusterTimeout", "10s",
             "CancelOnDisconnect", "yes",
             "SenderCompID", "LATE");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import quickfix.Message;
 import quickfix.Session;
 import quickfix.SessionID;
 
@@ -43,10 +44,9 @@ class FixLoadTest {
     venue.close();
   }
 
-  /** The exchange refuses orders for the backlog, but would accept the cancels that follow them. */
   @Test
   void shouldAnswerPipelinedRequestsInOrder() throws Exception {
-    final String name = venue.open(2);
+    final String name = venue.open();
     try (FixGateway gateway = start(settings(name).set(GatewaySettings.SYNC, "Y"));
         RawClient client = logOn(gateway, name)) {
       final StringBuilder requests = new StringBuilder();
@@ -82,25 +82,32 @@ class FixLoadTest {
   }
 
   @Test
-  void shouldPaceAThrottledClientWithoutRejectingItsOrders() throws Exception {
+  void shouldRejectAFloodBeforeTheLogAndLetTheCancelsThrough() throws Exception {
     final long max = Long.MAX_VALUE;
-    final String name = venue.open(new AccountLimits(max, max, max, 512, 1024, max, 100));
-    try (FixGateway gateway = start(settings(name));
+    final String name = venue.open(new AccountLimits(max, max, max, 512, max, 5));
+    try (FixGateway gateway = start(settings(name).set(GatewaySettings.SYNC, "Y"));
         RawClient client = logOn(gateway, name)) {
-      for (int i = 0; i < 250; i++) {
-        client.send("D", "11=" + i + BUY);
+      final StringBuilder flood = new StringBuilder();
+      for (int i = 0; i < 3_000; i++) {
+        flood.append(client.encode("D", "11=" + i + BUY));
       }
-      client.send("F", "11=c 41=0 60=NOW 55=ACME 54=1");
-      for (int i = 0; i < 250; i++) {
-        client.expect("150=0 11=" + i);
+      client.write(flood + client.encode("F", "11=c 41=0 60=NOW 55=ACME 54=1"));
+
+      int entered = 0;
+      for (int i = 0; i < 3_000; i++) {
+        final Message answer = client.expect("49=SYNOD");
+        entered += answer.isSetField(150) ? 1 : 0;
+        Trader.check(answer, answer.isSetField(150) ? "150=0 11=" + i : "58=RATE_LIMIT 379=" + i);
       }
       client.expect("150=4 11=c");
+      assertTrue(entered >= 5 && entered < 300, "entered=" + entered);
+      assertEquals(entered + 1, venue.state(name).lastSequence());
     }
   }
 
   @Test
   void shouldStreamLongOutputOverTls() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     final String keys = directory.resolve("keys.p12").toString();
     final List<String> command =
         new ArrayList<>(
@@ -136,7 +143,7 @@ class FixLoadTest {
 
   @Test
   void shouldLimitTheWarningsThatAClientCauses() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     final PrintStream original = System.err;
     final ByteArrayOutputStream log = new ByteArrayOutputStream();
     try (FixGateway gateway = start(settings(name));
@@ -156,8 +163,8 @@ class FixLoadTest {
   /** The input exceeds the gateway's queues, so it has to suspend and resume reading. */
   @Test
   void shouldKeepUnreadOutputAndResendsInTheStore() throws Exception {
-    final String name = venue.open(64);
-    final String other = venue.open(64);
+    final String name = venue.open();
+    final String other = venue.open();
     try (FixGateway gateway = start(settings(name, other));
         RawClient client = logOn(gateway, name);
         RawClient bystander = logOn(gateway, other)) {
@@ -192,7 +199,7 @@ class FixLoadTest {
 
   @Test
   void shouldEvictAnonymousConnectionsOfTheAddressThatHasTheMost() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     final List<Socket> flood = new ArrayList<>();
     try (FixGateway gateway = start(settings(name));
         RawClient early = new RawClient(gateway, name, 1)) {
@@ -224,8 +231,8 @@ class FixLoadTest {
 
   @Test
   void shouldServeALogonStormWithOneThread() throws Exception {
-    final String name = venue.open(64);
-    final String other = venue.open(64);
+    final String name = venue.open();
+    final String other = venue.open();
     try (FixGateway gateway = start(settings(name, other));
         RawClient bystander = logOn(gateway, other)) {
       for (int i = 0; i < 200; i++) {
@@ -244,7 +251,7 @@ class FixLoadTest {
 
   @Test
   void shouldDemandAResetBeforeTheStoreIsFull() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(settings(name).set(GatewaySettings.MAX_STORE, 1))) {
       int next = 1;
       for (int connection = 0; connection < 2; connection++) {

@@ -55,10 +55,9 @@ class FixRecoveryTest {
     venue.close();
   }
 
-  /** The small report limit also makes orders hit the backlog, which the gateway must retry. */
   @Test
   void shouldSurviveAFailoverWithoutALogout() throws Exception {
-    final String name = venue.open(1);
+    final String name = venue.open();
     try (FixGateway gateway = start(name, Map.of(GatewaySettings.CLUSTER_TIMEOUT, "60"));
         Trader trader = new Trader(gateway.clientSettings())) {
       final int leader = venue.cluster.awaitLeader();
@@ -89,7 +88,7 @@ class FixRecoveryTest {
   /** An order that is entered twice would get a second report, with the next ExecID. */
   @Test
   void shouldResumeAfterTheGatewayIsKilledUnderLoad() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     final Path log = directory.resolve("gateway.log");
     Process gateway = spawn(name, 0, log);
     try {
@@ -121,7 +120,7 @@ class FixRecoveryTest {
 
   @Test
   void shouldNotRepeatAnOrderThatWasCommittedJustBeforeACrash() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name, Map.of());
         RawClient client = new RawClient(gateway, name, 1).logOn("")) {
       client.expect("35=A 34=1");
@@ -160,7 +159,7 @@ class FixRecoveryTest {
 
   @Test
   void shouldDeliverReportsFromWhileLoggedOutEvenAfterAReset() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     final Map<String, String> options =
         Map.of("CancelOnDisconnect", "Y", "SelfTradePrevention", "CANCEL_INCOMING");
     try (FixGateway gateway = start(name, options)) {
@@ -188,7 +187,7 @@ class FixRecoveryTest {
 
   @Test
   void shouldDemandAResetIfTheStoreIsLost() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     venue.order(name, "a", Side.BUY, 1L << 32 | 2);
     try (FixGateway gateway = start(name, Map.of())) {
       try (RawClient client = new RawClient(gateway, name, 3).logOn("")) {
@@ -197,7 +196,7 @@ class FixRecoveryTest {
       }
       try (RawClient client = new RawClient(gateway, name, 1).logOn("141=Y")) {
         client.expect("35=A");
-        client.expect("11=a 17=1");
+        client.expect("11=a 17=1 97=Y");
         client.send("D", "11=b 60=NOW" + BUY);
         client.expect("11=b 17=2 150=0");
       }
@@ -205,8 +204,42 @@ class FixRecoveryTest {
   }
 
   @Test
+  void shouldSaySoOnlyIfTheFeedHasLostReportsOfTheAccount() throws Exception {
+    final List<String> names = List.of(venue.open(), venue.open());
+    for (final String name : names) {
+      try (FixGateway gateway = start(name, Map.of());
+          RawClient client = new RawClient(gateway, name, 1).logOn("")) {
+        client.expect("35=A");
+        client.send("D", "11=a 60=NOW" + BUY);
+        client.expect("11=a 17=1");
+        logOut(client);
+      }
+    }
+    venue.order(names.get(0), "lost", Side.BUY, 0);
+    venue.overflowTheFeed();
+    names.forEach(name -> venue.order(name, "kept", Side.BUY, 0));
+
+    try (FixGateway gateway = start(names.get(0), Map.of())) {
+      try (RawClient client = new RawClient(gateway, names.get(0), 4).logOn("")) {
+        client.expect("35=A");
+        assertTrue(client.expect("35=5").getString(58).contains("ExecID 2 to 2: reconcile"));
+        client.expectClosed();
+      }
+      try (RawClient client = new RawClient(gateway, names.get(0), 1).logOn("141=Y")) {
+        client.expect("35=A");
+        client.expect("11=kept 17=3");
+      }
+    }
+    try (FixGateway gateway = start(names.get(1), Map.of());
+        RawClient client = new RawClient(gateway, names.get(1), 4).logOn("")) {
+      client.expect("35=A");
+      client.expect("11=kept 17=2");
+    }
+  }
+
+  @Test
   void shouldLogOutDuringAnOutageAndEnterTheResentOrderOnce() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name, Map.of(GatewaySettings.CLUSTER_TIMEOUT, "2"));
         Trader trader = new Trader(gateway.clientSettings())) {
       venue.cluster.nodeIds().forEach(venue.cluster::isolate);
@@ -225,7 +258,7 @@ class FixRecoveryTest {
 
   @Test
   void shouldReadHeartbeatsWhileARequestWaits() throws Exception {
-    final String name = venue.open(64);
+    final String name = venue.open();
     try (FixGateway gateway = start(name, Map.of(GatewaySettings.CLUSTER_TIMEOUT, "60"));
         RawClient client = new RawClient(gateway, name, 1).logOn("")) {
       client.expect("35=A");

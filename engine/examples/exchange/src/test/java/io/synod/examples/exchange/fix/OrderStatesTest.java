@@ -38,7 +38,7 @@ class OrderStatesTest {
     venue = new Venue(1, directory);
     final GatewaySettings settings =
         new GatewaySettings().set(GatewaySettings.PORT, 0).set(GatewaySettings.SYNC, "N");
-    final List<String> names = List.of(venue.open(64), venue.open(64), venue.open(64));
+    final List<String> names = List.of(venue.open(), venue.open(), venue.open());
     names.forEach(name -> settings.session(name, venue.session(name)));
     gateway = FixGateway.start(settings, directory.resolve("store"), venue::context);
     member = new RawClient(gateway, names.get(0), 1).logOn("");

@@ -3,6 +3,7 @@ package io.synod.examples.exchange.fix;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.synod.examples.exchange.client.ReportPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ class SessionStoreTest {
     final SessionStore original = open();
     for (int i = 1; i <= 2; i++) {
       original.set(2 * i - 1, "report " + i);
-      original.reported(10L * i);
+      original.reported(new ReportPosition(10L * i, 20L * i));
       original.set(2 * i, ", status");
       original.received(1 + 3 * i);
       original.commit();
@@ -33,7 +34,7 @@ class SessionStoreTest {
       final SessionStore store = open();
       assertEquals(2 * whole + 1, store.getNextSenderMsgSeqNum());
       assertEquals(3 * whole + 1, store.getNextTargetMsgSeqNum());
-      assertEquals(10L * whole, store.lastReport());
+      assertEquals(new ReportPosition(10L * whole, 20L * whole), store.reports());
       store.set(2 * whole + 1, "heartbeat");
       store.commit();
       long position = 0;
@@ -60,13 +61,14 @@ class SessionStoreTest {
   @Test
   void shouldKeepOnlyTheLastReportInAReset() throws IOException {
     final SessionStore original = open();
-    original.begin(3, 7);
+    original.begin(3);
+    original.reported(new ReportPosition(7, 70));
     original.set(1, "logon");
     original.received(9);
     original.reset();
     final SessionStore store = reopen(original);
     assertEquals(SessionStore.NO_EPOCH, store.epoch());
-    assertEquals(7, store.lastReport());
+    assertEquals(new ReportPosition(7, 70), store.reports());
     assertEquals(1, store.getNextSenderMsgSeqNum());
     assertEquals(1, store.getNextTargetMsgSeqNum());
   }

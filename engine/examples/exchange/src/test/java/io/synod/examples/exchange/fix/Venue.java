@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.synod.api.ReadConsistency;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
+import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
@@ -41,7 +42,9 @@ final class Venue implements AutoCloseable {
     this.directory = directory;
     cluster =
         LocalCluster.startWithTls(
-            size, () -> new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES), node -> {});
+            size,
+            () -> new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES),
+            node -> node.feedMaxBytes(16 << 20));
     operator = AsyncClient.launch(cluster.clientContext("operator"));
     list("ACME");
   }
@@ -57,8 +60,8 @@ final class Venue implements AutoCloseable {
   }
 
   /** Opens an account, and returns its name. */
-  String open(final int maxReports) {
-    return open(AccountLimits.ofCapacity(4096, maxReports));
+  String open() {
+    return open(AccountLimits.ofOpenOrders(4096));
   }
 
   String open(final AccountLimits limits) {
@@ -81,6 +84,19 @@ final class Venue implements AutoCloseable {
           .newOrder(ClientOrderId.of(id), Symbols.pack("ACME"), side, 1_000_000, 1)
           .requestId(requestId);
       call(client);
+    }
+  }
+
+  /** Has another account fill the event feed with rejections, until the first events are gone. */
+  void overflowTheFeed() throws InterruptedException {
+    try (SynodClient client = SynodClient.connect(cluster.clientContext(open()))) {
+      commands.cancel(ClientOrderId.of("a"), ClientOrderId.of("b"));
+      for (int i = 0; i < 100_000; i++) {
+        while (client.offer(commands.buffer(), 0, commands.length()) < 0) {
+          Thread.sleep(client.poll() == 0 ? 1 : 0);
+        }
+      }
+      client.call(commands.buffer(), 0, commands.length(), TIMEOUT);
     }
   }
 

@@ -6,8 +6,7 @@ import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.client.ExchangeListener;
-import io.synod.examples.exchange.codec.ExecutionReportDecoder;
-import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.client.ReportPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -44,7 +43,7 @@ public final class ShardedClient implements AutoCloseable {
         work += shard.client.poll();
       } catch (SessionEndedException e) {
         shard.client.close();
-        shard.connect();
+        shard.connect(shard.client.position());
       }
     }
     return work;
@@ -56,34 +55,20 @@ public final class ShardedClient implements AutoCloseable {
   }
 
   /** The session with one cluster, which has its own sequence of reports. */
-  public static final class Shard implements ExchangeListener {
+  public static final class Shard {
     private final Supplier<ClientContext> cluster;
     private final ExchangeListener listener;
     private ExchangeClient client;
-    private long nextReport = ExchangeClient.OLDEST;
 
     /** The supplier returns a new context with the account's certificate for this cluster. */
     public Shard(Supplier<ClientContext> cluster, ExchangeListener listener) {
       this.cluster = cluster;
       this.listener = listener;
-      connect();
+      connect(ReportPosition.OLDEST);
     }
 
-    private void connect() {
-      client = ExchangeClient.connect(cluster.get(), nextReport, this);
-    }
-
-    /** A command that is refused for a backlog or by the throttle has only this result. */
-    @Override
-    public void onResult(long sequence, ResultDecoder result) {
-      listener.onResult(sequence, result);
-    }
-
-    @Override
-    public void onReport(ExecutionReportDecoder report) {
-      listener.onReport(report);
-      nextReport = report.sequence() + 1;
-      client.acknowledge(report.sequence());
+    private void connect(ReportPosition after) {
+      client = ExchangeClient.connect(cluster.get(), after, listener);
     }
   }
 }

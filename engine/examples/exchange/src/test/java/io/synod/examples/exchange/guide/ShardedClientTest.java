@@ -77,9 +77,11 @@ class ShardedClientTest {
   }
 
   private LocalCluster start(final String symbol) {
-    final LocalCluster cluster = LocalCluster.start(1, () -> new ExchangeMachine(8 << 20));
+    final LocalCluster cluster =
+        LocalCluster.start(
+            1, () -> new ExchangeMachine(8 << 20), node -> node.feedMaxBytes(16 << 20));
     try (SynodClient operator = SynodClient.connect(cluster.clientContext())) {
-      commands.defineAccount("", AccountLimits.ofCapacity(10, 100));
+      commands.defineAccount("", AccountLimits.ofOpenOrders(10));
       operator.call(commands.buffer(), 0, commands.length(), TIMEOUT);
       commands.defineInstrument(new InstrumentSpec(Symbols.pack(symbol), 1, 1, 1, 100));
       operator.call(commands.buffer(), 0, commands.length(), TIMEOUT);

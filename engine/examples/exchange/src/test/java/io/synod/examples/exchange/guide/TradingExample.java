@@ -4,9 +4,8 @@ import io.synod.client.ClientContext;
 import io.synod.examples.exchange.client.ExchangeClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.client.ExchangeListener;
+import io.synod.examples.exchange.client.ReportPosition;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
-import io.synod.examples.exchange.codec.Reason;
-import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.ClientOrderId;
@@ -21,7 +20,7 @@ public final class TradingExample implements ExchangeListener, AutoCloseable {
 
   /** The context has the certificate of the account. */
   public TradingExample(ClientContext context) {
-    client = ExchangeClient.connect(context, ExchangeClient.OLDEST, this);
+    client = ExchangeClient.connect(context, ReportPosition.NOW, this);
   }
 
   /** Sends an immediate-or-cancel order, and returns the number of shares that it bought. */
@@ -43,16 +42,6 @@ public final class TradingExample implements ExchangeListener, AutoCloseable {
   public void onReport(ExecutionReportDecoder report) {
     if (report.clientOrderId().equals(awaitedId) && report.leavesQuantity() == 0) {
       filled = report.filledQuantity();
-      awaitedId = "";
-    }
-    client.acknowledge(report.sequence());
-  }
-
-  /** An order that is refused for a backlog or for the message rate has no report. */
-  @Override
-  public void onResult(long sequence, ResultDecoder result) {
-    if (result.reason() == Reason.REPORT_BACKLOG || result.reason() == Reason.RATE_LIMIT) {
-      filled = 0;
       awaitedId = "";
     }
   }

@@ -24,9 +24,11 @@ class TradingExampleTest {
   @Test
   @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
   void shouldBuyTheSharesThatAreOffered() {
-    try (LocalCluster cluster = LocalCluster.start(1, () -> new ExchangeMachine(1 << 20));
+    try (LocalCluster cluster =
+            LocalCluster.start(
+                1, () -> new ExchangeMachine(1 << 20), node -> node.feedMaxBytes(16 << 20));
         SynodClient seller = SynodClient.connect(cluster.clientContext())) {
-      commands.defineAccount("", AccountLimits.ofCapacity(10, 100));
+      commands.defineAccount("", AccountLimits.ofOpenOrders(10));
       call(seller);
       commands.defineInstrument(new InstrumentSpec(ACME, 1, 1, 1, 100));
       call(seller);
@@ -37,15 +39,6 @@ class TradingExampleTest {
         assertEquals(5, trader.buy("first", "ACME", 50, 5));
         assertEquals(2, trader.buy("second", "ACME", 50, 5));
         assertEquals(0, trader.buy("rejected", "OTHER", 50, 5));
-      }
-
-      // An order that is rejected because of a backlog has no report.
-      commands.newOrder(ClientOrderId.of("unacknowledged"), ACME, Side.SELL, 50, 7);
-      call(seller);
-      commands.defineAccount("", AccountLimits.ofCapacity(10, 1));
-      call(seller);
-      try (TradingExample trader = new TradingExample(cluster.clientContext())) {
-        assertEquals(0, trader.buy("refused", "ACME", 50, 5));
       }
     }
   }

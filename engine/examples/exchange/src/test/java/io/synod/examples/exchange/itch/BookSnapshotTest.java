@@ -47,11 +47,10 @@ class BookSnapshotTest {
   @Test
   void shouldRepeatTheDirectoryAndTheTradingStatesOfTheFeed() {
     venue.halt(true);
-    final List<DirectBuffer> events = venue.harness.events();
     final List<ByteBuffer> messages = snapshot(() -> {});
     assertEquals(4, messages.size());
     for (int i = 0; i < 3; i++) {
-      final byte[] event = events.get(i == 2 ? 3 : i).byteArray();
+      final byte[] event = venue.marketData().get(i == 2 ? 3 : i);
       assertEquals(withoutTimestamp(event), withoutTimestamp(messages.get(i).array()));
     }
   }
@@ -71,14 +70,10 @@ class BookSnapshotTest {
   }
 
   private void open(final int orders) {
-    assertEquals(
-        Reason.NONE, venue.define("ann", AccountLimits.ofCapacity(orders + 20_000, 20_000)));
+    assertEquals(Reason.NONE, venue.define("ann", AccountLimits.ofOpenOrders(orders + 20_000)));
     trader = venue.connect("ann");
     for (int i = 0; i < orders; i++) {
       enter(1 + random.nextInt(2));
-      if (i % 1_000 == 0) {
-        trader.acknowledgeAll();
-      }
     }
   }
 
@@ -106,7 +101,6 @@ class BookSnapshotTest {
         default -> trader.replace("id" + order, 10L * (1 + random.nextInt(5)), price);
       }
     }
-    trader.acknowledgeAll();
   }
 
   /** A reload stands for another node, which must understand the cursor. */
@@ -136,7 +130,7 @@ class BookSnapshotTest {
     assertTrue(expected.size() > 100);
     assertIterableEquals(expected, actual);
     assertEquals(
-        "G%20s".formatted(venue.harness.events().size() + 1),
+        "G%20s".formatted(venue.marketData().size() + 1),
         new String(messages.get(messages.size() - 1).array(), StandardCharsets.US_ASCII));
   }
 
@@ -150,7 +144,8 @@ class BookSnapshotTest {
     } while (cursor[0] != 0);
     final List<DirectBuffer> events = venue.harness.events();
     while (!snapshot.isComplete()) {
-      snapshot.onEvent(events.get((int) snapshot.nextEvent() - 1), 0);
+      final DirectBuffer event = events.get((int) snapshot.nextEvent() - 1);
+      snapshot.onEvent(event, 0, event.capacity());
     }
     final List<ByteBuffer> messages = new ArrayList<>();
     final ByteBuffer packets = snapshot.encode();

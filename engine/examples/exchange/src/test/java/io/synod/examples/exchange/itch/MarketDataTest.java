@@ -33,7 +33,6 @@ import io.synod.examples.exchange.engine.Order;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
-import io.synod.examples.exchange.protocol.Messages;
 import io.synod.examples.exchange.protocol.Symbols;
 import io.synod.testkit.LocalCluster;
 import java.io.ByteArrayOutputStream;
@@ -118,7 +117,7 @@ class MarketDataTest {
     trade(400);
     cluster.stop(leader);
     trade(400);
-    await(() -> lossy.next > published(second));
+    await(() -> lossy.next > lastSequence());
     publishers.remove(first);
     first.close();
     trade(200);
@@ -132,7 +131,7 @@ class MarketDataTest {
     commands.setHalted(SYMBOLS[1], true);
     call();
     cluster.awaitSameState();
-    await(() -> lossy.next > published(second) && late.next > published(second));
+    await(() -> lossy.next > lastSequence() && late.next > lastSequence());
 
     final List<String> replicated = lines(machines.get(second - 1).exchange());
     assertTrue(replicated.size() > 50, replicated::toString);
@@ -159,7 +158,7 @@ class MarketDataTest {
     final Subscriber during = join(interrupted, requests, survivor);
     trade(200);
     awaitExpiries();
-    final long last = lastEvent();
+    final long last = lastSequence();
     await(() -> subscribers.stream().allMatch(each -> each.next > last));
 
     assertTrue(early.books.lines().size() > 20, early.books.lines()::toString);
@@ -176,12 +175,11 @@ class MarketDataTest {
     call();
     commands.newOrder(id(-1), SYMBOLS[0], Side.BUY, MIDDLE - 8 * TICK, 10);
     call();
-    for (long quantity = 20; published(1) < 400_000; ) {
+    for (long quantity = 20; lastSequence() < 100_000; ) {
       for (int i = 0; i < 5_000; i++, quantity += 10) {
         commands.replace(id(-1), id(-1), MIDDLE - 8 * TICK, quantity);
         offer();
       }
-      commands.acknowledge(Messages.ALL_REPORTS);
       call();
     }
     final Exception lost =
@@ -195,9 +193,35 @@ class MarketDataTest {
     final Subscriber late = join(glimpse, serve(1, "127.0.0.1", 100_000), 1);
     trade(200);
     awaitExpiries();
-    final long last = lastEvent();
+    final long last = lastSequence();
     await(() -> late.next > last);
     assertIterableEquals(lines(machines.get(0).exchange()), late.books.lines());
+  }
+
+  /** The rejections put more than a page of other events between the messages. */
+  @Test
+  @Tag("slow")
+  void shouldFindARequestedMessageAmongManyReports() throws Exception {
+    start(1, 64 << 20);
+    for (int i = 0; i < 20_000; i++) {
+      commands.newOrder(id(i), SYMBOLS[0], Side.BUY, i % 2_500 < 500 ? MIDDLE : 1, 10);
+      offer();
+    }
+    call();
+    final SocketAddress server = serve(1, "127.0.0.1", 100_000);
+    final DatagramChannel channel = open().bind(loopback());
+    channel.configureBlocking(false);
+    final ByteBuffer response = ByteBuffer.allocate(1 << 16);
+
+    for (final long sequence : List.of(3_006L, lastSequence(), 505L, 506L, 1L, 2_000L)) {
+      await(
+          () ->
+              channel.send(request(SESSION, sequence, 1), server) > 0
+                  && channel.receive(response.clear()) != null
+                  && response.getLong(10) == sequence);
+      // Five messages open the session, and then the reference numbers start at 1.
+      assertTrue(sequence == 1 || response.getLong(22 + 11) == sequence - 5);
+    }
   }
 
   @Test
@@ -234,7 +258,7 @@ class MarketDataTest {
   void shouldKeepFewSnapshotsForSubscribersThatDoNotRead() throws Exception {
     start(1, 64 << 20);
     final int orders = 30_000;
-    commands.defineAccount("", AccountLimits.ofCapacity(orders, 1 << 15));
+    commands.defineAccount("", AccountLimits.ofOpenOrders(orders));
     call();
     for (int i = 0; i < orders; i++) {
       commands.newOrder(id(i), SYMBOLS[0], Side.BUY, MIDDLE, 10);
@@ -249,7 +273,7 @@ class MarketDataTest {
       stalled.getOutputStream().write(login.getBytes(StandardCharsets.US_ASCII));
       stalled.getInputStream().readNBytes(1_000);
     }
-    final long next = lastEvent() + 1;
+    final long next = lastSequence() + 1;
     commands.cancel(id(4), id(4));
     call();
 
@@ -339,7 +363,7 @@ class MarketDataTest {
     final Thread thread = new Thread(command);
     thread.start();
     try {
-      await(() -> command.isDone() || subscriber.next > published(1));
+      await(() -> command.isDone() || subscriber.next > lastSequence());
       final Glimpse glimpse = new Glimpse(server, "SYNOD00001");
       await(glimpse::poll);
     } finally {
@@ -368,7 +392,7 @@ class MarketDataTest {
             },
             node -> node.feedMaxBytes(feedBytes));
     client = SynodClient.connect(cluster.clientContext());
-    commands.defineAccount("", AccountLimits.ofCapacity(4096, 1 << 15));
+    commands.defineAccount("", AccountLimits.ofOpenOrders(4096));
     call();
     for (final long symbol : SYMBOLS) {
       define(symbol, 20);
@@ -460,19 +484,14 @@ class MarketDataTest {
     client.call(commands.buffer(), 0, commands.length(), TIMEOUT);
   }
 
-  /** Unlike the metric, this never lags. */
-  private long lastEvent() {
+  private long lastSequence() {
     commands.bookPageQuery(0);
     final DirectBuffer page =
         client.query(
             commands.buffer(), 0, commands.length(), ReadConsistency.LINEARIZABLE, TIMEOUT);
     return new BookPageDecoder()
         .wrapAndApplyHeader(page, 0, new MessageHeaderDecoder())
-        .lastEvent();
-  }
-
-  private long published(final int node) {
-    return cluster.node(node).metric("synod_events_published_total", Long.MAX_VALUE);
+        .lastSequence();
   }
 
   private Publisher publish(final int node, final Subscriber... receivers) throws IOException {

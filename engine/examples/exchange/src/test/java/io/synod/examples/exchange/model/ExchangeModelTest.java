@@ -5,12 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.synod.examples.exchange.ExchangeFormatter;
-import io.synod.examples.exchange.codec.MessageHeaderEncoder;
-import io.synod.examples.exchange.codec.PipelinedEncoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.model.RandomMessages.Style;
-import io.synod.examples.exchange.protocol.Messages;
 import io.synod.testkit.StateMachineHarness;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,13 +18,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares every reply, report and ITCH message with those of {@link NaiveExchange}. */
 class ExchangeModelTest {
-  private static final long HEAP_BYTES = 16 << 20;
+  static final long HEAP_BYTES = 16 << 20;
   private static final int COMMANDS_PER_RUN = 1_000;
 
   @Test
@@ -112,24 +108,14 @@ class ExchangeModelTest {
             "result", query, queries.answer(any.principal, query), harness.query(any.id, query));
       } else {
         final Session sender = kind < 200 ? any : trader;
-        final byte[] command = messages.traderCommand(sender.principal);
-        send(sender, kind % 8 == 0 ? pipelined(command) : command);
+        send(sender, messages.traderCommand(sender.principal));
       }
-    }
-
-    private byte[] pipelined(final byte[] command) {
-      final UnsafeBuffer buffer =
-          new UnsafeBuffer(new byte[Messages.PIPELINED_LENGTH + command.length]);
-      new PipelinedEncoder()
-          .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-          .previousRequestId(random.nextInt(commands + 1) / 4);
-      buffer.putBytes(Messages.PIPELINED_LENGTH, command);
-      return buffer.byteArray();
     }
 
     private void passTime() {
       final boolean isJump = random.nextInt(4) == 0;
-      final Duration duration = Duration.ofNanos(random.nextLong(1_000_000));
+      final Duration duration =
+          Duration.ofNanos(random.nextLong(random.nextInt(20) == 0 ? 2_000_000_000 : 1_000_000));
       if (isJump) {
         harness.jumpTime(duration);
       } else if (harness.timerCount() > 0 && random.nextInt(4) == 0) {

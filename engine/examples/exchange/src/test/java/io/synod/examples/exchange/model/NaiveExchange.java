@@ -1,6 +1,5 @@
 package io.synod.examples.exchange.model;
 
-import io.synod.examples.exchange.codec.AcknowledgeDecoder;
 import io.synod.examples.exchange.codec.CancelOrderDecoder;
 import io.synod.examples.exchange.codec.CloseAccountDecoder;
 import io.synod.examples.exchange.codec.DefineAccountDecoder;
@@ -17,6 +16,7 @@ import io.synod.examples.exchange.codec.OrderType;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
 import io.synod.examples.exchange.codec.ResultEncoder;
+import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.Side;
@@ -28,7 +28,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -38,12 +37,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * codecs with the engine, and recomputes every total from the open orders with exact arithmetic.
  */
 final class NaiveExchange {
-  /** The model does not account for memory. Tests use counts far below this one, or above it. */
+  /**
+   * The model does not account for memory. Tests use numbers of ticks far below this one, or above
+   * it.
+   */
   static final int TOO_MANY = 1_000_000;
 
   private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
   private static final Map<Integer, Integer> BLOCK_LENGTHS =
-      Map.of(1, 102, 2, 126, 3, 152, 4, 17, 5, 0, 6, 8, 11, 77, 12, 40, 13, 9);
+      Map.of(1, 102, 2, 126, 3, 152, 4, 17, 5, 0, 6, 4, 11, 73, 12, 40, 13, 9);
   private static final Map<Integer, Integer> ACCOUNT_CONTROL_LENGTHS =
       Map.of(14, 33, 15, 48, 16, 33);
 
@@ -56,9 +58,10 @@ final class NaiveExchange {
   byte[] command(final String principal, final long session, final byte[] bytes) {
     final NaiveAccount account = market.accounts.get(principal);
     accepted = new NaiveOrder();
+    endDays(market.nowNs);
     final Reason reason = dispatch(principal, account, session, new UnsafeBuffer(bytes));
     market.reasons.add(reason);
-    return result(reason, accepted, account == null ? 0 : account.reports.size());
+    return result(reason, accepted, account == null ? 0 : account.lastSequence);
   }
 
   void openSession(final long session) {
@@ -67,6 +70,7 @@ final class NaiveExchange {
 
   void closeSession(final long session) {
     market.pushes.remove(session);
+    endDays(market.nowNs);
     cancelAll(order -> Long.valueOf(session).equals(order.cancelWithSession), Reason.DISCONNECTED);
   }
 
@@ -76,6 +80,7 @@ final class NaiveExchange {
         .sorted(Comparator.comparingLong(order -> order.expireTimeNs))
         .forEachOrdered(
             order -> {
+              endDays(order.expireTimeNs - 1);
               market.nowNs = isJump ? toNs : order.expireTimeNs;
               market.close(order, OrderStatus.EXPIRED);
               market.report(order, ExecType.EXPIRED, Reason.NONE, order.id, "");
@@ -85,16 +90,28 @@ final class NaiveExchange {
 
   /** Returns the open or remembered order that has the given id or alias, or null. */
   NaiveOrder find(final NaiveAccount account, final String id) {
-    for (final NaiveOrder order : market.open) {
-      if (order.owner.equals(account.name)
-          && (order.id.equals(id) || id.equals(account.pinnedIds.get(order)))) {
-        return order;
-      }
-    }
-    final NaiveOrder past = account.pastIds.get(id);
-    final boolean isRemembered =
-        past != null && (past.isOpen() || past.equals(account.pastIds.get(past.id)));
-    return isRemembered ? past : null;
+    return market.select(order -> order.owner.equals(account.name) && order.id.equals(id)).stream()
+        .findAny()
+        .orElse(account.pastIds.get(id));
+  }
+
+  /** The runs never fill the pool, which has four fifths of the heap. */
+  long remainingIds(final NaiveAccount account) {
+    final long free =
+        ExchangeModelTest.HEAP_BYTES / 5 * 4 / 248 - everyAccount().mapToLong(this::entries).sum();
+    return (2 * free - entries(account)) / 3;
+  }
+
+  private long entries(final NaiveAccount account) {
+    return account.pastIds.size() + 2L * market.select(o -> o.owner.equals(account.name)).size();
+  }
+
+  private Stream<NaiveAccount> everyAccount() {
+    return Stream.concat(market.accounts.values().stream(), closed.values().stream());
+  }
+
+  private void endDays(final long nowNs) {
+    everyAccount().forEach(account -> account.passTime(nowNs));
   }
 
   static byte[] result(final Reason reason, final NaiveOrder order, final long lastSequence) {
@@ -117,11 +134,7 @@ final class NaiveExchange {
       final String principal,
       final NaiveAccount account,
       final long session,
-      final UnsafeBuffer message) {
-    final boolean isPipelined =
-        message.capacity() > 16 && message.getLong(0) == (1L << 48 | 7006L << 32 | 10 << 16 | 8);
-    final UnsafeBuffer in =
-        isPipelined ? new UnsafeBuffer(message, 16, message.capacity() - 16) : message;
+      final UnsafeBuffer in) {
     if (in.capacity() < BODY
         || header.wrap(in, 0).schemaId() != 7006
         || header.version() != 1
@@ -134,9 +147,6 @@ final class NaiveExchange {
     if (header.templateId() > 10 ? !isOperator(principal) : account == null) {
       return header.templateId() > 10 ? Reason.NOT_AUTHORISED : Reason.UNKNOWN_ACCOUNT;
     }
-    if (isPipelined && header.templateId() <= 10 && account.lastRequestId < message.getLong(BODY)) {
-      return Reason.OUT_OF_ORDER;
-    }
     return switch (header.templateId()) {
       case 1 -> newOrder(account, session, new NewOrderDecoder().wrapAndApplyHeader(in, 0, header));
       case 2 -> cancel(account, new CancelOrderDecoder().wrapAndApplyHeader(in, 0, header));
@@ -146,7 +156,7 @@ final class NaiveExchange {
         account.subscriber = session;
         yield Reason.NONE;
       }
-      case 6 -> acknowledge(account, new AcknowledgeDecoder().wrapAndApplyHeader(in, 0, header));
+      case 6 -> setDayEnd(account, new SetDayEndDecoder().wrapAndApplyHeader(in, 0, header));
       case 11 -> define(new DefineAccountDecoder().wrapAndApplyHeader(in, 0, header));
       case 12 -> list(new DefineInstrumentDecoder().wrapAndApplyHeader(in, 0, header));
       case 14 -> suspend(new SetSuspendedDecoder().wrapAndApplyHeader(in, 0, header));
@@ -166,7 +176,7 @@ final class NaiveExchange {
         || in.cancelOnDisconnectRaw() > 1) {
       return Reason.MALFORMED;
     }
-    final Reason ignored = takeRequestId(account, in.requestId(), true);
+    final Reason ignored = takeRequestId(account, in.requestId());
     if (ignored != Reason.NONE) {
       return ignored;
     }
@@ -183,11 +193,11 @@ final class NaiveExchange {
     order.timeInForce = in.timeInForce();
     order.prevention = in.selfTradePrevention();
     order.cancelWithSession = in.cancelOnDisconnect() == Flag.YES ? session : null;
-    final Reason reason = checkNew(account, order, in.possResend());
+    final Reason reason = checkNew(account, order);
     if (reason != Reason.NONE) {
       final NaiveOrder holder = find(account, order.id);
-      if (holder != null) {
-        market.reportFills(holder);
+      if (holder == null && !order.id.isEmpty()) {
+        account.pastIds.put(order.id, order);
       }
       if (holder != null && in.possResend() == Flag.YES) {
         return status(holder, order.id);
@@ -199,21 +209,17 @@ final class NaiveExchange {
       final Listing listing = market.listings.get(order.symbol);
       order.price = order.side == Side.BUY ? listing.high() : listing.low();
     }
-    account.forgetOldestId(market);
     market.enter(order);
     accepted = order;
     return Reason.NONE;
   }
 
-  private Reason checkNew(
-      final NaiveAccount account, final NaiveOrder order, final Flag possResend) {
+  private Reason checkNew(final NaiveAccount account, final NaiveOrder order) {
     final Listing listing = market.listings.get(order.symbol);
     if (order.id.isEmpty()) {
       return Reason.MISSING_CLIENT_ORDER_ID;
     } else if (isTaken(account, order.id)) {
       return Reason.DUPLICATE_CLIENT_ORDER_ID;
-    } else if (possResend == Flag.YES && account.hasForgotten) {
-      return Reason.POSSIBLE_DUPLICATE;
     } else if (listing == null) {
       return Reason.UNKNOWN_SYMBOL;
     } else if ((order.type == OrderType.POST_ONLY && order.isImmediate())
@@ -325,7 +331,7 @@ final class NaiveExchange {
             in.refusedTag(),
             in.possResend());
     final Reason reason = check(account, request);
-    final Reason ignored = takeRequestId(account, in.requestId(), reason != Reason.NONE);
+    final Reason ignored = takeRequestId(account, in.requestId());
     if (ignored != Reason.NONE) {
       return ignored;
     } else if (reason != Reason.NONE) {
@@ -344,7 +350,7 @@ final class NaiveExchange {
         || (in.timeInForceRaw() > 4 && in.timeInForceRaw() != 255)) {
       return Reason.MALFORMED;
     }
-    final Reason ignored = takeRequestId(account, in.requestId(), true);
+    final Reason ignored = takeRequestId(account, in.requestId());
     if (ignored != Reason.NONE) {
       return ignored;
     }
@@ -398,7 +404,7 @@ final class NaiveExchange {
     final NaiveOrder order = find(account, request.origId);
     if (!request.keepsId() && isTaken(account, request.id)) {
       return Reason.DUPLICATE_CLIENT_ORDER_ID;
-    } else if (order == null) {
+    } else if (order == null || order.orderId == 0) {
       return Reason.UNKNOWN_ORDER;
     } else if (!order.isOpen()) {
       return Reason.ORDER_CLOSED;
@@ -414,17 +420,15 @@ final class NaiveExchange {
   }
 
   private boolean isTaken(final NaiveAccount account, final String id) {
-    return account.pastIds.containsKey(id) || find(account, id) != null;
+    return find(account, id) != null;
   }
 
   /** Accepts the request, and returns the id that its order had. */
   private String rename(final NaiveAccount account, final Amendment request) {
     accepted = find(account, request.origId);
-    account.refreshAlias(request.origId);
-    market.reportFills(accepted);
     final String origId = accepted.id;
     if (!request.keepsId()) {
-      account.addAlias(market, accepted, origId);
+      account.pastIds.put(origId, accepted);
       accepted.id = request.id;
     }
     return origId;
@@ -435,10 +439,8 @@ final class NaiveExchange {
       final ExecType type,
       final Reason reason,
       final Amendment request) {
-    account.refreshAlias(request.origId);
     NaiveOrder order = find(account, request.origId);
     final NaiveOrder holder = request.keepsId() ? null : find(account, request.id);
-    Stream.of(order, holder).filter(Objects::nonNull).forEachOrdered(market::reportFills);
     if (holder != null && request.possResend == Flag.YES) {
       return status(holder, request.id);
     } else if (holder != null && (order == null || (holder.isOpen() && !order.isOpen()))) {
@@ -451,8 +453,8 @@ final class NaiveExchange {
     market
         .report(order, type, reason, request.keepsId() ? order.id : request.id, order.id)
         .refusedTag(reason == Reason.UNSUPPORTED ? request.refusedTag : 0);
-    if (order.orderId != 0 && !request.keepsId() && !isTaken(account, request.id)) {
-      account.addAlias(market, order, request.id);
+    if (isTaken(account, order.id) && !request.keepsId() && !isTaken(account, request.id)) {
+      account.pastIds.put(request.id, order);
     }
     return reason;
   }
@@ -466,7 +468,7 @@ final class NaiveExchange {
     if (in.sideRaw() > 1 && in.sideRaw() != 255) {
       return Reason.MALFORMED;
     }
-    final Reason ignored = takeRequestId(account, in.requestId(), false);
+    final Reason ignored = takeRequestId(account, in.requestId());
     if (ignored != Reason.NONE) {
       return ignored;
     } else if (in.symbol() != 0 && !market.listings.containsKey(in.symbol())) {
@@ -492,33 +494,25 @@ final class NaiveExchange {
   }
 
   private Reason define(final DefineAccountDecoder in) {
-    final int count = Math.max(in.maxOpenOrders(), in.maxReports());
     if (Math.min(in.maxOrderQuantity(), Math.min(in.maxPosition(), in.maxNotional())) < 0
         || in.maxOpenOrders() < 0
-        || in.maxReports() < 1
         || in.maxOrderValue() < 0
         || in.maxMessageRate() < 1
-        || count > 1_048_576) {
+        || in.maxOpenOrders() > 1_048_576) {
       return Reason.INVALID_ARGUMENT;
-    } else if (count >= TOO_MANY) {
-      return Reason.NO_CAPACITY;
     }
-    final NaiveAccount account = market.accounts.computeIfAbsent(in.name(), NaiveAccount::new);
-    final NaiveAccount predecessor = closed.remove(in.name());
-    if (predecessor != null) {
-      account.reports.addAll(predecessor.reports);
-      account.acknowledged = account.reports.size();
-      account.lastRequestId = predecessor.lastRequestId;
+    NaiveAccount account = market.accounts.getOrDefault(in.name(), closed.remove(in.name()));
+    if (account == null) {
+      account = new NaiveAccount(in.name());
+      account.endDaysAt(86_399, market.nowNs);
     }
+    market.accounts.put(in.name(), account);
     account.maxOrderValue = in.maxOrderValue();
     account.maxMessageRate = in.maxMessageRate();
     account.maxOrderQuantity = in.maxOrderQuantity();
     account.maxPosition = in.maxPosition();
     account.maxNotional = in.maxNotional();
     account.maxOpenOrders = in.maxOpenOrders();
-    account.maxReports = in.maxReports();
-    account.reservedOrders = Math.max(account.reservedOrders, in.maxOpenOrders());
-    account.rememberedIds = Math.max(account.rememberedIds, in.maxReports());
     return Reason.NONE;
   }
 
@@ -554,13 +548,13 @@ final class NaiveExchange {
     if (account == null) {
       return Reason.UNKNOWN_ACCOUNT;
     }
-    final boolean losesData =
-        account.acknowledged < account.reports.size()
-            || account.positions.values().stream().anyMatch(shares -> shares != 0);
+    final boolean losesData = account.positions.values().stream().anyMatch(shares -> shares != 0);
     if (!market.select(order -> order.owner.equals(in.name())).isEmpty()
         || (losesData && in.force() == Flag.NO)) {
       return Reason.ACCOUNT_IN_USE;
     }
+    account.positions.clear();
+    account.isSuspended = false;
     closed.put(in.name(), market.accounts.remove(in.name()));
     return Reason.NONE;
   }
@@ -617,26 +611,20 @@ final class NaiveExchange {
     return Reason.NONE;
   }
 
-  private Reason acknowledge(final NaiveAccount account, final AcknowledgeDecoder in) {
-    final long sequence = in.sequence() == Long.MAX_VALUE ? account.reports.size() : in.sequence();
-    if (sequence > account.reports.size()) {
+  private Reason setDayEnd(final NaiveAccount account, final SetDayEndDecoder in) {
+    if (in.secondOfDay() < -1 || in.secondOfDay() > 86_399) {
       return Reason.INVALID_ARGUMENT;
-    }
-    account.acknowledged = Math.max(account.acknowledged, sequence);
-    while (!account.unreported.isEmpty() && account.hasRoomForFills()) {
-      market.reportFills(account.unreported.iterator().next());
+    } else if (in.secondOfDay() == -1) {
+      account.pastIds.clear();
+    } else {
+      account.endDaysAt(in.secondOfDay(), market.nowNs);
     }
     return Reason.NONE;
   }
 
-  private Reason takeRequestId(
-      final NaiveAccount account, final long requestId, final boolean isLimited) {
+  private Reason takeRequestId(final NaiveAccount account, final long requestId) {
     if (requestId != 0 && requestId <= account.lastRequestId) {
       return Reason.DUPLICATE_REQUEST;
-    } else if (isLimited && account.isBacklogged()) {
-      return Reason.REPORT_BACKLOG;
-    } else if (isLimited && !account.takeMessage(market.nowNs)) {
-      return Reason.RATE_LIMIT;
     } else if (requestId != 0) {
       account.lastRequestId = requestId;
     }

@@ -3,6 +3,7 @@ package io.synod.examples.exchange.model;
 import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.ExecutionReportEncoder;
 import io.synod.examples.exchange.codec.Flag;
+import io.synod.examples.exchange.codec.MarketDataEncoder;
 import io.synod.examples.exchange.codec.MessageHeaderEncoder;
 import io.synod.examples.exchange.codec.OrderStatus;
 import io.synod.examples.exchange.codec.Reason;
@@ -26,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** The state and the matching of the {@link NaiveExchange}. All open orders are in one list. */
 final class NaiveMarket {
-  private static final long DAY_NS = 86_400_000_000_000L;
+  static final long DAY_NS = 86_400_000_000_000L;
 
   record Listing(long tick, long lot, long low, long high, boolean isHalted) {}
 
@@ -38,6 +39,7 @@ final class NaiveMarket {
   final Set<Reason> reasons = EnumSet.noneOf(Reason.class);
   long nowNs;
   long trades;
+  private long messages;
   private long orderIds;
   private long references;
   private int examined;
@@ -110,11 +112,12 @@ final class NaiveMarket {
       open.remove(order);
       open.add(order);
     }
+    if (keepsPriority && reduction > 0) {
+      itch('X', order.symbol, reference, (int) reduction);
+    }
     report(order, ExecType.REPLACED, Reason.NONE, order.id, origId);
     if (keepsPriority) {
-      if (reduction > 0) {
-        itch('X', order.symbol, reference, (int) reduction);
-      }
+      return;
     } else if (counterparty(order, price) == null) {
       itch('U', order.symbol, reference, order.reference, (int) order.leaves(), (int) price);
     } else {
@@ -131,15 +134,11 @@ final class NaiveMarket {
   }
 
   void close(final NaiveOrder order, final OrderStatus status) {
-    if (status != OrderStatus.FILLED) {
-      reportFills(order);
-    }
     if (order.isInBook && status != OrderStatus.FILLED) {
       itch('D', order.symbol, order.reference);
     }
     order.status = status;
     open.remove(order);
-    accounts.get(order.owner).unpin(order);
     accounts.get(order.owner).pastIds.put(order.id, order);
   }
 
@@ -151,8 +150,9 @@ final class NaiveMarket {
       final String id,
       final String origId) {
     final NaiveAccount account = accounts.get(order.owner);
-    final ExecutionReportEncoder report = describe(order, account.reports.size() + 1L);
-    account.reports.add(report.buffer().byteArray());
+    final ExecutionReportEncoder report = describe(order, ++account.lastSequence);
+    events.add(report.buffer().byteArray());
+    report.eventNumber(events.size());
     if (pushes.containsKey(account.subscriber)) {
       pushes.get(account.subscriber).add(report.buffer().byteArray());
     }
@@ -166,6 +166,8 @@ final class NaiveMarket {
     return new ExecutionReportEncoder()
         .wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
         .sequence(sequence)
+        .eventNumber(events.size())
+        .account(order.owner)
         .timeNs(nowNs)
         .orderId(order.orderId)
         .reference(order.reference)
@@ -186,7 +188,11 @@ final class NaiveMarket {
   /** Publishes an ITCH message, whose fields are of the types Long, Integer and String. */
   void itch(final char type, final long symbol, final Object... fields) {
     final int locate = new ArrayList<>(listings.keySet()).indexOf(symbol) + 1;
-    final ByteBuffer out = ByteBuffer.allocate(64).put((byte) type).putShort((short) locate);
+    final ByteBuffer out = ByteBuffer.allocate(80).position(16);
+    new MarketDataEncoder()
+        .wrapAndApplyHeader(new UnsafeBuffer(out.array()), 0, new MessageHeaderEncoder())
+        .sequence(++messages);
+    out.put((byte) type).putShort((short) locate);
     out.putShort((short) 0).putShort((short) (nowNs % DAY_NS >> 32)).putInt((int) (nowNs % DAY_NS));
     for (final Object field : fields) {
       if (field instanceof Long number) {
@@ -218,7 +224,6 @@ final class NaiveMarket {
       } else if (order.isImmediate()) {
         cancel(order, Reason.NO_LIQUIDITY);
       } else {
-        reportFills(order);
         order.isInBook = true;
         final String side = order.side == Side.BUY ? "B" : "S";
         final int shares = (int) order.leaves();
@@ -242,14 +247,7 @@ final class NaiveMarket {
       final long shares = Math.min(order.leaves(), resting.leaves());
       itch('E', order.symbol, resting.reference, (int) shares, ++trades);
       fill(resting, resting.price, shares);
-      accounts.get(resting.owner).unreported.add(resting);
-      if (!resting.isOpen() || accounts.get(resting.owner).hasRoomForFills()) {
-        reportFills(resting);
-      }
       fill(order, resting.price, shares);
-      if (!order.isOpen() || !accounts.get(order.owner).isBacklogged()) {
-        reportFills(order);
-      }
     }
     if (mode == SelfTradePrevention.CANCEL_RESTING || mode == SelfTradePrevention.CANCEL_BOTH) {
       cancel(resting, Reason.SELF_TRADE);
@@ -267,27 +265,16 @@ final class NaiveMarket {
     if (order.leaves() == 0) {
       close(order, OrderStatus.FILLED);
     }
-    order.unreported += shares;
-    order.unreportedNotional += price * shares;
-    order.lastTradeId = trades;
-  }
-
-  void reportFills(final NaiveOrder order) {
-    if (order.unreported > 0) {
-      report(order, ExecType.TRADE, Reason.NONE, order.id, "")
-          .tradeId(order.lastTradeId)
-          .lastPrice(order.unreportedNotional / order.unreported)
-          .lastQuantity(order.unreported)
-          .aggressor(order.isInBook ? Flag.NO : Flag.YES);
-      order.unreported = 0;
-      order.unreportedNotional = 0;
-      accounts.get(order.owner).unreported.remove(order);
-    }
+    report(order, ExecType.TRADE, Reason.NONE, order.id, "")
+        .tradeId(trades)
+        .lastPrice(price)
+        .lastQuantity(shares)
+        .aggressor(order.isInBook ? Flag.NO : Flag.YES);
   }
 
   private NaiveMarket copy() {
     final NaiveMarket copy = new NaiveMarket();
-    accounts.forEach((name, account) -> copy.accounts.put(name, account.copy()));
+    accounts.forEach((name, account) -> copy.accounts.put(name, new NaiveAccount(name)));
     open.forEach(order -> copy.open.add(order.copy()));
     return copy;
   }

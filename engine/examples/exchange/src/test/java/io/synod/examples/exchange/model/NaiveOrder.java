@@ -19,9 +19,6 @@ final class NaiveOrder implements Cloneable {
   long quantity;
   long filled;
   BigInteger filledNotional = BigInteger.ZERO;
-  long unreported;
-  long unreportedNotional;
-  long lastTradeId;
   long expireTimeNs;
   Long cancelWithSession;
   boolean isInBook;

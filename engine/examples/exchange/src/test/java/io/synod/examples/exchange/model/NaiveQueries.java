@@ -12,8 +12,6 @@ import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderEncoder;
 import io.synod.examples.exchange.codec.OrderQueryDecoder;
 import io.synod.examples.exchange.codec.Reason;
-import io.synod.examples.exchange.codec.ReportsEncoder;
-import io.synod.examples.exchange.codec.ReportsQueryDecoder;
 import io.synod.examples.exchange.codec.Side;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +38,6 @@ final class NaiveQueries {
     final NaiveAccount own = market.accounts.get(principal);
     return switch (request.wrap(in, 0).templateId()) {
       case 21 -> order(own, new OrderQueryDecoder().wrapAndApplyHeader(in, 0, request));
-      case 22 -> reports(own, new ReportsQueryDecoder().wrapAndApplyHeader(in, 0, request));
       case 23 -> account(principal, new AccountQueryDecoder().wrapAndApplyHeader(in, 0, request));
       case 24 -> depth(new DepthQueryDecoder().wrapAndApplyHeader(in, 0, request));
       default -> instruments();
@@ -52,29 +49,9 @@ final class NaiveQueries {
     if (order == null) {
       return failure(account == null ? Reason.UNKNOWN_ACCOUNT : Reason.UNKNOWN_ORDER);
     }
-    final ExecutionReportEncoder report = market.describe(order, account.reports.size());
+    final ExecutionReportEncoder report = market.describe(order, account.lastSequence);
     report.origClientOrderId(order.id.equals(query.clientOrderId()) ? "" : query.clientOrderId());
     return report.execType(ExecType.STATUS).clientOrderId(order.id).buffer().byteArray();
-  }
-
-  private byte[] reports(final NaiveAccount account, final ReportsQueryDecoder query) {
-    if (account == null) {
-      return failure(Reason.UNKNOWN_ACCOUNT);
-    }
-    final long from = Math.max(account.acknowledged + 1, query.fromSequence());
-    final List<byte[]> page = account.reports.stream().skip(from - 1).limit(64).toList();
-    int length =
-        new ReportsEncoder()
-            .wrapAndApplyHeader(out, 0, header)
-            .firstSequence(account.acknowledged + 1)
-            .lastSequence(account.reports.size())
-            .count(page.size())
-            .limit();
-    for (final byte[] report : page) {
-      out.putBytes(length, report);
-      length += report.length;
-    }
-    return bytes(length);
   }
 
   private byte[] account(final String principal, final AccountQueryDecoder query) {
@@ -99,15 +76,17 @@ final class NaiveQueries {
     final AccountStateEncoder.PositionsEncoder positions =
         state
             .lastRequestId(account.lastRequestId)
-            .firstSequence(account.acknowledged + 1)
-            .lastSequence(account.reports.size())
+            .name(name)
+            .lastSequence(account.lastSequence)
+            .lastEvent(market.events.size())
+            .dayEndNs(account.dayEndNs)
+            .remainingIds((int) exchange.remainingIds(account))
             .openNotional(
                 orders.stream().mapToLong(o -> o.price * o.leaves()).reduce(0, Math::addExact))
             .maxOrderQuantity(account.maxOrderQuantity)
             .maxPosition(account.maxPosition)
             .maxNotional(account.maxNotional)
             .maxOpenOrders(account.maxOpenOrders)
-            .maxReports(account.maxReports)
             .openOrders(orders.size())
             .maxOrderValue(account.maxOrderValue)
             .maxMessageRate(account.maxMessageRate)

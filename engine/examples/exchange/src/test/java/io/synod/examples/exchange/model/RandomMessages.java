@@ -87,17 +87,18 @@ final class RandomMessages {
     final int kind = style == Style.DEEP && !oneIn(4) ? 99 : random.nextInt(100);
     if (kind < 2) {
       commands.subscribe();
-    } else if (kind < 18) {
-      commands.acknowledge(extreme(account.reports.size() + random.nextLong(-2, 2), 10));
-    } else if (kind < 20 && (style != Style.DEEP || oneIn(20))) {
+    } else if (kind < 4) {
+      final int soon = (int) (market.nowNs / 1_000_000_000 % 86_400) + random.nextInt(3);
+      commands.setDayEnd(oneIn(3) ? random.nextInt(-2, 0) : oneIn(10) ? 86_400 : soon);
+    } else if (kind < 6 && (style != Style.DEEP || oneIn(20))) {
       commands
           .massCancel()
           .requestId(requestId)
           .symbol(oneIn(2) ? 0 : symbol())
           .side(oneIn(2) ? Side.NULL_VAL : side());
-    } else if (kind < 28) {
+    } else if (kind < 20) {
       cancel(target(principal)).requestId(requestId);
-    } else if (kind < 45) {
+    } else if (kind < 40) {
       replace(target(principal)).requestId(requestId);
     } else {
       newOrder().requestId(requestId);
@@ -120,11 +121,7 @@ final class RandomMessages {
       commands.defineAccount(
           trader(),
           new AccountLimits(
-              extreme(50, 3),
-              extreme(500, 3),
-              extreme(50_000, 3),
-              counts[random.nextInt(6)],
-              counts[random.nextInt(6)]));
+              extreme(50, 3), extreme(500, 3), extreme(50_000, 3), counts[random.nextInt(6)]));
     } else {
       final long high = oneIn(3) ? InstrumentSpec.MAX_TICKS + random.nextLong(2) : 10;
       final long symbol = extreme(oneIn(2) ? symbol() : Symbols.pack("NEW"), 8);
@@ -165,8 +162,7 @@ final class RandomMessages {
 
   byte[] query(final String principal) {
     switch (random.nextInt(5)) {
-      case 0 -> commands.orderQuery(id(target(principal).id));
-      case 1 -> commands.reportsQuery(extreme(random.nextInt(count / 2 + 1), 4));
+      case 0, 1 -> commands.orderQuery(id(target(principal).id));
       case 2 -> commands.accountQuery(oneIn(2) ? "" : oneIn(8) ? "nobody" : trader());
       case 3 ->
           commands.depthQuery(symbol(), oneIn(8) ? random.nextInt(256, 258) : random.nextInt(6));
@@ -262,11 +258,10 @@ final class RandomMessages {
               10 * random.nextLong(10, 60),
               5_000 * random.nextLong(10, 80),
               random.nextInt(1, 12),
-              random.nextInt(1, 30),
               5_000 * random.nextLong(7, 20),
               oneIn(6) ? random.nextInt(50, 200) : 100_000);
-      case DEEP -> AccountLimits.ofCapacity(400, random.nextInt(300, 1_500));
-      case HUGE -> AccountLimits.ofCapacity(20, 40);
+      case DEEP -> AccountLimits.ofOpenOrders(400);
+      case HUGE -> AccountLimits.ofOpenOrders(20);
     };
   }
 

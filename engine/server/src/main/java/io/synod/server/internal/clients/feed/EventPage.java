@@ -38,7 +38,9 @@ final class EventPage implements AutoCloseable {
     end = length == 0 ? limit : cursor.end();
   }
 
-  /** Copies another page from an event that it covers, without the payloads that are not visible. */
+  /**
+   * Copies another page from an event that it covers, without the payloads that are not visible.
+   */
   EventPage redact(
       final EventPage source, final long wanted, final Predicate<EventMessage> visibility) {
     from = first = Math.max(wanted, source.first);

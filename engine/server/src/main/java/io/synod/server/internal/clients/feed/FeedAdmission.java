@@ -37,7 +37,10 @@ public final class FeedAdmission {
    * @param isAccepted false for a revoked certificate or a removed member. Any thread may call it.
    */
   public FeedAdmission(
-      final Authoriser authoriser, final EventFilter filter, final Predicate<Identity> isAccepted, final ErrorLogger logger) {
+      final Authoriser authoriser,
+      final EventFilter filter,
+      final Predicate<Identity> isAccepted,
+      final ErrorLogger logger) {
     this.authoriser = authoriser;
     this.filter = filter;
     this.isAccepted = isAccepted;

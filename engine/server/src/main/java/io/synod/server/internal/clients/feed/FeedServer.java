@@ -339,7 +339,8 @@ final class FeedServer extends SelectorLoop {
               : redacted.redact(page, subscriber.next, subscriber.visibility);
     } catch (final RuntimeException e) {
       refuse(subscriber, RefusalCode.UNAVAILABLE, "the node cannot read its events; see its log");
-      logger.onWarning(e instanceof IllegalStateException ? e.getMessage() : "cannot filter events: " + e);
+      logger.onWarning(
+          e instanceof IllegalStateException ? e.getMessage() : "cannot filter events: " + e);
       return;
     }
     subscriber.pageEnd = subscriber.pageEnd == 0 ? page.end() : subscriber.pageEnd;

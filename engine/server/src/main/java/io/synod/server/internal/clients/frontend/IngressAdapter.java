@@ -163,7 +163,10 @@ final class IngressAdapter implements FrameChannel.Handler {
       case CommandsDecoder.TEMPLATE_ID -> !isThrottled() && onCommands(buffer, offset, length);
       case QueriesDecoder.TEMPLATE_ID -> !isThrottled() && onQueries(buffer, offset, length);
       case ConnectDecoder.TEMPLATE_ID ->
-          !hasConnected && !isThrottled() && throttle.admitsConnect(connection) && onConnect(buffer, offset);
+          !hasConnected
+              && !isThrottled()
+              && throttle.admitsConnect(connection)
+              && onConnect(buffer, offset);
       case KeepAliveDecoder.TEMPLATE_ID -> onKeepAlive();
       case DisconnectDecoder.TEMPLATE_ID -> onDisconnect();
       default -> skipUnknownType();

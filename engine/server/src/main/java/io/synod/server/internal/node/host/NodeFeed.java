@@ -29,7 +29,11 @@ public final class NodeFeed implements AutoCloseable {
   private volatile Configuration newest;
 
   /** Opens the feed if it is enabled. The filter may be null. */
-  NodeFeed(final NodeConfig config, final Listener listener, final EventFilter filter, final NodeLogger logger) {
+  NodeFeed(
+      final NodeConfig config,
+      final Listener listener,
+      final EventFilter filter,
+      final NodeLogger logger) {
     this.config = config;
     newest = config.latestConfiguration();
     admission = new FeedAdmission(config.authoriser(), filter, this::isAccepted, logger);

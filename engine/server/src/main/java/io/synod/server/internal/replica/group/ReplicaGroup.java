@@ -186,7 +186,8 @@ public final class ReplicaGroup implements AutoCloseable {
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
     window = new CongestionWindow(config.replica(), replica.status());
-    frontend.start(applier, proposer, window, queries, clusterClock, stateMachine.throttle().orElse(null));
+    frontend.start(
+        applier, proposer, window, queries, clusterClock, stateMachine.throttle().orElse(null));
     replicaMetrics = new ReplicaMetrics(metrics, replica.status());
     peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());
     registerMetrics();

@@ -7,6 +7,7 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.api.Throttle;
 import io.synod.codec.frame.Bytes;
 import io.synod.server.internal.observe.metrics.ApplicationMetrics;
 import io.synod.server.internal.replica.rsm.ForwardingContext;
@@ -17,6 +18,7 @@ import io.synod.simulator.internal.history.AppliedEvent;
 import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -303,6 +305,18 @@ public final class SimulatedMachine implements StateMachine {
     current.loadSnapshot(input);
     afterLoad.accept(input);
     isLoaded = true;
+  }
+
+  /** A snapshot replaces the state machine, and the throttle of the new one takes over. */
+  @Override
+  public Optional<Throttle> throttle() {
+    final Throttle latest =
+        (request, principal, nowNs, buffer, offset, length) ->
+            current
+                .throttle()
+                .orElseThrow()
+                .delayNs(request, principal, nowNs, buffer, offset, length);
+    return current.throttle().map(first -> latest);
   }
 
   @Override

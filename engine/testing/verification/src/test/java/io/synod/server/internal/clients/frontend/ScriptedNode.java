@@ -119,7 +119,8 @@ public final class ScriptedNode implements ReplicaListener {
             () -> false,
             LENGTH,
             LENGTH);
-    frontend.start(applier, proposer, new Room(), queries, () -> nowNs, machine.throttle().orElse(null));
+    frontend.start(
+        applier, proposer, new Room(), queries, () -> nowNs, machine.throttle().orElse(null));
     replica.start(0, 0, null);
     lead();
     choose();

@@ -49,7 +49,7 @@ public final class BatchFuzzTarget implements FuzzTarget {
     batch.appendOpen(1, 2, 1_000_000, 8, 4, "");
     batch.appendOpen(3, 4, 1_000_000, 8, 4, "alice");
     values.add(take(batch));
-    commands.defineAccount("", AccountLimits.ofCapacity(4, 4));
+    commands.defineAccount("", AccountLimits.ofOpenOrders(4));
     batch.append(session, 0, 1, 0, commands.buffer(), 0, commands.length());
     commands.defineInstrument(Venue.SPEC);
     batch.append(session, 0, 2, 0, commands.buffer(), 0, commands.length());

@@ -1,0 +1,127 @@
+package io.synod.server.internal.clients.frontend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.CommandContext;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
+import io.synod.api.StateMachine;
+import io.synod.api.Throttle;
+import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
+import io.synod.server.internal.node.config.NodeSettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a state machine's throttle holds requests back before the log. */
+class RequestThrottleTest {
+  private static final long DELAY_NS = 50_000_000;
+
+  private final List<Throttle.Request> passed = new ArrayList<>();
+  private int tokens = 1;
+
+  private final Throttle throttle =
+      (request, principal, nowNs, buffer, offset, length) -> {
+        if (principal.equals("faulty")) {
+          throw new ArithmeticException();
+        } else if (!principal.equals("slow")) {
+          return 0;
+        } else if (tokens == 0) {
+          return DELAY_NS;
+        }
+        tokens--;
+        passed.add(request);
+        return 0;
+      };
+
+  private final ScriptedNode node =
+      new ScriptedNode(
+          new Throttled(), settings -> settings.set(NodeSettings.SESSION_TIMEOUT_MS, 4_000));
+  private final Client slow = node.admitted("slow", 1);
+
+  private final class Throttled implements StateMachine {
+    @Override
+    public void onCommand(
+        final CommandContext context, final DirectBuffer buffer, final int at, final int length) {}
+
+    @Override
+    public void saveSnapshot(final SnapshotOutput output) {}
+
+    @Override
+    public void loadSnapshot(final SnapshotInput input) {}
+
+    @Override
+    public Optional<Throttle> throttle() {
+      return Optional.of(throttle);
+    }
+  }
+
+  @Test
+  void shouldProposeOnlyTheCommandsThatPassAndServeOthersMeanwhile() {
+    final Client other = node.admitted("faulty", 2);
+    tokens = 2;
+    send(5);
+    other.commit(1, 8);
+    assertEquals(List.of(2, 1), List.of(slow.instances.size(), other.instances.size()));
+    final long tail = node.replica.status().tail();
+    node.pass(200, () -> {});
+    assertEquals(tail, node.replica.status().tail());
+
+    tokens = 100;
+    node.pass(100, () -> {});
+    node.choose();
+
+    assertEquals(5, slow.instances.size());
+    assertEquals(97, tokens);
+  }
+
+  /** Each of these commands needs a batch of its own, so the proposer refuses some at first. */
+  @Test
+  void shouldAskOnceForACommandThatIsBackPressuredAfterwards() {
+    tokens = 100;
+    slow.wire.commands(1, 0, Collections.nCopies(12, new byte[ScriptedNode.LENGTH / 2]));
+    for (int i = 0; i < 12; i++) {
+      node.choose();
+    }
+
+    assertEquals(12, slow.instances.size());
+    assertEquals(88, tokens);
+  }
+
+  @Test
+  void shouldHoldBackAConnection() {
+    final Client second = node.client("slow").connectReadOnly();
+    assertEquals(List.of(), second.take());
+
+    tokens = 1;
+    node.pass(100, () -> {});
+
+    assertEquals(List.of("connected"), second.take());
+    assertEquals(List.of(Throttle.Request.CONNECTION, Throttle.Request.CONNECTION), passed);
+  }
+
+  @Test
+  void shouldCloseOnlyAConnectionThatStaysBehind() {
+    send(3);
+    node.pass(2_000, () -> tokens++);
+    assertFalse(slow.isClosedByNode());
+
+    tokens = 0;
+    slow.wire.commands(4, 0, Collections.nCopies(100, new byte[8]));
+    node.pass(1_500, () -> tokens++);
+
+    assertTrue(slow.isClosedByNode());
+    assertTrue(node.warnings.toString().contains("throttle"), node.warnings::toString);
+  }
+
+  private void send(final int count) {
+    slow.wire.commands(1, 0, Collections.nCopies(count, new byte[8]));
+    node.run();
+    node.choose();
+  }
+}
