@@ -360,7 +360,7 @@
     <field name="lastSequence" id="6" type="int64" description="The sequence of the last market data message among these events"/>
     <field name="timeNs" id="2" type="int64" description="Cluster time"/>
     <field name="nextCursor" id="3" type="int64" description="0 on the last page"/>
-    <group name="orders" id="4" dimensionType="groupSizeEncoding" description="In a sequence that depends only on their reference numbers">
+    <group name="orders" id="4" dimensionType="groupSizeEncoding" description="In a sequence that does not depend on their owners">
       <field name="reference" id="1" type="int64"/>
       <field name="price" id="2" type="int32"/>
       <field name="shares" id="3" type="int32"/>

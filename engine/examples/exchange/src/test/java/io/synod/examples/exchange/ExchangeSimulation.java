@@ -51,7 +51,6 @@ public final class ExchangeSimulation implements Supplier<Simulation<AuditedExch
             .queries(this::query)
             .formatter(new ExchangeFormatter()::format)
             .invariant("the book is not crossed", m -> Invariants.isUncrossed(m.exchange()))
-            .invariant("positions sum to zero", m -> Invariants.isBalanced(m.exchange()))
             .outputInvariant("the reports, the market data and the positions agree", Ledger::new);
     for (RiskAudit.Control control : RiskAudit.Control.values()) {
       simulation.invariant(

@@ -27,8 +27,6 @@ final class Invariants {
   static boolean isBalanced(final Exchange exchange) {
     return exchange.instruments().stream()
         .allMatch(
-            each ->
-                exchange.accounts().stream().mapToLong(a -> a.netQuantity(each)).sum()
-                    == -each.discardedQuantity());
+            each -> exchange.accounts().stream().mapToLong(a -> a.netQuantity(each)).sum() == 0);
   }
 }

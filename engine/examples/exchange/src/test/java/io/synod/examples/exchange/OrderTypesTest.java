@@ -107,7 +107,7 @@ class OrderTypesTest {
     final Consumer<NewOrderEncoder> postOnly = order -> order.orderType(OrderType.POST_ONLY);
     alice.sell("a", 1, 100);
 
-    assertEquals(Reason.WOULD_TRADE, bob.buy("x", 1, 100, postOnly));
+    assertEquals(Reason.WOULD_TRADE, bob.buy("b", 1, 100, postOnly));
     assertEquals(Reason.NONE, bob.buy("b", 1, 99, postOnly));
     assertEquals(Reason.WOULD_TRADE, bob.replace("b", 1, 100));
     assertEquals(
@@ -217,7 +217,7 @@ class OrderTypesTest {
     alice.buy("a", 1, 100);
     venue.halt(true);
 
-    assertEquals(Reason.HALTED, bob.sell("x", 1, 100));
+    assertEquals(Reason.HALTED, bob.sell("b", 1, 100));
     assertEquals(Reason.HALTED, alice.replace("a", 1, 101));
     assertEquals(Reason.NONE, alice.cancel("a"));
 

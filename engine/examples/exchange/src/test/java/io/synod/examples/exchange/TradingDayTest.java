@@ -57,6 +57,15 @@ class TradingDayTest {
   }
 
   @Test
+  void shouldLetOnlyANewRequestReuseTheIdOfARejectedOrder() {
+    ann.buy("a", 1, 5_000);
+    ann.buy("a", 1, 100, order -> order.possResend(Flag.YES));
+    ann.buy("a", 1, 100);
+
+    assertEquals(List.of("REJECTED a PRICE_BAND", "STATUS a", "NEW a"), ann.reports());
+  }
+
+  @Test
   void shouldKeepOnlyTheCurrentIdsOfOpenOrdersAfterTheDay() {
     ann.buy("first", 1, 100);
     ann.send(c -> c.replace(id("second"), id("first"), 99, 1));

@@ -1,6 +1,5 @@
 package io.synod.examples.exchange.cli;
 
-import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
 import io.synod.examples.exchange.codec.AccountsDecoder;
 import io.synod.examples.exchange.codec.DepthDecoder;
@@ -33,8 +32,6 @@ import picocli.CommandLine.TypeConversionException;
     subcommands = {GatewayCommand.class, MarketDataCommand.class},
     description = "Operates the example exchange and runs its gateways.")
 public final class ExchangeCommand {
-  // Every synod command creates this object, even without the JVM flags that Agrona's buffers need.
-  // The methods therefore create their own ExchangeCommands.
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
   @Spec private CommandSpec spec;
@@ -49,18 +46,16 @@ public final class ExchangeCommand {
           final String name,
       @Mixin final LimitOptions limits,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
     final ParseResult given = spec.commandLine().getParseResult().subcommand();
-    commands
-        .defineAccount(name, limits.toLimits())
-        .maxOrderQuantity(!given.hasMatchedOption("--max-order-quantity"))
-        .maxPosition(!given.hasMatchedOption("--max-position"))
-        .maxNotional(!given.hasMatchedOption("--max-notional"))
-        .maxOpenOrders(!given.hasMatchedOption("--max-open-orders"))
-        .maxOrderValue(!given.hasMatchedOption("--max-order-value"))
-        .maxMessageRate(!given.hasMatchedOption("--max-message-rate"));
     request.call(
-        commands,
+        c ->
+            c.defineAccount(name, limits.toLimits())
+                .maxOrderQuantity(!given.hasMatchedOption("--max-order-quantity"))
+                .maxPosition(!given.hasMatchedOption("--max-position"))
+                .maxNotional(!given.hasMatchedOption("--max-notional"))
+                .maxOpenOrders(!given.hasMatchedOption("--max-open-orders"))
+                .maxOrderValue(!given.hasMatchedOption("--max-order-value"))
+                .maxMessageRate(!given.hasMatchedOption("--max-message-rate")),
         "no limit may be negative, --max-message-rate must be positive,"
             + " and --max-open-orders may not exceed "
             + AccountLimits.MAX_COUNT);
@@ -71,9 +66,7 @@ public final class ExchangeCommand {
   void suspend(
       @Parameters(paramLabel = "NAME", description = "The account.") final String name,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands.setSuspended(name, true);
-    request.call(commands, "");
+    request.call(c -> c.setSuspended(name, true), "");
     print("suspended account '%s'", name);
   }
 
@@ -81,9 +74,7 @@ public final class ExchangeCommand {
   void reinstate(
       @Parameters(paramLabel = "NAME", description = "The account.") final String name,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands.setSuspended(name, false);
-    request.call(commands, "");
+    request.call(c -> c.setSuspended(name, false), "");
     print("reinstated account '%s'", name);
   }
 
@@ -98,12 +89,8 @@ public final class ExchangeCommand {
     if (orderId != null && orderId < 1) {
       throw new IllegalArgumentException("--order must be an id that synod exchange orders shows");
     }
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands
-        .killOrders(name)
-        .symbol(symbol == null ? Symbols.NONE : Symbols.pack(symbol))
-        .orderId(orderId == null ? 0 : orderId);
-    request.call(commands, "");
+    final long only = symbol == null ? Symbols.NONE : Symbols.pack(symbol);
+    request.call(c -> c.killOrders(name).symbol(only).orderId(orderId == null ? 0 : orderId), "");
     print(
         "cancelled %s of account '%s'", orderId == null ? "the orders" : "order " + orderId, name);
   }
@@ -113,24 +100,22 @@ public final class ExchangeCommand {
       @Parameters(paramLabel = "NAME", description = "The account.") final String name,
       @Option(names = "--force", description = "Discard its positions.") final boolean isForced,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands.closeAccount(name, isForced);
     request.call(
-        commands,
+        c -> c.closeAccount(name, isForced),
         "suspend it to cancel its orders; if synod exchange positions then shows positions, --force discards them");
     print("closed account '%s'", name);
   }
 
   @Command(description = "Show the accounts.")
   void accounts(@Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
     final AccountsDecoder page = new AccountsDecoder();
     final String row = "%-32s %12s  %s";
     print(row, "account", "open orders", "state");
     int cursor = 0;
     do {
-      commands.accountsQuery(cursor);
-      cursor = page.wrapAndApplyHeader(request.query(commands, ""), 0, header).nextCursor();
+      final int from = cursor;
+      page.wrapAndApplyHeader(request.query(c -> c.accountsQuery(from), ""), 0, header);
+      cursor = page.nextCursor();
       for (final var entry : page.entries()) {
         print(row, entry.name(), entry.openOrders(), state(entry.suspended()));
       }
@@ -144,14 +129,14 @@ public final class ExchangeCommand {
               description = "The account. Only the operator may name another's.")
           final String name,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
     final OpenOrdersDecoder page = new OpenOrdersDecoder();
     final String row = "%12s %-8s %-4s %12s %12s  %s";
     print(row, "id", "symbol", "side", "price", "open", "client order id");
     int cursor = 0;
     do {
-      commands.openOrdersQuery(name, cursor);
-      cursor = page.wrapAndApplyHeader(request.query(commands, ""), 0, header).nextCursor();
+      final int from = cursor;
+      page.wrapAndApplyHeader(request.query(c -> c.openOrdersQuery(name, from), ""), 0, header);
+      cursor = page.nextCursor();
       for (final var order : page.entries()) {
         // A client chooses its ids, which must not be able to control the operator's terminal.
         print(
@@ -172,11 +157,11 @@ public final class ExchangeCommand {
       @Parameters(paramLabel = "SYMBOL", description = "Up to 8 characters.") final String symbol,
       @Mixin final TermOptions terms,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands.defineInstrument(
-        new InstrumentSpec(Symbols.pack(symbol), terms.tick, terms.lot, terms.low, terms.high));
+    final long packed = Symbols.pack(symbol);
     request.call(
-        commands,
+        c ->
+            c.defineInstrument(
+                new InstrumentSpec(packed, terms.tick, terms.lot, terms.low, terms.high)),
         "--low and --high must be ascending multiples of --tick, at most 200000 and fewer than "
             + InstrumentSpec.MAX_TICKS
             + " ticks apart; --tick and --lot must be positive, and cannot change after the listing");
@@ -187,9 +172,7 @@ public final class ExchangeCommand {
   void halt(
       @Parameters(paramLabel = "SYMBOL", description = "The instrument.") final String symbol,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands.setHalted(Symbols.pack(symbol), true);
-    request.call(commands, "");
+    request.call(c -> c.setHalted(Symbols.pack(symbol), true), "");
     print("halted %s", symbol);
   }
 
@@ -197,17 +180,13 @@ public final class ExchangeCommand {
   void resume(
       @Parameters(paramLabel = "SYMBOL", description = "The instrument.") final String symbol,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands.setHalted(Symbols.pack(symbol), false);
-    request.call(commands, "");
+    request.call(c -> c.setHalted(Symbols.pack(symbol), false), "");
     print("resumed %s", symbol);
   }
 
   @Command(description = "Show the listed instruments.")
   void instruments(@Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands.instrumentsQuery();
-    final DirectBuffer reply = request.query(commands, "");
+    final DirectBuffer reply = request.query(c -> c.instrumentsQuery(), "");
     final String row = "%-8s %10s %8s %12s %12s  %s";
     print(row, "symbol", "tick", "lot", "low", "high", "state");
     for (final var entry :
@@ -233,10 +212,10 @@ public final class ExchangeCommand {
               description = "The number of levels per side (default: ${DEFAULT-VALUE}).")
           final int levels,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands.depthQuery(Symbols.pack(symbol), levels);
     final DirectBuffer reply =
-        request.query(commands, "--levels must be from 1 to " + Messages.MAX_DEPTH);
+        request.query(
+            c -> c.depthQuery(Symbols.pack(symbol), levels),
+            "--levels must be from 1 to " + Messages.MAX_DEPTH);
     final String row = "%-4s %12s %12s %8s";
     print(row, "side", "price", "quantity", "orders");
     for (final var level : new DepthDecoder().wrapAndApplyHeader(reply, 0, header).levels()) {
@@ -253,10 +232,9 @@ public final class ExchangeCommand {
               description = "The account (default: your own). Only the operator may name another.")
           final String name,
       @Mixin final RequestOptions request) {
-    final ExchangeCommands commands = new ExchangeCommands();
-    commands.accountQuery(name);
     final AccountStateDecoder state =
-        new AccountStateDecoder().wrapAndApplyHeader(request.query(commands, ""), 0, header);
+        new AccountStateDecoder()
+            .wrapAndApplyHeader(request.query(c -> c.accountQuery(name), ""), 0, header);
     print("state: %s", state(state.suspended()));
     print("open orders: %d of %d", state.openOrders(), state.maxOpenOrders());
     print(

@@ -11,6 +11,7 @@ import io.synod.examples.exchange.engine.Exchange;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.Messages;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -28,7 +29,9 @@ final class RequestOptions {
    * @param rules explains the reason {@code INVALID_ARGUMENT}.
    * @throws IllegalStateException if the exchange rejects the command.
    */
-  void call(final ExchangeCommands command, final String rules) {
+  void call(final Consumer<ExchangeCommands> encoder, final String rules) {
+    final ExchangeCommands command = new ExchangeCommands();
+    encoder.accept(command);
     send(
         cluster.context(),
         rules,
@@ -36,7 +39,9 @@ final class RequestOptions {
   }
 
   /** Sends a query as {@link #call} sends a command, and returns a copy of its result. */
-  DirectBuffer query(final ExchangeCommands query, final String rules) {
+  DirectBuffer query(final Consumer<ExchangeCommands> encoder, final String rules) {
+    final ExchangeCommands query = new ExchangeCommands();
+    encoder.accept(query);
     return send(
         cluster.context().readOnly(true),
         rules,

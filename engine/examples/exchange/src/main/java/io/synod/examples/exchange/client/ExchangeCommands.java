@@ -37,10 +37,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes commands and queries into a buffer that it reuses, without allocating. Each method
- * replaces the previous message, which is then in {@link #buffer()} from index 0 to {@link
- * #length()}. Prices are in units of 0.0001, quantities are in shares, and symbols are results of
- * {@link Symbols#pack}. This class is not thread-safe.
+ * Encodes commands and queries into a buffer that it reuses. Only those of the operator allocate.
+ * Each method replaces the previous message, which is then in {@link #buffer()} from index 0 to
+ * {@link #length()}. Prices are in units of 0.0001, quantities are in shares, and symbols are
+ * results of {@link Symbols#pack}. This class is not thread-safe.
  */
 public final class ExchangeCommands {
   private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Messages.MAX_REQUEST_LENGTH]);
@@ -51,13 +51,6 @@ public final class ExchangeCommands {
   private final MassCancelEncoder massCancel = new MassCancelEncoder();
   private final SubscribeEncoder subscribe = new SubscribeEncoder();
   private final SetDayEndEncoder setDayEnd = new SetDayEndEncoder();
-  private final DefineAccountEncoder defineAccount = new DefineAccountEncoder();
-  private final DefineInstrumentEncoder defineInstrument = new DefineInstrumentEncoder();
-  private final SetHaltedEncoder setHalted = new SetHaltedEncoder();
-  private final SetSuspendedEncoder setSuspended = new SetSuspendedEncoder();
-  private final KillOrdersEncoder killOrders = new KillOrdersEncoder();
-  private final CloseAccountEncoder closeAccount = new CloseAccountEncoder();
-  private final AccountsQueryEncoder accountsQuery = new AccountsQueryEncoder();
   private final OpenOrdersQueryEncoder openOrdersQuery = new OpenOrdersQueryEncoder();
   private final OrderQueryEncoder orderQuery = new OrderQueryEncoder();
   private final AccountQueryEncoder accountQuery = new AccountQueryEncoder();
@@ -180,7 +173,7 @@ public final class ExchangeCommands {
    *     ASCII.
    */
   public LimitsEncoder defineAccount(final String name, final AccountLimits limits) {
-    return defineAccount
+    return new DefineAccountEncoder()
         .wrapAndApplyHeader(buffer, 0, header)
         .name(checkName(name))
         .maxOrderQuantity(limits.maxOrderQuantity())
@@ -195,7 +188,7 @@ public final class ExchangeCommands {
 
   /** Encodes a suspension of an account, which cancels its orders, or a resumption. */
   public void setSuspended(final String name, final boolean isSuspended) {
-    setSuspended
+    new SetSuspendedEncoder()
         .wrapAndApplyHeader(buffer, 0, header)
         .name(checkName(name))
         .suspended(isSuspended ? Flag.YES : Flag.NO);
@@ -205,7 +198,7 @@ public final class ExchangeCommands {
    * Encodes the operator's cancel of an account's orders. Use the returned encoder to select some.
    */
   public KillOrdersEncoder killOrders(final String name) {
-    return killOrders
+    return new KillOrdersEncoder()
         .wrapAndApplyHeader(buffer, 0, header)
         .name(checkName(name))
         .symbol(Symbols.NONE)
@@ -214,7 +207,7 @@ public final class ExchangeCommands {
 
   /** Encodes the closing of an account. If forced, it discards the positions. */
   public void closeAccount(final String name, final boolean isForced) {
-    closeAccount
+    new CloseAccountEncoder()
         .wrapAndApplyHeader(buffer, 0, header)
         .name(checkName(name))
         .force(isForced ? Flag.YES : Flag.NO);
@@ -222,7 +215,7 @@ public final class ExchangeCommands {
 
   /** Encodes a query for a page of the accounts. The cursor of the first page is 0. */
   public void accountsQuery(final int cursor) {
-    accountsQuery.wrapAndApplyHeader(buffer, 0, header).cursor(cursor);
+    new AccountsQueryEncoder().wrapAndApplyHeader(buffer, 0, header).cursor(cursor);
   }
 
   /** Encodes a query for a page of an account's open orders. An empty name is the sender's. */
@@ -232,7 +225,7 @@ public final class ExchangeCommands {
 
   /** Encodes the listing of an instrument, or a move of its price band. */
   public void defineInstrument(final InstrumentSpec spec) {
-    defineInstrument
+    new DefineInstrumentEncoder()
         .wrapAndApplyHeader(buffer, 0, header)
         .symbol(spec.symbol())
         .tickSize(spec.tickSize())
@@ -243,7 +236,7 @@ public final class ExchangeCommands {
 
   /** Encodes a halt or a resumption of an instrument. */
   public void setHalted(final long symbol, final boolean isHalted) {
-    setHalted
+    new SetHaltedEncoder()
         .wrapAndApplyHeader(buffer, 0, header)
         .symbol(symbol)
         .halted(isHalted ? Flag.YES : Flag.NO);

@@ -34,7 +34,9 @@ public final class Account {
   long day;
 
   long dayEndNs;
-  int index;
+
+  /** The cursor of this account in the pages of a query. */
+  int number;
 
   /** The sequence of the latest execution report. */
   long lastSequence;

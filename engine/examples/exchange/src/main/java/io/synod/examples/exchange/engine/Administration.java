@@ -7,6 +7,7 @@ import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.KillOrdersDecoder;
 import io.synod.examples.exchange.codec.LimitsDecoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
@@ -14,6 +15,7 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
+import org.agrona.DirectBuffer;
 
 /**
  * Applies the operator's commands, which are rare and may allocate. A definition reserves the heap
@@ -50,34 +52,59 @@ final class Administration {
     return (int) Math.min(heapBytes / 5 * 4 / Order.HEAP_BYTES, MAX_POOL_ENTRIES);
   }
 
-  Reason defineAccount(final EventContext context, final DefineAccountDecoder command) {
+  Reason apply(
+      final EventContext context,
+      final MessageHeaderDecoder header,
+      final DirectBuffer buffer,
+      final int at) {
+    final Reason reason =
+        switch (header.templateId()) {
+          case DefineAccountDecoder.TEMPLATE_ID ->
+              defineAccount(
+                  context, new DefineAccountDecoder().wrapAndApplyHeader(buffer, at, header));
+          case DefineInstrumentDecoder.TEMPLATE_ID ->
+              defineInstrument(
+                  context, new DefineInstrumentDecoder().wrapAndApplyHeader(buffer, at, header));
+          case SetSuspendedDecoder.TEMPLATE_ID ->
+              setSuspended(
+                  context, new SetSuspendedDecoder().wrapAndApplyHeader(buffer, at, header));
+          case KillOrdersDecoder.TEMPLATE_ID ->
+              killOrders(context, new KillOrdersDecoder().wrapAndApplyHeader(buffer, at, header));
+          case CloseAccountDecoder.TEMPLATE_ID ->
+              closeAccount(new CloseAccountDecoder().wrapAndApplyHeader(buffer, at, header));
+          default ->
+              setHalted(context, new SetHaltedDecoder().wrapAndApplyHeader(buffer, at, header));
+        };
+    exchange.orders.capacity =
+        (int) Math.min(unreservedBytes() / Order.HEAP_BYTES, maxPoolEntries(maxHeapBytes));
+    return reason;
+  }
+
+  private Reason defineAccount(final EventContext context, final DefineAccountDecoder command) {
     final String name = command.name();
     final Account existing = exchange.account(name);
     final AccountLimits old = existing == null ? null : existing.limits();
     final LimitsDecoder keep = command.keep();
+    final boolean exists = old != null;
     final AccountLimits limits =
         new AccountLimits(
-            old != null && keep.maxOrderQuantity()
-                ? old.maxOrderQuantity()
-                : command.maxOrderQuantity(),
-            old != null && keep.maxPosition() ? old.maxPosition() : command.maxPosition(),
-            old != null && keep.maxNotional() ? old.maxNotional() : command.maxNotional(),
-            old != null && keep.maxOpenOrders() ? old.maxOpenOrders() : command.maxOpenOrders(),
-            old != null && keep.maxOrderValue() ? old.maxOrderValue() : command.maxOrderValue(),
-            old != null && keep.maxMessageRate() ? old.maxMessageRate() : command.maxMessageRate());
+            exists && keep.maxOrderQuantity() ? old.maxOrderQuantity() : command.maxOrderQuantity(),
+            exists && keep.maxPosition() ? old.maxPosition() : command.maxPosition(),
+            exists && keep.maxNotional() ? old.maxNotional() : command.maxNotional(),
+            exists && keep.maxOpenOrders() ? old.maxOpenOrders() : command.maxOpenOrders(),
+            exists && keep.maxOrderValue() ? old.maxOrderValue() : command.maxOrderValue(),
+            exists && keep.maxMessageRate() ? old.maxMessageRate() : command.maxMessageRate());
     if (!limits.isValid() || !name.matches("[ -~]*")) {
       return Reason.INVALID_ARGUMENT;
     }
-    if (existing == null && accountBytes() > freeHeapBytes()) {
+    if (!exists && accountBytes() > freeHeapBytes()) {
       return Reason.NO_CAPACITY;
     }
-    (existing == null ? exchange.openAccount(name, context.clusterTimeNs()) : existing)
-        .limits(limits);
-    fitPool();
+    (exists ? existing : exchange.openAccount(name, context.clusterTimeNs())).limits(limits);
     return Reason.NONE;
   }
 
-  Reason setSuspended(final EventContext context, final SetSuspendedDecoder command) {
+  private Reason setSuspended(final EventContext context, final SetSuspendedDecoder command) {
     if (command.suspendedRaw() > Flag.YES.value()) {
       return Reason.MALFORMED;
     }
@@ -94,7 +121,7 @@ final class Administration {
   }
 
   /** One order is named by the exchange's id, because its owner can change the client order id. */
-  Reason killOrders(final EventContext context, final KillOrdersDecoder command) {
+  private Reason killOrders(final EventContext context, final KillOrdersDecoder command) {
     final Account account = exchange.account(command.name());
     final Instrument only = exchange.instrument(command.symbol());
     if (account == null) {
@@ -121,7 +148,7 @@ final class Administration {
   }
 
   /** An account without open orders has no timers, and the books do not refer to it. */
-  Reason closeAccount(final CloseAccountDecoder command) {
+  private Reason closeAccount(final CloseAccountDecoder command) {
     if (command.forceRaw() > Flag.YES.value()) {
       return Reason.MALFORMED;
     }
@@ -135,12 +162,12 @@ final class Administration {
       return Reason.ACCOUNT_IN_USE;
     }
     exchange.closeAccount(account);
-    fitPool();
     return Reason.NONE;
   }
 
   /** The tick size and the lot size of a listed instrument cannot change. */
-  Reason defineInstrument(final EventContext context, final DefineInstrumentDecoder command) {
+  private Reason defineInstrument(
+      final EventContext context, final DefineInstrumentDecoder command) {
     final InstrumentSpec spec =
         new InstrumentSpec(
             command.symbol(),
@@ -152,13 +179,10 @@ final class Administration {
       return Reason.INVALID_ARGUMENT;
     }
     final Instrument existing = exchange.instrument(spec.symbol());
-    final Reason reason =
-        existing == null ? list(context, spec) : moveBand(context, existing, spec);
-    fitPool();
-    return reason;
+    return existing == null ? list(context, spec) : moveBand(context, existing, spec);
   }
 
-  Reason setHalted(final EventContext context, final SetHaltedDecoder command) {
+  private Reason setHalted(final EventContext context, final SetHaltedDecoder command) {
     if (command.haltedRaw() > Flag.YES.value()) {
       return Reason.MALFORMED;
     }
@@ -206,11 +230,6 @@ final class Administration {
   /** A definition may take the heap that the order pool has never used. */
   private long freeHeapBytes() {
     return unreservedBytes() - (long) exchange.orders.peak * Order.HEAP_BYTES;
-  }
-
-  private void fitPool() {
-    exchange.orders.capacity =
-        (int) Math.min(unreservedBytes() / Order.HEAP_BYTES, maxPoolEntries(maxHeapBytes));
   }
 
   private long accountBytes() {

@@ -26,10 +26,9 @@ public final class Exchange {
    */
   final Map<String, Account> closedAccounts = new LinkedHashMap<>();
 
-  /** The accounts by {@link Account#index}. An element is null if its account has been closed. */
-  final List<Account> accountsByIndex = new ArrayList<>();
-
+  /** The open accounts, in ascending order of {@link Account#number}. */
   final List<Account> accounts = new ArrayList<>();
+
   final List<Instrument> instruments = new ArrayList<>();
 
   /**
@@ -43,8 +42,6 @@ public final class Exchange {
 
   /** True while the timer of the {@link Canceller} is set. */
   boolean isCancelling;
-
-  final PublicOrders publicOrders = new PublicOrders();
 
   final OrderStore orders;
 
@@ -99,17 +96,14 @@ public final class Exchange {
       account = new Account(name);
       scheduleDayEnd(account, DEFAULT_DAY_END_NS, nowNs);
     }
-    final int free = accountsByIndex.indexOf(null);
-    account.index = free < 0 ? accountsByIndex.size() : free;
+    account.number = accounts.isEmpty() ? 1 : accounts.get(accounts.size() - 1).number + 1;
     return addAccount(account);
   }
 
   void closeAccount(final Account account) {
     accounts.remove(account);
-    accountsByIndex.set(account.index, null);
     accountsByName.remove(account.name());
     accountsBySession.values().removeIf(account::equals);
-    instruments.forEach(each -> each.discardedQuantity += account.netQuantity(each));
     account.clear();
     closedAccounts.put(account.name(), account);
     if (closedAccounts.size() > MAX_CLOSED_ACCOUNTS) {
@@ -118,10 +112,6 @@ public final class Exchange {
   }
 
   Account addAccount(final Account account) {
-    while (accountsByIndex.size() <= account.index) {
-      accountsByIndex.add(null);
-    }
-    accountsByIndex.set(account.index, account);
     accounts.add(account);
     accountsByName.put(account.name(), account);
     return account;

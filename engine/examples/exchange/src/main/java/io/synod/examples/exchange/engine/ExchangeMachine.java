@@ -11,10 +11,6 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.api.Throttle;
 import io.synod.examples.exchange.codec.CancelOrderDecoder;
-import io.synod.examples.exchange.codec.CloseAccountDecoder;
-import io.synod.examples.exchange.codec.DefineAccountDecoder;
-import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
-import io.synod.examples.exchange.codec.KillOrdersDecoder;
 import io.synod.examples.exchange.codec.MassCancelDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderEncoder;
@@ -23,8 +19,6 @@ import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
 import io.synod.examples.exchange.codec.ResultEncoder;
 import io.synod.examples.exchange.codec.SetDayEndDecoder;
-import io.synod.examples.exchange.codec.SetHaltedDecoder;
-import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
 import io.synod.examples.exchange.protocol.Messages;
 import java.util.Optional;
@@ -54,12 +48,6 @@ public final class ExchangeMachine implements StateMachine {
   private final ReplaceOrderDecoder replace = new ReplaceOrderDecoder();
   private final MassCancelDecoder massCancel = new MassCancelDecoder();
   private final SetDayEndDecoder setDayEnd = new SetDayEndDecoder();
-  private final DefineAccountDecoder defineAccount = new DefineAccountDecoder();
-  private final DefineInstrumentDecoder defineInstrument = new DefineInstrumentDecoder();
-  private final SetHaltedDecoder setHalted = new SetHaltedDecoder();
-  private final SetSuspendedDecoder setSuspended = new SetSuspendedDecoder();
-  private final KillOrdersDecoder killOrders = new KillOrdersDecoder();
-  private final CloseAccountDecoder closeAccount = new CloseAccountDecoder();
   private final ResultEncoder result = new ResultEncoder();
   private final ExchangeMetrics metrics = new ExchangeMetrics();
   private final AccountThrottles throttles = new AccountThrottles();
@@ -108,7 +96,7 @@ public final class ExchangeMachine implements StateMachine {
     } else if (Messages.isOperatorCommand(templateId)) {
       reason =
           isOperator(context.principal())
-              ? onOperatorCommand(context, buffer, offset)
+              ? administration.apply(context, header, buffer, offset)
               : Reason.NOT_AUTHORISED;
     } else {
       reason =
@@ -226,27 +214,6 @@ public final class ExchangeMachine implements StateMachine {
         yield Reason.NONE;
       }
       default -> Reason.MALFORMED;
-    };
-  }
-
-  private Reason onOperatorCommand(
-      final CommandContext context, final DirectBuffer buffer, final int offset) {
-    return switch (header.templateId()) {
-      case DefineAccountDecoder.TEMPLATE_ID ->
-          administration.defineAccount(
-              context, defineAccount.wrapAndApplyHeader(buffer, offset, header));
-      case DefineInstrumentDecoder.TEMPLATE_ID ->
-          administration.defineInstrument(
-              context, defineInstrument.wrapAndApplyHeader(buffer, offset, header));
-      case SetSuspendedDecoder.TEMPLATE_ID ->
-          administration.setSuspended(
-              context, setSuspended.wrapAndApplyHeader(buffer, offset, header));
-      case KillOrdersDecoder.TEMPLATE_ID ->
-          administration.killOrders(context, killOrders.wrapAndApplyHeader(buffer, offset, header));
-      case CloseAccountDecoder.TEMPLATE_ID ->
-          administration.closeAccount(closeAccount.wrapAndApplyHeader(buffer, offset, header));
-      default ->
-          administration.setHalted(context, setHalted.wrapAndApplyHeader(buffer, offset, header));
     };
   }
 

@@ -9,7 +9,6 @@ public final class Instrument {
   InstrumentSpec spec;
   Book book;
   boolean isHalted;
-  long discardedQuantity;
 
   Instrument(final int index, final InstrumentSpec spec) {
     this.index = index;
@@ -30,11 +29,6 @@ public final class Instrument {
   /** Returns true if the operator has halted trading. */
   public boolean isHalted() {
     return isHalted;
-  }
-
-  /** Returns the sum of the positions that accounts had when they were closed by force. */
-  public long discardedQuantity() {
-    return discardedQuantity;
   }
 
   /** Returns true if an order may have this price. See {@link #fitBook}. */

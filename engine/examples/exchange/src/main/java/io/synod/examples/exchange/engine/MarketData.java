@@ -47,7 +47,6 @@ final class MarketData {
   }
 
   void addOrder(final EventContext context, final Order order) {
-    exchange.publicOrders.add(order);
     begin(context, 'A', order, order.reference)
         .put((byte) (order.side == Side.BUY ? 'B' : 'S'))
         .putInt((int) order.leavesQuantity())
@@ -56,12 +55,9 @@ final class MarketData {
     publish(context);
   }
 
-  /** Publishes a trade of a resting order, whose open quantity must still include the shares. */
+  /** Publishes a trade of a resting order. */
   void orderExecuted(
       final EventContext context, final Order order, final long shares, final long tradeId) {
-    if (shares == order.leavesQuantity()) {
-      exchange.publicOrders.remove(order, order.reference);
-    }
     begin(context, 'E', order, order.reference).putInt((int) shares).putLong(tradeId);
     publish(context);
   }
@@ -73,14 +69,11 @@ final class MarketData {
   }
 
   void orderDelete(final EventContext context, final Order order, final long reference) {
-    exchange.publicOrders.remove(order, reference);
     begin(context, 'D', order, reference);
     publish(context);
   }
 
   void orderReplace(final EventContext context, final Order order, final long oldReference) {
-    exchange.publicOrders.remove(order, oldReference);
-    exchange.publicOrders.add(order);
     begin(context, 'U', order, oldReference)
         .putLong(order.reference)
         .putInt((int) order.leavesQuantity())

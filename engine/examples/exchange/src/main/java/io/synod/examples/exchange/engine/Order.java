@@ -82,9 +82,6 @@ public final class Order {
   /** The reason for which the {@link Canceller} has marked this open order, or null. */
   Reason closeReason;
 
-  /** The next order in the same bucket of the {@link PublicOrders}. */
-  Order olderPublic;
-
   Order() {
     clear();
   }

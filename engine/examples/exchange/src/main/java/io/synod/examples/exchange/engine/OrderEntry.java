@@ -48,6 +48,9 @@ final class OrderEntry {
   /** Holds the terms of a request, or stands for an unknown order. */
   private final Order request = new Order();
 
+  private boolean isResent;
+  private int refusedTag;
+
   OrderEntry(
       final Exchange exchange,
       final Matcher matcher,
@@ -71,8 +74,10 @@ final class OrderEntry {
       return Reason.DUPLICATE_REQUEST;
     }
     final Order holder = matcher.settle(context, orders.find(account, id));
-    if (holder != null) {
-      return rejectDuplicate(context, holder, command.possResend());
+    if (holder != null && holder.status == OrderStatus.REJECTED && !isResent) {
+      orders.forget(holder);
+    } else if (holder != null) {
+      return rejectDuplicate(context, holder);
     }
     final Instrument instrument = exchange.instrument(request.symbol);
     final Reason reason = checkNewOrder(context, account, instrument);
@@ -105,21 +110,16 @@ final class OrderEntry {
     id.read(command.buffer(), offset + CancelOrderDecoder.clientOrderIdEncodingOffset());
     origId.read(command.buffer(), offset + CancelOrderDecoder.origClientOrderIdEncodingOffset());
     readLabel(command.buffer(), offset + CancelOrderDecoder.labelEncodingOffset());
+    isResent = command.possResend() == Flag.YES;
+    refusedTag = command.refusedTag();
     final Order order = orders.find(account, origId);
-    Reason reason = checkIds(account, order, command.refusedTag());
+    Reason reason = checkIds(account, order);
     if (reason == Reason.NONE
         && differs(order, command.orderId(), command.symbol(), command.side())) {
       reason = Reason.TERMS_MISMATCH;
     }
     if (reason != Reason.NONE) {
-      return reject(
-          context,
-          account,
-          order,
-          ExecType.CANCEL_REJECTED,
-          reason,
-          command.possResend(),
-          command.refusedTag());
+      return reject(context, account, order, ExecType.CANCEL_REJECTED, reason);
     }
     rename(order);
     matcher.cancelOnRequest(context, order, origId);
@@ -141,8 +141,10 @@ final class OrderEntry {
     id.read(command.buffer(), offset + ReplaceOrderDecoder.clientOrderIdEncodingOffset());
     origId.read(command.buffer(), offset + ReplaceOrderDecoder.origClientOrderIdEncodingOffset());
     readLabel(command.buffer(), offset + ReplaceOrderDecoder.labelEncodingOffset());
+    isResent = command.possResend() == Flag.YES;
+    refusedTag = command.refusedTag();
     final Order order = orders.find(account, origId);
-    Reason reason = checkIds(account, order, command.refusedTag());
+    Reason reason = checkIds(account, order);
     if (reason == Reason.NONE) {
       reason = checkOtherTerms(context, order, command);
     }
@@ -153,14 +155,7 @@ final class OrderEntry {
       reason = Reason.NO_CAPACITY;
     }
     if (reason != Reason.NONE) {
-      return reject(
-          context,
-          account,
-          order,
-          ExecType.REPLACE_REJECTED,
-          reason,
-          command.possResend(),
-          command.refusedTag());
+      return reject(context, account, order, ExecType.REPLACE_REJECTED, reason);
     }
     rename(order);
     if (command.timeInForce() != TimeInForce.NULL_VAL) {
@@ -206,6 +201,7 @@ final class OrderEntry {
     }
     id.read(command.buffer(), command.offset() + NewOrderDecoder.clientOrderIdEncodingOffset());
     readLabel(command.buffer(), command.offset() + NewOrderDecoder.labelEncodingOffset());
+    isResent = command.possResend() == Flag.YES;
     request.expireTimeNs = command.expireTimeNs();
     request.symbol = command.symbol();
     request.price = command.price();
@@ -226,10 +222,9 @@ final class OrderEntry {
     return isNew;
   }
 
-  private Reason rejectDuplicate(
-      final EventContext context, final Order holder, final Flag possResend) {
+  private Reason rejectDuplicate(final EventContext context, final Order holder) {
     final Reason reason = Reason.DUPLICATE_CLIENT_ORDER_ID;
-    if (possResend == Flag.YES) {
+    if (isResent) {
       reporter.reportStatus(context, holder, id);
     } else {
       reporter.report(context, holder, ExecType.REJECTED, reason, id, origId.clear(), 0);
@@ -237,7 +232,7 @@ final class OrderEntry {
     return reason;
   }
 
-  /** A rejected order uses up its id too, so that it cannot be entered by being sent again. */
+  /** A rejected order is remembered too, so that a resend gets its status and does not enter it. */
   private Reason rejectOrder(
       final EventContext context, final Account account, final Reason reason) {
     if (!id.isEmpty() && orders.hasRoom(account)) {
@@ -379,7 +374,7 @@ final class OrderEntry {
   }
 
   /** Checks the ids of a cancel or a replace. An empty new id becomes the order's current one. */
-  private Reason checkIds(final Account account, final Order order, final int refusedTag) {
+  private Reason checkIds(final Account account, final Order order) {
     if (id.isEmpty() || id.equals(origId)) {
       id.set(order == null ? origId : order.clientOrderId);
     } else if (orders.find(account, id) != null) {
@@ -407,12 +402,10 @@ final class OrderEntry {
       final Account account,
       final Order named,
       final ExecType type,
-      final Reason reason,
-      final Flag possResend,
-      final int refusedTag) {
+      final Reason reason) {
     matcher.settle(context, named);
     final Order holder = matcher.settle(context, orders.find(account, id));
-    if (holder != null && reason == Reason.DUPLICATE_CLIENT_ORDER_ID && possResend == Flag.YES) {
+    if (holder != null && reason == Reason.DUPLICATE_CLIENT_ORDER_ID && isResent) {
       reporter.reportStatus(context, holder, id);
       return reason;
     }
@@ -425,7 +418,7 @@ final class OrderEntry {
       reporter.report(context, request, type, reason, id, origId, tag);
     } else {
       reporter.report(context, order, type, reason, id, order.clientOrderId, tag);
-      if (holder == null && orders.hasRoom(account)) {
+      if (holder == null && order.orderId != 0 && orders.hasRoom(account)) {
         orders.alias(order, id);
       }
     }

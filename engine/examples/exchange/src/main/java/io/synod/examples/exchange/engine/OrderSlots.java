@@ -4,7 +4,7 @@ import org.agrona.collections.IntArrayList;
 
 /**
  * Gives each open order a small number that is the same on every replica. It is the id of the
- * order's timer, and its place in the pages of a query.
+ * order's timer, and its place in the pages of a query. It reveals nothing about the owner.
  */
 final class OrderSlots {
   private final Order[] orders;

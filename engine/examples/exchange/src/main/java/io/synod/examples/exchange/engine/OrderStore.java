@@ -96,12 +96,18 @@ final class OrderStore {
   /** Remembers a closed or rejected order, unless it was marked on an earlier day. */
   void retire(final Order order) {
     order.day = Math.min(order.day, order.owner.day);
-    if (order.day == order.owner.day) {
-      order.owner.closed.add(order);
-    } else {
-      forgotten.add(order);
-      size--;
+    order.owner.closed.add(order);
+    if (order.day < order.owner.day) {
+      forget(order);
     }
+  }
+
+  /** Frees the id of a retired order that has no aliases. */
+  void forget(final Order order) {
+    order.owner.closed.remove(order);
+    order.day = Long.MIN_VALUE;
+    forgotten.add(order);
+    size--;
   }
 
   /** Forgets all ids of an account, except the current ids of the orders that can still trade. */

@@ -32,6 +32,11 @@ final class Queries {
   /** The number of accounts or orders in one result. */
   private static final int PAGE_LENGTH = 128;
 
+  private static final int ORDERS_PER_BOOK_PAGE = 512;
+
+  /** A page covers at most this many slots, which bounds the work of one query. */
+  private static final int SLOTS_PER_PAGE = 4096;
+
   private final MessageHeaderDecoder request = new MessageHeaderDecoder();
   private final OrderQueryDecoder orderQuery = new OrderQueryDecoder();
   private final AccountQueryDecoder accountQuery = new AccountQueryDecoder();
@@ -145,17 +150,19 @@ final class Queries {
     }
     final AccountsEncoder.EntriesEncoder entries =
         accounts.wrapAndApplyHeader(reply, 0, header).entriesCount(PAGE_LENGTH);
-    int index = Math.max(0, query.cursor());
-    for (int count = 0; index < exchange.accountsByIndex.size() && count < PAGE_LENGTH; index++) {
-      final Account account = exchange.accountsByIndex.get(index);
-      if (account != null) {
+    int next = 0;
+    for (int i = 0, count = 0; i < exchange.accounts.size() && next == 0; i++) {
+      final Account account = exchange.accounts.get(i);
+      if (count == PAGE_LENGTH) {
+        next = account.number;
+      } else if (account.number >= query.cursor()) {
         entries.next().name(account.name()).openOrders(account.openOrders);
         entries.suspended(account.isSuspended ? Flag.YES : Flag.NO);
         count++;
       }
     }
     entries.resetCountToIndex();
-    return accounts.nextCursor(index < exchange.accountsByIndex.size() ? index : 0).limit();
+    return accounts.nextCursor(next).limit();
   }
 
   /** An order keeps its slot, so the pages include each order that stays open exactly once. */
@@ -172,8 +179,7 @@ final class Queries {
         openOrders.wrapAndApplyHeader(reply, 0, header).entriesCount(PAGE_LENGTH);
     final OrderSlots slots = exchange.orders.open;
     final int first = Math.min(Math.max(0, query.cursor()), slots.end);
-    // The orders of other accounts count too, which bounds the work of one query.
-    final int end = Math.min(slots.end, first + 32 * PAGE_LENGTH);
+    final int end = Math.min(slots.end, first + SLOTS_PER_PAGE);
     int slot = first;
     for (int count = 0; slot < end && count < PAGE_LENGTH; slot++) {
       final Order order = slots.get(slot);
@@ -247,7 +253,7 @@ final class Queries {
         .lastEvent(exchange.lastEvent)
         .lastSequence(exchange.lastMarketDataSequence)
         .timeNs(context.clusterTimeNs());
-    final long next = exchange.publicOrders.encodePage(query.cursor(), bookPage);
+    final long next = encodeOrders(query.cursor());
     final int count = next == 0 ? exchange.instruments.size() : 0;
     final BookPageEncoder.InstrumentsEncoder entries =
         bookPage.nextCursor(next).instrumentsCount(count);
@@ -262,6 +268,24 @@ final class Queries {
           .halted(instrument.isHalted ? Flag.YES : Flag.NO);
     }
     return bookPage.limit();
+  }
+
+  /** Encodes the orders of a book page, and returns the next cursor or 0. */
+  private int encodeOrders(final long cursor) {
+    final BookPageEncoder.OrdersEncoder orders = bookPage.ordersCount(ORDERS_PER_BOOK_PAGE);
+    final OrderSlots slots = exchange.orders.open;
+    int slot = (int) Math.min(Math.max(0, cursor), slots.end);
+    final int end = Math.min(slots.end, slot + SLOTS_PER_PAGE);
+    for (int count = 0; slot < end && count < ORDERS_PER_BOOK_PAGE; slot++) {
+      final Order order = slots.get(slot);
+      if (order != null) {
+        orders.next().reference(order.reference).stockLocate(order.position.instrument.index + 1);
+        orders.price((int) order.price).shares((int) order.leavesQuantity());
+        count++;
+      }
+    }
+    orders.resetCountToIndex();
+    return slot < slots.end ? slot : 0;
   }
 
   private int fail(final Reason reason) {

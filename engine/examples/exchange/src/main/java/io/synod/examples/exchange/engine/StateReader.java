@@ -48,7 +48,6 @@ final class StateReader {
       instrument.isHalted = get() != 0;
       instrument.spec =
           new InstrumentSpec(spec.symbol(), spec.tickSize(), spec.lotSize(), get(), get());
-      instrument.discardedQuantity = get();
     }
     for (long i = get(); i > 0; i--) {
       final Account account = readAccount();
@@ -69,7 +68,6 @@ final class StateReader {
     for (final Order order : openOrders) {
       order.owner.addOpenOrder(order);
       order.position.instrument.book.add(order);
-      exchange.publicOrders.add(order);
       if (order.sessionId != Order.NO_SESSION) {
         exchange.accountsBySession.put(order.sessionId, order.owner);
       }
@@ -90,7 +88,7 @@ final class StateReader {
   private Account readAccount() {
     final Account account = new Account(input.readString());
     account.limits(new AccountLimits(get(), get(), get(), (int) get(), get(), (int) get()));
-    account.index = (int) get();
+    account.number = (int) get();
     account.isSuspended = get() != 0;
     account.dayEndNs = get();
     account.lastRequestId = get();

@@ -31,7 +31,6 @@ final class StateWriter {
       put(spec.symbol()).put(spec.tickSize()).put(spec.lotSize());
       put(spec.lowPrice()).put(spec.highPrice()).put(instrument.isHalted ? 1 : 0);
       put(instrument.spec.lowPrice()).put(instrument.spec.highPrice());
-      put(instrument.discardedQuantity);
     }
     put(exchange.closedAccounts.size());
     exchange.closedAccounts.values().forEach(account -> writeAccount(exchange, account));
@@ -50,7 +49,7 @@ final class StateWriter {
     final AccountLimits limits = account.limits();
     put(limits.maxOrderQuantity()).put(limits.maxPosition()).put(limits.maxNotional());
     put(limits.maxOpenOrders()).put(limits.maxOrderValue()).put(limits.maxMessageRate());
-    put(account.index).put(account.isSuspended ? 1 : 0).put(account.dayEndNs);
+    put(account.number).put(account.isSuspended ? 1 : 0).put(account.dayEndNs);
     put(account.lastRequestId).put(account.lastSequence).put(account.subscriber);
     put(account.throttledUntilNs).put(account.sweepBudget);
     // A marked order of an earlier day must be loaded before a newer order with the same id.

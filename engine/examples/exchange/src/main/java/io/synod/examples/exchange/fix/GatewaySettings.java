@@ -45,14 +45,8 @@ public final class GatewaySettings {
   /** QuickFIX/J's key for the port. 0 chooses a free port. */
   public static final String PORT = Acceptor.SETTING_SOCKET_ACCEPT_PORT;
 
-  /** QuickFIX/J's key for the address to listen on. */
-  public static final String ADDRESS = Acceptor.SETTING_SOCKET_ACCEPT_ADDRESS;
-
   /** QuickFIX/J's key for whether each message is synced to disk before it is sent. */
   public static final String SYNC = FileStoreFactory.SETTING_FILE_STORE_SYNC;
-
-  /** The default SenderCompID of the gateway. */
-  public static final String COMP_ID = "SYNOD";
 
   private static final String DEFAULTS =
       """

@@ -23,9 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Each page names the last event that it reflects. This class replays the events between the
  * first page and the last, and inserts each page at its place among them. An event for an unknown
- * order is ignored, because a later page has its effect. The exception is an Order Replace, whose
- * new reference number may belong to an earlier page. It does not state the side, so every order's
- * side is derived from the best bid on the last page.
+ * order is ignored, because a later page has its effect. An Order Replace does not state the side,
+ * so every order's side is derived from the best bid on the last page.
  */
 final class BookSnapshot {
   private static final long DAY_NS = TimeUnit.DAYS.toNanos(1);

@@ -4,6 +4,7 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedSubscriber;
+import io.synod.client.QueryTimeoutException;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.BookPageDecoder;
@@ -12,6 +13,7 @@ import io.synod.examples.exchange.protocol.Messages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,6 +25,7 @@ import org.agrona.DirectBuffer;
  * messages from a {@link RequestServer}. It never waits for more messages to fill a packet.
  */
 public final class Publisher implements AutoCloseable {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
   private static final long HEARTBEAT_NS = TimeUnit.SECONDS.toNanos(1);
 
   private final MoldPacket packet;
@@ -31,11 +34,7 @@ public final class Publisher implements AutoCloseable {
   private final Warnings warnings;
   private final ClientContext cluster;
 
-  /** Asks where the feed ends, and is then closed. */
-  private final SynodClient starter;
-
   private FeedSubscriber feed;
-  private boolean hasAsked;
   private long nextSequence;
   private long sentNs;
 
@@ -57,28 +56,31 @@ public final class Publisher implements AutoCloseable {
     this.channel = channel;
     this.destinations = List.copyOf(destinations);
     warnings = new Warnings(logger);
-    this.cluster = cluster;
-    starter = SynodClient.connect(cluster.readOnly(true).queryListener(this::start));
+    this.cluster = cluster.readOnly(true).conclude();
     sentNs = System.nanoTime() - HEARTBEAT_NS;
   }
 
   /**
-   * Sends the messages that have arrived, or a heartbeat if one is due.
+   * Sends the messages that have arrived, or a heartbeat if one is due. Until a node has answered,
+   * each call blocks for some seconds.
    *
    * @return the amount of work done; 0 means that the caller may idle.
    * @throws IllegalStateException if the nodes have no event feed.
    */
   public int poll() {
-    final int work = feed == null ? pollStarter() : feed.poll();
+    if (feed == null) {
+      start();
+      return 0;
+    }
+    final int work = feed.poll();
     flush();
     if (System.nanoTime() - sentNs >= HEARTBEAT_NS) {
-      final String problem = feed == null ? starter.connectionProblem() : feed.connectionProblem();
-      if (feed != null && problem.isEmpty()) {
+      if (feed.connectionProblem().isEmpty()) {
         packet.begin(nextSequence);
         send();
       } else if (System.nanoTime() - sentNs >= 3 * HEARTBEAT_NS) {
         // The missing heartbeats tell subscribers that this stream is stale.
-        warnings.warn(problem + "; this warning repeats until a node answers");
+        warnings.warn(feed.connectionProblem() + "; this warning repeats until a node answers");
       }
     }
     return work;
@@ -86,29 +88,23 @@ public final class Publisher implements AutoCloseable {
 
   @Override
   public void close() {
-    CloseHelper.closeAll(starter, feed);
+    CloseHelper.close(feed);
   }
 
-  private int pollStarter() {
-    if (!hasAsked && starter.isConnected()) {
-      final ExchangeCommands query = new ExchangeCommands();
-      query.bookPageQuery(0);
-      hasAsked = starter.offerQuery(query.buffer(), 0, query.length(), ReadConsistency.STALE) > 0;
+  /** Asks any node where the feed ends, and which sequence number follows there. */
+  private void start() {
+    final ExchangeCommands query = new ExchangeCommands();
+    query.bookPageQuery(0);
+    try (SynodClient client = SynodClient.connect(cluster)) {
+      final DirectBuffer result =
+          client.query(query.buffer(), 0, query.length(), ReadConsistency.STALE, START_TIMEOUT);
+      final BookPageDecoder page =
+          new BookPageDecoder().wrapAndApplyHeader(result, 0, new MessageHeaderDecoder());
+      nextSequence = page.lastSequence() + 1;
+      feed = FeedSubscriber.connect(cluster, page.lastEvent() + 1, new Listener());
+    } catch (final QueryTimeoutException e) {
+      warnings.warn(e.getMessage() + "; this warning repeats until a node answers");
     }
-    return starter.poll();
-  }
-
-  private void start(
-      final long number,
-      final long instance,
-      final DirectBuffer result,
-      final int offset,
-      final int length) {
-    final BookPageDecoder page =
-        new BookPageDecoder().wrapAndApplyHeader(result, offset, new MessageHeaderDecoder());
-    nextSequence = page.lastSequence() + 1;
-    feed = FeedSubscriber.connect(cluster, page.lastEvent() + 1, new Listener());
-    starter.close();
   }
 
   private void flush() {

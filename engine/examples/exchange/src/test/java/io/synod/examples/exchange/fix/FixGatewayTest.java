@@ -114,7 +114,7 @@ class FixGatewayTest {
       reasons.put(field, "103=11");
     }
     for (final Map.Entry<String, String> entry : reasons.entrySet()) {
-      trader.send("D", "11=r" + entry.getKey().hashCode() + " " + BUY + entry.getKey());
+      trader.send("D", "11=r " + BUY + entry.getKey());
       trader.expect("35=8 150=8 39=8 " + entry.getValue());
     }
   }

@@ -193,6 +193,9 @@ final class NaiveExchange {
     order.timeInForce = in.timeInForce();
     order.prevention = in.selfTradePrevention();
     order.cancelWithSession = in.cancelOnDisconnect() == Flag.YES ? session : null;
+    if (in.possResend() == Flag.NO) {
+      account.pastIds.computeIfPresent(order.id, (id, past) -> past.orderId == 0 ? null : past);
+    }
     final Reason reason = checkNew(account, order);
     if (reason != Reason.NONE) {
       final NaiveOrder holder = find(account, order.id);
@@ -453,7 +456,7 @@ final class NaiveExchange {
     market
         .report(order, type, reason, request.keepsId() ? order.id : request.id, order.id)
         .refusedTag(reason == Reason.UNSUPPORTED ? request.refusedTag : 0);
-    if (isTaken(account, order.id) && !request.keepsId() && !isTaken(account, request.id)) {
+    if (order.orderId != 0 && !request.keepsId() && !isTaken(account, request.id)) {
       account.pastIds.put(request.id, order);
     }
     return reason;
