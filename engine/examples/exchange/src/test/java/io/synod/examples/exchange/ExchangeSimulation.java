@@ -187,7 +187,7 @@ public final class ExchangeSimulation implements Supplier<Simulation<AuditedExch
                   random.nextInt(1_500),
                   random.nextInt(4),
                   random.nextInt(700),
-                  random.nextInt(1, 6)));
+                  random.nextInt(10, 100)));
       default -> commands.defineAccount(name, LIMITS);
     }
   }

@@ -17,9 +17,6 @@ import org.junit.jupiter.api.Test;
 class ThrottleTest {
   private static final long ANY = Long.MAX_VALUE;
   private static final long SECOND_NS = 1_000_000_000;
-  private static final Consumer<ExchangeCommands> ORDER =
-      c -> c.newOrder(id("a"), Venue.ACME, Side.BUY, 1, 1);
-  private static final Consumer<ExchangeCommands> CANCEL = c -> c.cancel(id("a"), id("a"));
 
   private final Venue venue = new Venue();
   private final Trader ann = venue.open("ann", new AccountLimits(ANY, ANY, ANY, 100, ANY, 30));
@@ -28,7 +25,12 @@ class ThrottleTest {
   @Test
   void shouldLimitEveryKindOfMessageSeparately() {
     final List<Consumer<ExchangeCommands>> kinds =
-        List.of(ORDER, CANCEL, c -> c.massCancel(), c -> c.orderQuery(id("a")), c -> c.subscribe());
+        List.of(
+            ThrottleTest::order,
+            c -> c.cancel(id("a"), id("a")),
+            c -> c.massCancel(),
+            c -> c.orderQuery(id("a")),
+            c -> c.subscribe());
     kinds.forEach(kind -> assertEquals(30, flood("ann", kind)));
     assertEquals(0, flood("ann", c -> c.setHalted(Venue.ACME, true)));
 
@@ -39,29 +41,33 @@ class ThrottleTest {
   @Test
   void shouldLetAnAccountCancelAllItsOrdersAtOnce() {
     IntStream.range(0, 100).forEach(i -> ann.buy("o" + i, 1, 1));
-    flood("ann", ORDER);
+    flood("ann", ThrottleTest::order);
     ann.send(c -> c.massCancel());
 
-    assertEquals(130, flood("ann", CANCEL));
+    assertEquals(130, flood("ann", c -> c.cancel(id("a"), id("a"))));
   }
 
   @Test
   void shouldFollowANewRateWithoutALongDebt() {
-    flood("ann", ORDER);
+    flood("ann", ThrottleTest::order);
     venue.define("ann", new AccountLimits(ANY, ANY, ANY, 100, ANY, 1));
-    assertEquals(0, flood("ann", ORDER));
+    assertEquals(0, flood("ann", ThrottleTest::order));
 
     nowNs += SECOND_NS;
-    assertEquals(1, flood("ann", ORDER));
+    assertEquals(1, flood("ann", ThrottleTest::order));
   }
 
   @Test
   void shouldLimitAStrangerButNeverTheOperatorsCommands() {
     venue.define("operator", new AccountLimits(ANY, ANY, ANY, 100, ANY, 1));
 
-    assertEquals(1_000, flood("stranger", ORDER));
-    assertEquals(1, flood("operator", ORDER));
+    assertEquals(1_000, flood("stranger", ThrottleTest::order));
+    assertEquals(1, flood("operator", ThrottleTest::order));
     assertEquals(10_000, flood("operator", c -> c.setSuspended("ann", true)));
+  }
+
+  private static void order(final ExchangeCommands commands) {
+    commands.newOrder(id("a"), Venue.ACME, Side.BUY, 1, 1);
   }
 
   /** Returns how many of 10,000 messages pass at one moment. */

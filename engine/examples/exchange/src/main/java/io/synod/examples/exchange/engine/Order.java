@@ -79,6 +79,8 @@ public final class Order {
   /** The next order in the same bucket of the {@link OrderStore}. */
   Order collision;
 
+  int hash;
+
   /** The reason for which the {@link Canceller} has marked this open order, or null. */
   Reason closeReason;
 

@@ -12,8 +12,10 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
  * for Shared-Memory Packet Switches", 1998).
  *
  * <p>Ending a day takes constant time, because a forgotten entry stays in the hash table until it
- * is reused. The table's layout differs between replicas, because the hash function has a secret
- * key. This is deterministic only because nothing iterates over the table.
+ * is reused. The table grows by linear hashing (Litwin, 1980), so it never pauses to rehash, and a
+ * pool that is hardly used stays in the cache. The table's layout differs between replicas, because
+ * the hash function has a secret key. This is deterministic only because nothing iterates over the
+ * table.
  */
 final class OrderStore {
   /** The number of entries that the heap holds beside the accounts and the instruments. */
@@ -26,11 +28,12 @@ final class OrderStore {
 
   private final OrderList forgotten = new OrderList();
   private final Order[] buckets;
+  private int usedBuckets = 1;
   private int size;
 
   OrderStore(final int maxCapacity, final int maxOpenOrders) {
     open = new OrderSlots(maxOpenOrders);
-    buckets = new Order[Integer.highestOneBit(Math.max(1, maxCapacity))];
+    buckets = new Order[Math.max(1, maxCapacity)];
   }
 
   /** Returns the number of entries that are neither in use nor reserved. */
@@ -51,11 +54,7 @@ final class OrderStore {
 
   /** Returns the order that has this id or {@linkplain #alias alias}, or null. */
   Order find(final Account account, final ClientOrderId id) {
-    Order entry = buckets[bucket(account, id)];
-    while (entry != null && (entry.owner != account || !entry.clientOrderId.equals(id))) {
-      entry = entry.collision;
-    }
-    // A bucket starts with its newest entry, so any further match has been forgotten too.
+    final Order entry = lookUp(account, id, hash(account, id));
     if (entry == null || entry.day < account.day) {
       return null;
     }
@@ -67,6 +66,8 @@ final class OrderStore {
     Order order = forgotten.first();
     if (order == null) {
       order = new Order();
+      split();
+      split();
     } else {
       forgotten.remove(order);
       unindex(order);
@@ -118,26 +119,67 @@ final class OrderStore {
     forgotten.takeAll(account.aliases);
   }
 
+  private Order lookUp(final Account account, final ClientOrderId id, final int hash) {
+    Order entry = buckets[bucket(hash)];
+    while (entry != null
+        && (entry.hash != hash || entry.owner != account || !entry.clientOrderId.equals(id))) {
+      entry = entry.collision;
+    }
+    return entry;
+  }
+
+  /** Displaces a forgotten entry with the same id, so that no account can build a long chain. */
   private void index(final Order order, final ClientOrderId id) {
-    final int bucket = bucket(order.owner, order.clientOrderId.set(id));
+    order.hash = hash(order.owner, order.clientOrderId.set(id));
+    final Order displaced = lookUp(order.owner, id, order.hash);
+    if (displaced != null) {
+      unindex(displaced);
+    }
+    link(order);
+  }
+
+  private void link(final Order order) {
+    final int bucket = bucket(order.hash);
     order.collision = buckets[bucket];
     buckets[bucket] = order;
   }
 
+  /** Has no effect on an entry that has been displaced. */
   private void unindex(final Order order) {
-    final int bucket = bucket(order.owner, order.clientOrderId);
-    if (buckets[bucket] == order) {
+    final int bucket = bucket(order.hash);
+    Order before = null;
+    Order entry = buckets[bucket];
+    for (; entry != null && entry != order; entry = entry.collision) {
+      before = entry;
+    }
+    if (entry != null && before == null) {
       buckets[bucket] = order.collision;
-    } else {
-      Order before = buckets[bucket];
-      while (before.collision != order) {
-        before = before.collision;
-      }
+    } else if (entry != null) {
       before.collision = order.collision;
     }
   }
 
-  private int bucket(final Account account, final ClientOrderId id) {
-    return (id.hashCode() + account.name().hashCode()) & (buckets.length - 1);
+  /** Adds a bucket, which takes about half of the entries of an older one. */
+  private void split() {
+    if (usedBuckets < buckets.length) {
+      final int older = usedBuckets - Integer.highestOneBit(usedBuckets);
+      Order next = buckets[older];
+      buckets[older] = null;
+      usedBuckets++;
+      for (Order entry = next; entry != null; entry = next) {
+        next = entry.collision;
+        link(entry);
+      }
+    }
+  }
+
+  private int bucket(final int hash) {
+    final int half = Integer.highestOneBit(usedBuckets);
+    final int bucket = hash & (2 * half - 1);
+    return bucket < usedBuckets ? bucket : bucket - half;
+  }
+
+  private static int hash(final Account account, final ClientOrderId id) {
+    return id.hashCode() + account.name().hashCode();
   }
 }
