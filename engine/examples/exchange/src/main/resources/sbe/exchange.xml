@@ -176,6 +176,8 @@
     <field name="secondOfDay" id="1" type="int32" description="From 0 to 86399 in UTC, or -1 to end only the current day, at once. A new account has 86399"/>
   </sbe:message>
 
+  <sbe:message name="Supersede" id="7" description="Ends the session that sent the account's previous Supersede, so that none of its commands can be applied later"/>
+
   <!-- The commands of the operator. -->
   <sbe:message name="DefineAccount" id="11" description="Opens an account or changes its limits">
     <field name="name" id="1" type="AccountName"/>
@@ -214,7 +216,7 @@
 
   <sbe:message name="CloseAccount" id="16" description="Removes an account that has no open orders, and frees its memory">
     <field name="name" id="1" type="AccountName"/>
-    <field name="force" id="2" type="Flag" description="Discards the positions, which otherwise prevent the closing"/>
+    <field name="force" id="2" type="Flag" description="Discards the positions, which otherwise prevent the closing, and the day's client order ids"/>
   </sbe:message>
 
   <!-- Queries. If one fails, its result is a Result with the reason. -->

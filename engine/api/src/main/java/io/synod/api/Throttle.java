@@ -4,12 +4,12 @@ import org.agrona.DirectBuffer;
 
 /**
  * Limits the rate of each principal's requests before they reach the log. The node that receives a
- * request asks its own throttle. If the request must wait, the node stops reading that connection,
- * so the later requests of the connection wait too, and the client sees back pressure.
+ * request asks its own throttle. A query beyond the limit is rejected. A command or a connection
+ * waits, together with all that the client sends after it.
  *
- * <p>The client's keep-alives also wait. A node therefore closes a connection that stays behind for
- * a quarter of {@code session.timeout.ms}. A live client connects again and loses nothing, and the
- * session of a dead client expires.
+ * <p>A client must therefore observe its limit. If it stays behind for a second, or disconnects
+ * while it is behind, the node closes its session and discards its waiting commands. To pace
+ * clients instead, use the setting {@code request.rate.limit.per.principal}.
  *
  * <p>A throttle need not be deterministic. It may read the replicated state, but must not change
  * it. It runs on the node's thread, also while another thread saves or loads a snapshot. It must
@@ -30,14 +30,14 @@ public interface Throttle {
   }
 
   /**
-   * Lets one request pass, or makes it wait. A request passes once on each connection on which it
-   * is sent. If this method throws, the request passes.
+   * Decides whether one request passes. A request passes once on each connection on which it is
+   * sent. If this method throws, the request passes.
    *
    * @param principal as in {@link CommandContext#principal()}.
    * @param nowNs the node's monotonic time in nanoseconds, as in {@link System#nanoTime()}.
    * @param buffer the command or query, which is valid only during the call. It is empty for a
    *     connection.
-   * @return 0 to let the request pass, or else the nanoseconds after which the node asks again.
+   * @return 0 to let the request pass, or else the nanoseconds after which it could pass.
    */
   long delayNs(
       Request request, String principal, long nowNs, DirectBuffer buffer, int offset, int length);

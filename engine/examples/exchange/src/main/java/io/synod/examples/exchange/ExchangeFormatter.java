@@ -31,6 +31,7 @@ import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
+import io.synod.examples.exchange.codec.SupersedeDecoder;
 import io.synod.examples.exchange.engine.Account;
 import io.synod.examples.exchange.engine.Book;
 import io.synod.examples.exchange.engine.Exchange;
@@ -162,6 +163,7 @@ public final class ExchangeFormatter implements ApplicationFormatter {
           case CancelOrderDecoder.TEMPLATE_ID -> new CancelOrderDecoder()::wrapAndApplyHeader;
           case ReplaceOrderDecoder.TEMPLATE_ID -> new ReplaceOrderDecoder()::wrapAndApplyHeader;
           case MassCancelDecoder.TEMPLATE_ID -> new MassCancelDecoder()::wrapAndApplyHeader;
+          case SupersedeDecoder.TEMPLATE_ID -> new SupersedeDecoder()::wrapAndApplyHeader;
           case SubscribeDecoder.TEMPLATE_ID -> new SubscribeDecoder()::wrapAndApplyHeader;
           case SetDayEndDecoder.TEMPLATE_ID -> new SetDayEndDecoder()::wrapAndApplyHeader;
           case DefineAccountDecoder.TEMPLATE_ID -> new DefineAccountDecoder()::wrapAndApplyHeader;

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.ClientContext;
 import io.synod.client.FeedReader;
+import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.client.ExchangeListener;
 import io.synod.examples.exchange.client.ReportPosition;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ResultDecoder;
@@ -143,28 +145,30 @@ class ExchangeClientTest {
     assertEquals(List.of(0, Messages.ITCH_OFFSET + 36), lengths);
   }
 
-  /** A client without a throttle of its own fills its socket, and has to wait for the node. */
+  /** A client without a throttle of its own has to wait for the node, and loses its session. */
   @Test
-  void shouldHoldAFloodBackBeforeTheLogAndLetTheOwnerCancel() throws IOException {
+  void shouldHoldAFloodBackBeforeTheLogAndCancelOnDisconnect() throws IOException {
     start(1);
     final Account slow = connect("slow");
     send(slow, c -> c.newOrder(id("m1"), ACME, Side.SELL, 100, 1));
+    final long startNs = System.nanoTime();
     try (SynodClient flooder = SynodClient.connect(context("slow"))) {
-      final long startNs = System.nanoTime();
       for (int i = 0; i < 1_000; i++) {
-        commands.newOrder(id("m-" + i), ACME, Side.SELL, 100, 1);
+        commands.newOrder(id("m-" + i), ACME, Side.SELL, 100, 1).cancelOnDisconnect(Flag.YES);
         await(
             () ->
                 flooder.poll() >= 0 && flooder.offer(commands.buffer(), 0, commands.length()) > 0);
       }
-      await(() -> flooder.poll() >= 0 && slow.reports.size() >= RATE);
-
-      send(slow, c -> c.cancel(id("m2"), id("m1")));
-      await(() -> slow.reports.stream().anyMatch(report -> report.clientOrderId.equals("m2")));
-
-      final double seconds = (System.nanoTime() - startNs) / 1e9;
-      assertTrue(slow.reports.size() <= 2 + RATE * (seconds + 1.1), "" + slow.reports.size());
+      assertThrows(SessionEndedException.class, () -> await(() -> flooder.poll() < 0));
     }
+    final double allowed = 1 + (RATE + 1) * (1.1 + (System.nanoTime() - startNs) / 1e9);
+
+    send(slow, c -> c.cancel(id("m2"), id("m1")));
+    await(() -> slow.reports.stream().anyMatch(report -> report.clientOrderId.equals("m2")));
+    final int orders = slow.reports.size() / 2;
+    assertConsecutive(slow.reports, 2 * orders, "m");
+    assertTrue(orders >= RATE && orders <= allowed, "orders=" + orders);
+    assertEquals("m-0", slow.reports.get(orders).clientOrderId);
     commands.massCancel();
     await(() -> slow.client.offer(commands) == ExchangeClient.THROTTLED);
   }

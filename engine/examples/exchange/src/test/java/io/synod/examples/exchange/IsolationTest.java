@@ -36,14 +36,17 @@ class IsolationTest {
   @Test
   void shouldServeAnAccountAfterOthersHaveUsedUpTheirShares() {
     final Venue venue = new Venue(8 << 20, new NodeContext());
-    final Trader victim = venue.open("victim");
-    for (int hog = 0; hog < 3; hog++) {
+    final Trader victim = venue.open("victim", AccountLimits.ofOpenOrders(800));
+    for (int hog = 0; hog < 4; hog++) {
       venue.define("hog" + hog, Venue.LIMITS);
       final Trader trader = venue.connect("hog" + hog);
-      for (int i = 0; trader.buy("h" + i, 1, 1) != Reason.NO_CAPACITY; i++) {}
+      for (int i = 0; trader.result() == null || trader.result().reason() == Reason.NONE; i++) {
+        trader.buy("h" + i, 1, 1, order -> order.timeInForce(TimeInForce.IOC));
+      }
     }
 
-    for (int i = 0; i < 100; i++) {
+    // A sixteenth of this pool holds that many open orders, as the default one holds 10,000.
+    for (int i = 0; i < 800; i++) {
       assertEquals(Reason.NONE, victim.buy("v" + i, 1, 2));
     }
   }

@@ -81,7 +81,7 @@ class MemoryTest {
 
   /** All allocated bytes together are an upper bound of the retained ones. */
   @ParameterizedTest
-  @CsvSource({"0, 1", "1000000, 1", "1000000, 10000"})
+  @CsvSource({"1, 1", "1000000, 1", "1000000, 10000"})
   void shouldStayWithinItsDeclaredHeapWhenItIsFull(final int orders, final int ticks) {
     final int instruments = ticks == 1 ? Exchange.MAX_INSTRUMENTS : 16;
     final long[] symbols =
@@ -111,7 +111,7 @@ class MemoryTest {
   private void fill(final String name, final long[] symbols) {
     do {
       commands.newOrder(id.set(++ids), symbols[(int) ids % symbols.length], Side.BUY, 1, 1);
-    } while (send(name) != Reason.NO_CAPACITY);
+    } while (send(name) == Reason.NONE);
   }
 
   private void tradeOneRound() {

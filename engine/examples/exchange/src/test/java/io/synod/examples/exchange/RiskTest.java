@@ -218,7 +218,7 @@ class RiskTest {
   }
 
   @Test
-  void shouldContinueTheNumbersAndIdsOfAClosedAccount() {
+  void shouldContinueTheNumbersOfAClosedAccountButNothingElse() {
     final Trader alice = venue.open("alice");
     alice.buy("a", 2, 100, order -> order.requestId(7).cancelOnDisconnect(Flag.YES));
     bob.sell("b", 1, 100);
@@ -233,8 +233,7 @@ class RiskTest {
 
     final Trader successor = venue.open("alice");
     assertEquals(Reason.DUPLICATE_REQUEST, successor.buy("a", 1, 80, order -> order.requestId(7)));
-    assertEquals(Reason.NONE, successor.buy("z", 1, 80));
-    assertEquals(Reason.DUPLICATE_CLIENT_ORDER_ID, successor.buy("a", 1, 80));
+    assertEquals(Reason.NONE, successor.buy("a", 1, 80));
     assertEquals(4, successor.pushes().get(0).sequence());
     assertEquals(0, successor.position());
     assertEquals("BUY 1@90, BUY 1@80", venue.depth());

@@ -13,7 +13,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the throttle as a node calls it. */
+/**
+ * Tests the throttle as a node calls it. A node allows a tenth more than the limit, and one more.
+ */
 class ThrottleTest {
   private static final long ANY = Long.MAX_VALUE;
   private static final long SECOND_NS = 1_000_000_000;
@@ -31,11 +33,11 @@ class ThrottleTest {
             c -> c.massCancel(),
             c -> c.orderQuery(id("a")),
             c -> c.subscribe());
-    kinds.forEach(kind -> assertEquals(30, flood("ann", kind)));
+    kinds.forEach(kind -> assertEquals(34, flood("ann", kind)));
     assertEquals(0, flood("ann", c -> c.setHalted(Venue.ACME, true)));
 
     nowNs += SECOND_NS / 2;
-    kinds.forEach(kind -> assertEquals(15, flood("ann", kind)));
+    kinds.forEach(kind -> assertEquals(17, flood("ann", kind)));
   }
 
   @Test
@@ -44,7 +46,7 @@ class ThrottleTest {
     flood("ann", ThrottleTest::order);
     ann.send(c -> c.massCancel());
 
-    assertEquals(130, flood("ann", c -> c.cancel(id("a"), id("a"))));
+    assertEquals(134, flood("ann", c -> c.cancel(id("a"), id("a"))));
   }
 
   @Test
@@ -54,15 +56,15 @@ class ThrottleTest {
     assertEquals(0, flood("ann", ThrottleTest::order));
 
     nowNs += SECOND_NS;
-    assertEquals(1, flood("ann", ThrottleTest::order));
+    assertEquals(2, flood("ann", ThrottleTest::order));
   }
 
   @Test
   void shouldLimitAStrangerButNeverTheOperatorsCommands() {
     venue.define("operator", new AccountLimits(ANY, ANY, ANY, 100, ANY, 1));
 
-    assertEquals(1_000, flood("stranger", ThrottleTest::order));
-    assertEquals(1, flood("operator", ThrottleTest::order));
+    assertEquals(1_101, flood("stranger", ThrottleTest::order));
+    assertEquals(2, flood("operator", ThrottleTest::order));
     assertEquals(10_000, flood("operator", c -> c.setSuspended("ann", true)));
   }
 

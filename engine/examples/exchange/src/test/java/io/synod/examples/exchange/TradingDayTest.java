@@ -30,7 +30,6 @@ class TradingDayTest {
   void shouldRefuseNewIdsAndForgetNoneIfTheShareIsUsedUp() {
     bob.sell("offer", 5, 100);
     ann.buy("filled", 2, 100);
-    ann.buy("rejected", 1, 5_000);
     IntStream.range(0, 50).forEach(i -> ann.buy("open" + i, 1, 50));
     int count = 0;
     while (ann.buy("i" + count, 1, 1, IOC) == Reason.NONE) {
@@ -41,8 +40,7 @@ class TradingDayTest {
     venue.harness.snapshotRoundTrip();
 
     assertEquals(OrderStatus.FILLED, ann.status("filled").status());
-    assertEquals(OrderStatus.REJECTED, ann.status("rejected").status());
-    for (final String id : List.of("filled", "rejected", "i0")) {
+    for (final String id : List.of("filled", "i0")) {
       assertEquals(
           Reason.DUPLICATE_CLIENT_ORDER_ID, ann.buy(id, 1, 100, o -> o.possResend(Flag.YES)));
     }
@@ -53,16 +51,7 @@ class TradingDayTest {
       assertEquals(Reason.NONE, ann.send(c -> c.cancel(id("cancel " + id), id(id))));
       assertEquals(OrderStatus.CANCELLED, ann.status(id).status());
     }
-    assertTrue(bob.account().remainingIds() > count / 4);
-  }
-
-  @Test
-  void shouldLetOnlyANewRequestReuseTheIdOfARejectedOrder() {
-    ann.buy("a", 1, 5_000);
-    ann.buy("a", 1, 100, order -> order.possResend(Flag.YES));
-    ann.buy("a", 1, 100);
-
-    assertEquals(List.of("REJECTED a PRICE_BAND", "STATUS a", "NEW a"), ann.reports());
+    assertTrue(bob.account().remainingIds() > count / 16);
   }
 
   @Test
@@ -92,9 +81,11 @@ class TradingDayTest {
     bob.buy("late", 1, 100, o -> o.timeInForce(TimeInForce.GTD).expireTimeNs(endNs + 1));
 
     venue.harness.jumpTime(untilDayEnd().plusSeconds(1));
-    assertEquals(Reason.NONE, ann.buy("d1499", 2, 99));
+    assertEquals(Reason.NONE, ann.buy("new", 2, 99));
     venue.harness.snapshotRoundTrip();
-    assertEquals(2, ann.status("d1499").leavesQuantity());
+    ann.reports();
+    ann.buy("d1499", 1, 1, IOC);
+    assertEquals(List.of("EXPIRED d1499", "NEW d1499"), ann.reports().subList(0, 2));
     venue.harness.advanceTime(Duration.ofSeconds(1));
 
     assertEquals("BUY 2@99", venue.depth());

@@ -95,10 +95,11 @@ public final class ExchangeCommand {
         "cancelled %s of account '%s'", orderId == null ? "the orders" : "order " + orderId, name);
   }
 
-  @Command(description = "Close an account that has no open orders, and free its memory.")
+  @Command(description = "Close an account that has no open orders.")
   void close(
       @Parameters(paramLabel = "NAME", description = "The account.") final String name,
-      @Option(names = "--force", description = "Discard its positions.") final boolean isForced,
+      @Option(names = "--force", description = "Discard its positions and the day's order ids.")
+          final boolean isForced,
       @Mixin final RequestOptions request) {
     request.call(
         c -> c.closeAccount(name, isForced),

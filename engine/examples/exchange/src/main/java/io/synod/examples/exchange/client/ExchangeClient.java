@@ -20,7 +20,7 @@ import org.agrona.DirectBuffer;
  * single-threaded, and allocates nothing in the steady state.
  *
  * <p>The client refuses a request beyond the account's message rate. The node would make it wait,
- * and every later cancel would wait behind it.
+ * with every later cancel behind it, and would soon end the session.
  *
  * <p>Only the latest client of an account gets pushes. Others get the reports up to 200 ms later.
  */
@@ -43,6 +43,12 @@ public final class ExchangeClient implements AutoCloseable {
   private final ReportStream reports;
   private long askedNs = System.nanoTime() - STATE_INTERVAL_NS;
   private boolean isClosed;
+
+  /** Bounds the unanswered commands, so that those of an outage do not exceed the rate after it. */
+  private int window;
+
+  private long offered;
+  private long answered;
 
   /** The sequence of the Subscribe command, or {@link #NONE} until it has been offered. */
   private long subscription = NONE;
@@ -101,12 +107,17 @@ public final class ExchangeClient implements AutoCloseable {
       return SynodClient.NOT_CONNECTED;
     } else if (isThrottled(request, length)) {
       return THROTTLED;
+    } else if (offered - answered >= window && client.hasInFlightCommands()) {
+      return SynodClient.WINDOW_FULL;
     }
+    final boolean isQuery =
+        Messages.templateId(header, request, 0, length) >= OrderQueryDecoder.TEMPLATE_ID;
     final long number =
-        Messages.templateId(header, request, 0, length) >= OrderQueryDecoder.TEMPLATE_ID
+        isQuery
             ? client.offerQuery(request, 0, length, ReadConsistency.LINEARIZABLE)
             : client.offer(request, 0, length);
     if (number > 0) {
+      offered = isQuery ? offered : number;
       throttle.take();
     }
     return number;
@@ -165,6 +176,7 @@ public final class ExchangeClient implements AutoCloseable {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
+    answered = sequence;
     reports.onLatest(result.wrapAndApplyHeader(buffer, offset, header).lastSequence());
     if (sequence != subscription) {
       listener.onResult(sequence, result);
@@ -178,7 +190,8 @@ public final class ExchangeClient implements AutoCloseable {
           "this client's principal has no account: the operator must define it");
     }
     state.wrapAndApplyHeader(buffer, offset, header);
-    throttle.update(state.maxMessageRate(), state.openOrders());
+    window = state.maxMessageRate();
+    throttle.update(window, state.openOrders());
     reports.onState(state);
   }
 
@@ -199,8 +212,11 @@ public final class ExchangeClient implements AutoCloseable {
 
     @Override
     public void onRejected(final long number, final String reason) {
-      ownQuery = number == ownQuery ? NONE : ownQuery;
-      QueryListener.super.onRejected(number, reason);
+      if (number == ownQuery) {
+        ownQuery = NONE;
+      } else {
+        listener.onQueryRejected(number, reason);
+      }
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.synod.examples.exchange.codec.SetHaltedEncoder;
 import io.synod.examples.exchange.codec.SetSuspendedEncoder;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.SubscribeEncoder;
+import io.synod.examples.exchange.codec.SupersedeEncoder;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
@@ -37,10 +38,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes commands and queries into a buffer that it reuses. Only those of the operator allocate.
- * Each method replaces the previous message, which is then in {@link #buffer()} from index 0 to
- * {@link #length()}. Prices are in units of 0.0001, quantities are in shares, and symbols are
- * results of {@link Symbols#pack}. This class is not thread-safe.
+ * Encodes commands and queries into a buffer that it reuses. Trading allocates nothing. Each method
+ * replaces the previous message, which is then in {@link #buffer()} from index 0 to {@link
+ * #length()}. Prices are in units of 0.0001, quantities are in shares, and symbols are results of
+ * {@link Symbols#pack}. This class is not thread-safe.
  */
 public final class ExchangeCommands {
   private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Messages.MAX_REQUEST_LENGTH]);
@@ -156,6 +157,11 @@ public final class ExchangeCommands {
   /** Encodes a request to push the account's reports to the sender. */
   public void subscribe() {
     subscribe.wrapAndApplyHeader(buffer, 0, header);
+  }
+
+  /** Encodes a request to end the session that sent the account's previous such request. */
+  public void supersede() {
+    new SupersedeEncoder().wrapAndApplyHeader(buffer, 0, header);
   }
 
   /**

@@ -35,6 +35,11 @@ public interface ExchangeListener {
    */
   default void onResult(final long sequence, final ResultDecoder result) {}
 
+  /** Called if the node rejects a query, usually for the account's rate. It throws by default. */
+  default void onQueryRejected(final long number, final String reason) {
+    throw new IllegalStateException("query " + number + " was rejected: " + reason);
+  }
+
   /** Called with the result of a query. The number is the one that {@code offerQuery} returned. */
   default void onQueryResult(
       final long number, final DirectBuffer buffer, final int offset, final int length) {}

@@ -25,7 +25,7 @@ public final class Account {
    */
   final OrderList marked = new OrderList();
 
-  /** The closed or rejected orders and the aliases of the current trading day. */
+  /** The closed orders and the aliases of the current trading day. */
   final OrderList closed = new OrderList();
 
   final OrderList aliases = new OrderList();
@@ -47,6 +47,9 @@ public final class Account {
 
   /** The session to which reports are pushed. */
   long subscriber = Order.NO_SESSION;
+
+  /** The session that has sent the latest Supersede. */
+  long gateway = Order.NO_SESSION;
 
   /** The cluster time before which fill-or-kill orders are rejected. */
   long throttledUntilNs;

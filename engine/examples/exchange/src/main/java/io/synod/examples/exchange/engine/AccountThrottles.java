@@ -46,11 +46,9 @@ final class AccountThrottles implements Throttle {
     }
     final MessageThrottle throttle =
         throttles.computeIfAbsent(principal, name -> new MessageThrottle());
-    if (account == null) {
-      throttle.update(VISITOR_RATE, 0);
-    } else {
-      throttle.update(account.limits().maxMessageRate(), account.openOrders);
-    }
+    // A tenth more than a client allows itself makes up for jitter and for resent commands.
+    final long rate = account == null ? VISITOR_RATE : account.limits().maxMessageRate();
+    throttle.update(rate + rate / 10 + 1, account == null ? 0 : account.openOrders);
     final long delayNs = throttle.delayNs(nowNs, buffer, offset, length);
     if (delayNs == 0) {
       throttle.take();

@@ -161,6 +161,9 @@ final class Administration {
     if (account.openOrders > 0 || (!isSettled && command.force() == Flag.NO)) {
       return Reason.ACCOUNT_IN_USE;
     }
+    if (command.force() == Flag.YES) {
+      exchange.orders.endDay(account);
+    }
     exchange.closeAccount(account);
     return Reason.NONE;
   }

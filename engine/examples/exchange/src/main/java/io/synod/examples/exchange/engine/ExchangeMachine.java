@@ -20,6 +20,7 @@ import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
 import io.synod.examples.exchange.codec.ResultEncoder;
 import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
+import io.synod.examples.exchange.codec.SupersedeDecoder;
 import io.synod.examples.exchange.protocol.Messages;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -211,6 +212,13 @@ public final class ExchangeMachine implements StateMachine {
               context, account, setDayEnd.wrapAndApplyHeader(buffer, offset, header).secondOfDay());
       case SubscribeDecoder.TEMPLATE_ID -> {
         account.subscriber = context.sessionId();
+        yield Reason.NONE;
+      }
+      case SupersedeDecoder.TEMPLATE_ID -> {
+        if (account.gateway != context.sessionId()) {
+          context.closeSession(account.gateway);
+        }
+        account.gateway = context.sessionId();
         yield Reason.NONE;
       }
       default -> Reason.MALFORMED;

@@ -9,8 +9,8 @@ import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 
 /**
- * An entry of the {@link OrderStore}: an open, closed or rejected order, or a further id of one.
- * The object is reused after its id has been forgotten.
+ * An entry of the {@link OrderStore}: an open or closed order, or a further id of one. The object
+ * is reused after its id has been forgotten.
  */
 public final class Order {
   /**

@@ -9,7 +9,6 @@ import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.MassCancelDecoder;
 import io.synod.examples.exchange.codec.NewOrderDecoder;
-import io.synod.examples.exchange.codec.OrderStatus;
 import io.synod.examples.exchange.codec.OrderType;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
@@ -73,16 +72,29 @@ final class OrderEntry {
     if (!takeRequestId(account, command.requestId())) {
       return Reason.DUPLICATE_REQUEST;
     }
-    final Order holder = matcher.settle(context, orders.find(account, id));
-    if (holder != null && holder.status == OrderStatus.REJECTED && !isResent) {
-      orders.forget(holder);
-    } else if (holder != null) {
-      return rejectDuplicate(context, holder);
+    // Closing an order that has expired on an earlier day frees its id.
+    final Order holder =
+        matcher.settle(context, orders.find(account, id)) == null ? null : orders.find(account, id);
+    if (holder != null && isResent) {
+      reporter.reportStatus(context, holder, id);
+      return Reason.DUPLICATE_CLIENT_ORDER_ID;
     }
     final Instrument instrument = exchange.instrument(request.symbol);
-    final Reason reason = checkNewOrder(context, account, instrument);
+    final Reason reason =
+        holder != null
+            ? Reason.DUPLICATE_CLIENT_ORDER_ID
+            : checkNewOrder(context, account, instrument);
     if (reason != Reason.NONE) {
-      return rejectOrder(context, account, reason);
+      request.owner = account;
+      reporter.report(
+          context,
+          holder == null ? request : holder,
+          ExecType.REJECTED,
+          reason,
+          id,
+          origId.clear(),
+          0);
+      return reason;
     }
     final Order order = orders.create(account, id);
     order.copyTerms(request);
@@ -222,29 +234,6 @@ final class OrderEntry {
     return isNew;
   }
 
-  private Reason rejectDuplicate(final EventContext context, final Order holder) {
-    final Reason reason = Reason.DUPLICATE_CLIENT_ORDER_ID;
-    if (isResent) {
-      reporter.reportStatus(context, holder, id);
-    } else {
-      reporter.report(context, holder, ExecType.REJECTED, reason, id, origId.clear(), 0);
-    }
-    return reason;
-  }
-
-  /** A rejected order is remembered too, so that a resend gets its status and does not enter it. */
-  private Reason rejectOrder(
-      final EventContext context, final Account account, final Reason reason) {
-    if (!id.isEmpty() && orders.hasRoom(account)) {
-      final Order order = orders.create(account, id);
-      order.copyTerms(request);
-      orders.retire(order);
-    }
-    request.owner = account;
-    reporter.report(context, request, ExecType.REJECTED, reason, id, origId.clear(), 0);
-    return reason;
-  }
-
   private Reason checkNewOrder(
       final EventContext context, final Account account, final Instrument instrument) {
     if (id.isEmpty()) {
@@ -380,7 +369,7 @@ final class OrderEntry {
     } else if (orders.find(account, id) != null) {
       return Reason.DUPLICATE_CLIENT_ORDER_ID;
     }
-    if (order == null || order.status == OrderStatus.REJECTED) {
+    if (order == null) {
       return Reason.UNKNOWN_ORDER;
     }
     if (!order.isOpen() || order.isMarked()) {
@@ -418,7 +407,7 @@ final class OrderEntry {
       reporter.report(context, request, type, reason, id, origId, tag);
     } else {
       reporter.report(context, order, type, reason, id, order.clientOrderId, tag);
-      if (holder == null && order.orderId != 0 && orders.hasRoom(account)) {
+      if (holder == null && order.isOpen() && orders.hasRoom(account)) {
         orders.alias(order, id);
       }
     }

@@ -7,9 +7,9 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
  * order is open, and then until the account's trading day ends. If the pool is full, new ids are
  * refused. An open order reserves a second entry, so the id of its cancel always fits.
  *
- * <p>An account may hold twice as many entries as are still free. A busy account can therefore use
- * two thirds of the pool, but never the rest (Choudhury and Hahne, "Dynamic Queue Length Thresholds
- * for Shared-Memory Packet Switches", 1998).
+ * <p>An account may hold twice as many entries as are still free (Choudhury and Hahne, "Dynamic
+ * Queue Length Thresholds for Shared-Memory Packet Switches", 1998). The last third of the pool is
+ * only for accounts that hold less than a sixteenth of it.
  *
  * <p>Ending a day takes constant time, because a forgotten entry stays in the hash table until it
  * is reused. The table grows by linear hashing (Litwin, 1980), so it never pauses to rehash, and a
@@ -44,7 +44,8 @@ final class OrderStore {
   /** Returns the number of entries that an account can take, if no other account takes any. */
   int remaining(final Account account) {
     final int held = account.closed.size() + account.aliases.size() + 2 * account.openOrders;
-    return Math.max(0, (2 * free() - held) / 3);
+    final int share = Math.max(capacity / 16 - held, free() - capacity / 3);
+    return Math.max(0, Math.min(share, (2 * free() - held) / 3));
   }
 
   /** Returns true if an account can take the entries of an open order. */
@@ -55,13 +56,13 @@ final class OrderStore {
   /** Returns the order that has this id or {@linkplain #alias alias}, or null. */
   Order find(final Account account, final ClientOrderId id) {
     final Order entry = lookUp(account, id, hash(account, id));
-    if (entry == null || entry.day < account.day) {
+    if (entry == null || (entry.day < account.day && !entry.isOpen())) {
       return null;
     }
     return entry.target == null ? entry : entry.target;
   }
 
-  /** Returns a cleared order with an unused id. The caller must open it or retire it. */
+  /** Returns a cleared order with an unused id. The caller must open it. */
   Order create(final Account account, final ClientOrderId id) {
     Order order = forgotten.first();
     if (order == null) {
@@ -94,21 +95,15 @@ final class OrderStore {
     index(order, id);
   }
 
-  /** Remembers a closed or rejected order, unless it was marked on an earlier day. */
+  /** Remembers a closed order, unless it was marked on an earlier day. */
   void retire(final Order order) {
     order.day = Math.min(order.day, order.owner.day);
-    order.owner.closed.add(order);
-    if (order.day < order.owner.day) {
-      forget(order);
+    if (order.day == order.owner.day) {
+      order.owner.closed.add(order);
+    } else {
+      forgotten.add(order);
+      size--;
     }
-  }
-
-  /** Frees the id of a retired order that has no aliases. */
-  void forget(final Order order) {
-    order.owner.closed.remove(order);
-    order.day = Long.MIN_VALUE;
-    forgotten.add(order);
-    size--;
   }
 
   /** Forgets all ids of an account, except the current ids of the orders that can still trade. */

@@ -94,6 +94,7 @@ final class StateReader {
     account.lastRequestId = get();
     account.lastSequence = get();
     account.subscriber = get();
+    account.gateway = get();
     account.throttledUntilNs = get();
     read(account.sweepBudget);
     for (long i = get(); i > 0; i--) {

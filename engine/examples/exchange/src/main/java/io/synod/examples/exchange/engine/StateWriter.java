@@ -50,9 +50,11 @@ final class StateWriter {
     put(limits.maxOrderQuantity()).put(limits.maxPosition()).put(limits.maxNotional());
     put(limits.maxOpenOrders()).put(limits.maxOrderValue()).put(limits.maxMessageRate());
     put(account.number).put(account.isSuspended ? 1 : 0).put(account.dayEndNs);
-    put(account.lastRequestId).put(account.lastSequence).put(account.subscriber);
+    put(account.lastRequestId)
+        .put(account.lastSequence)
+        .put(account.subscriber)
+        .put(account.gateway);
     put(account.throttledUntilNs).put(account.sweepBudget);
-    // A marked order of an earlier day must be loaded before a newer order with the same id.
     put(account.openOrders + account.closed.size()).writeOrders(account.marked);
     for (final Instrument instrument : exchange.instruments) {
       final Position position = account.findPosition(instrument);

@@ -7,21 +7,27 @@ import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.client.ExchangeListener;
 import io.synod.examples.exchange.client.ReportPosition;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
+import io.synod.examples.exchange.codec.CancelOrderEncoder;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.protocol.ClientOrderId;
+import io.synod.examples.exchange.protocol.Messages;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import quickfix.FieldNotFound;
 import quickfix.Message;
 import quickfix.Session;
 import quickfix.field.BodyLength;
+import quickfix.field.ClOrdID;
 import quickfix.field.MsgSeqNum;
+import quickfix.field.OrigClOrdID;
 import quickfix.field.PossDupFlag;
 import quickfix.field.PossResend;
 
@@ -35,6 +41,12 @@ import quickfix.field.PossResend;
  */
 final class ExchangeLink implements ExchangeListener, AutoCloseable {
   private static final int MAX_IN_FLIGHT = 256;
+  private static final int MAX_THROTTLED_IDS = 1 << 14;
+
+  /** A cancel and a replace have the field at the same place. */
+  private static final int ORIG_ID_OFFSET =
+      Messages.HEADER_LENGTH + CancelOrderEncoder.origClientOrderIdEncodingOffset();
+
   private static final String RECONCILE =
       ": reconcile your orders, and log on with ResetSeqNumFlag=Y";
 
@@ -45,13 +57,14 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
 
   private static final class Request {
     Message message;
+    String origId;
     int sequence;
     int length;
     boolean isResent;
     boolean isThrottled;
 
     /** The command or the query, or null if the request needs neither. */
-    DirectBuffer bytes;
+    UnsafeBuffer bytes;
 
     boolean isQuery;
 
@@ -69,6 +82,10 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   private final Deque<Request> waiting = new ArrayDeque<>();
   private final Deque<Request> inFlight = new ArrayDeque<>();
   private final Deque<Request> decided = new ArrayDeque<>();
+
+  /** Maps the ClOrdIDs of recently throttled replaces to the ids that they named. */
+  private final Map<String, String> throttledIds = new LinkedHashMap<>();
+
   private final ExchangeCommands queries = new ExchangeCommands();
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final Session session;
@@ -78,6 +95,11 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   private Request current;
   private int queuedBytes;
   private long progressNs = System.nanoTime();
+
+  /** The account's state at the Logon, which no earlier connection can change any more. */
+  private long usedRequestId;
+
+  private long lastSequence;
 
   /** The client may have received the reports through this sequence before its reset. */
   private long possiblySent;
@@ -105,6 +127,8 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     context.maxInFlightBytes(256 * 1024).queryTimeoutMs(timeout.toMillis());
     client = ExchangeClient.connect(context, store.reports(), this);
     try {
+      queries.supersede();
+      client.synod().call(queries.buffer(), 0, queries.length(), timeout);
       checkStore(isFirstMessage);
       queries.setDayEnd(options.dayEnd().toSecondOfDay());
       client.synod().call(queries.buffer(), 0, queries.length(), timeout);
@@ -214,7 +238,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     final Reason reason = result.reason();
     if (reason == Reason.UNKNOWN_ACCOUNT || reason == Reason.MALFORMED) {
       throw new IllegalStateException("the exchange has refused a request: " + reason);
-    } else if (reason == Reason.DUPLICATE_REQUEST && !request.isResent) {
+    } else if (reason == Reason.DUPLICATE_REQUEST) {
       // Otherwise the client would resend the request, which would then be dropped silently.
       store.begin(SessionStore.NO_EPOCH);
       throw new IllegalStateException(
@@ -239,6 +263,13 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     decide(request);
   }
 
+  @Override
+  public void onQueryRejected(final long number, final String reason) {
+    throttle(inFlight.element());
+    isRejectionUnstored = true;
+    decide(inFlight.remove());
+  }
+
   /** Ends the Synod session. */
   @Override
   public void close() {
@@ -247,7 +278,11 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
 
   private void add(final ExchangeCommands command, final Answer<Request> answer) {
     progressNs = queuedBytes == 0 ? System.nanoTime() : progressNs;
-    current.bytes = command == null ? null : new UnsafeBuffer(command.toBytes());
+    if (current.isResent && !current.isQuery && requestId(current) <= usedRequestId) {
+      current.lastReport = lastSequence;
+    } else if (command != null) {
+      current.bytes = new UnsafeBuffer(command.toBytes());
+    }
     current.answer = answer;
     queuedBytes += current.length;
     waiting.add(current);
@@ -258,7 +293,12 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     if (next == null) {
       return false;
     }
-    rejectIfThrottled(next);
+    if (next.bytes != null) {
+      skipThrottledIds(next);
+      if (client.isThrottled(next.bytes, next.bytes.capacity())) {
+        throttle(next);
+      }
+    }
     final Request previous = (inFlight.isEmpty() ? decided : inFlight).peekLast();
     if (inFlight.size() >= MAX_IN_FLIGHT
         || (previous != null && (previous.answer != null || next.isQuery || next.bytes == null))) {
@@ -269,19 +309,35 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
       decide(waiting.remove());
       return true;
     }
-    return !isRejectionUnstored
-        && client.offer(next.bytes, next.bytes.capacity()) > 0
-        && inFlight.add(waiting.remove());
+    if (isRejectionUnstored || client.offer(next.bytes, next.bytes.capacity()) < 0) {
+      return false;
+    }
+    // The client may use a rejected id again.
+    next.message
+        .getOptionalString(ClOrdID.FIELD)
+        .filter(id -> !next.isQuery)
+        .ifPresent(throttledIds::remove);
+    return inFlight.add(waiting.remove());
   }
 
-  /** A resent request waits instead, because it may have been entered before. */
-  private void rejectIfThrottled(final Request request) {
-    if (request.bytes != null
-        && !request.isResent
-        && client.isThrottled(request.bytes, request.bytes.capacity())) {
-      request.isThrottled = true;
-      request.bytes = null;
-      request.answer = throttled -> Outbound.businessReject(throttled.message, "RATE_LIMIT");
+  private void throttle(final Request request) {
+    request.isThrottled = true;
+    request.bytes = null;
+    request.answer = throttled -> Outbound.businessReject(throttled.message, "RATE_LIMIT");
+    if (request.origId != null) {
+      throttledIds.put(request.message.getOptionalString(ClOrdID.FIELD).orElse(""), request.origId);
+    }
+    if (throttledIds.size() > MAX_THROTTLED_IDS) {
+      throttledIds.remove(throttledIds.keySet().iterator().next());
+    }
+  }
+
+  /** A pipelined request may name its order by the id of a replace that the exchange never saw. */
+  private void skipThrottledIds(final Request request) {
+    final String named = request.message.getOptionalString(OrigClOrdID.FIELD).orElse(null);
+    if (named != null && !request.isQuery) {
+      request.origId = throttledIds.getOrDefault(named, named);
+      ClientOrderId.of(request.origId).write(request.bytes, ORIG_ID_OFFSET);
     }
   }
 
@@ -321,7 +377,9 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     }
     final AccountStateDecoder account =
         new AccountStateDecoder().wrapAndApplyHeader(reply, 0, header);
-    final int usedEpoch = (int) (account.lastRequestId() >>> Integer.SIZE);
+    usedRequestId = account.lastRequestId();
+    lastSequence = account.lastSequence();
+    final int usedEpoch = (int) (usedRequestId >>> Integer.SIZE);
     if (store.reports().sequence() > account.lastSequence()
         || store.reports().event() > account.lastEvent()) {
       store.reported(ReportPosition.OLDEST);

@@ -138,7 +138,7 @@ final class Outbound extends Message {
       return status(request, order);
     }
     final Outbound message = answer(MsgType.EXECUTION_REPORT, request);
-    if (order == null || order.status() == OrderStatus.REJECTED) {
+    if (order == null) {
       message.setRejection(request, '8', "R" + requestId, refusal.reason(), refusal.getMessage());
     } else {
       message.setExecution(order, "R" + requestId);

@@ -7,6 +7,7 @@ import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.OrderQueryDecoder;
 import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
+import io.synod.examples.exchange.codec.SupersedeDecoder;
 import org.agrona.DirectBuffer;
 
 /**
@@ -24,8 +25,10 @@ public final class MessageThrottle {
     CANCEL,
     MASS_CANCEL,
     QUERY,
-    /** The messages that a client needs in order to connect and to follow its reports. */
-    SESSION
+    /** The messages that a client needs in order to connect. */
+    SESSION,
+    /** The query with which a client looks for lost reports. */
+    STATE
   }
 
   private static final Kind[] KINDS = Kind.values();
@@ -43,7 +46,7 @@ public final class MessageThrottle {
   private Kind checked;
 
   /** Follows the account's {@link AccountLimits#maxMessageRate} and its open orders. */
-  public void update(final int maxMessageRate, final int openOrders) {
+  public void update(final long maxMessageRate, final int openOrders) {
     rate = maxMessageRate;
     mostOpenOrders = Math.max(mostOpenOrders, openOrders);
   }
@@ -80,7 +83,7 @@ public final class MessageThrottle {
   }
 
   private long rate(final Kind kind) {
-    return kind == Kind.SESSION ? Math.max(rate, MIN_SESSION_RATE) : rate;
+    return kind.compareTo(Kind.SESSION) >= 0 ? Math.max(rate, MIN_SESSION_RATE) : rate;
   }
 
   private long capacity(final Kind kind) {
@@ -93,8 +96,9 @@ public final class MessageThrottle {
       case MassCancelDecoder.TEMPLATE_ID -> Kind.MASS_CANCEL;
       case SubscribeDecoder.TEMPLATE_ID,
           SetDayEndDecoder.TEMPLATE_ID,
-          AccountQueryDecoder.TEMPLATE_ID ->
+          SupersedeDecoder.TEMPLATE_ID ->
           Kind.SESSION;
+      case AccountQueryDecoder.TEMPLATE_ID -> Kind.STATE;
       default -> templateId >= OrderQueryDecoder.TEMPLATE_ID ? Kind.QUERY : Kind.ORDER;
     };
   }

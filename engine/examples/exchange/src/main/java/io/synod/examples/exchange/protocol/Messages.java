@@ -24,6 +24,7 @@ import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
+import io.synod.examples.exchange.codec.SupersedeDecoder;
 import org.agrona.DirectBuffer;
 
 /** The framing and the limits of the messages in exchange.xml. */
@@ -118,6 +119,7 @@ public final class Messages {
       case CancelOrderDecoder.TEMPLATE_ID -> CancelOrderDecoder.BLOCK_LENGTH;
       case ReplaceOrderDecoder.TEMPLATE_ID -> ReplaceOrderDecoder.BLOCK_LENGTH;
       case MassCancelDecoder.TEMPLATE_ID -> MassCancelDecoder.BLOCK_LENGTH;
+      case SupersedeDecoder.TEMPLATE_ID -> SupersedeDecoder.BLOCK_LENGTH;
       case SubscribeDecoder.TEMPLATE_ID -> SubscribeDecoder.BLOCK_LENGTH;
       case SetDayEndDecoder.TEMPLATE_ID -> SetDayEndDecoder.BLOCK_LENGTH;
       case DefineAccountDecoder.TEMPLATE_ID -> DefineAccountDecoder.BLOCK_LENGTH;

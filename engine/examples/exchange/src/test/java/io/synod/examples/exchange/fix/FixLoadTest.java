@@ -89,15 +89,19 @@ class FixLoadTest {
         RawClient client = logOn(gateway, name)) {
       final StringBuilder flood = new StringBuilder();
       for (int i = 0; i < 3_000; i++) {
-        flood.append(client.encode("D", "11=" + i + BUY));
+        // The chain of these resent replaces leads through rejected ids.
+        flood.append(
+            i == 0
+                ? client.encode("D", "11=0" + BUY)
+                : client.encode("G", "43=Y 122=NOW 11=" + i + " 41=" + (i - 1) + BUY));
       }
-      client.write(flood + client.encode("F", "11=c 41=0 60=NOW 55=ACME 54=1"));
+      client.write(flood + client.encode("F", "11=c 41=2999 60=NOW 55=ACME 54=1"));
 
       int entered = 0;
       for (int i = 0; i < 3_000; i++) {
         final Message answer = client.expect("49=SYNOD");
         entered += answer.isSetField(150) ? 1 : 0;
-        Trader.check(answer, answer.isSetField(150) ? "150=0 11=" + i : "58=RATE_LIMIT 379=" + i);
+        Trader.check(answer, answer.isSetField(150) ? "39=0 11=" + i : "58=RATE_LIMIT 379=" + i);
       }
       client.expect("150=4 11=c");
       assertTrue(entered >= 5 && entered < 300, "entered=" + entered);

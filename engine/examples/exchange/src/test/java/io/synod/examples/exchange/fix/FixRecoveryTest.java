@@ -3,12 +3,15 @@ package io.synod.examples.exchange.fix;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.client.AsyncClient;
 import io.synod.examples.exchange.cli.ExchangeCommand;
+import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Side;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -181,6 +184,22 @@ class FixRecoveryTest {
         if (client.expect("11=c 17=5").getChar(150) == '0') {
           client.expect("11=c 17=6 150=C 39=C");
         }
+      }
+    }
+  }
+
+  /** Otherwise a late command could enter a resent order that the gateway has rejected. */
+  @Test
+  void shouldEndTheSessionOfACrashedGatewayAtTheLogon() throws Exception {
+    final String name = venue.open();
+    final ExchangeCommands commands = new ExchangeCommands();
+    commands.supersede();
+    try (AsyncClient crashed = AsyncClient.launch(venue.cluster.clientContext(name));
+        FixGateway gateway = start(name, Map.of())) {
+      crashed.call(commands.buffer(), 0, commands.length(), Duration.ofSeconds(60));
+      try (RawClient client = new RawClient(gateway, name, 1).logOn("")) {
+        client.expect("35=A");
+        Trader.await(crashed::isPermanentlyRejected);
       }
     }
   }

@@ -97,9 +97,9 @@ final class NaiveExchange {
 
   /** The runs never fill the pool, which has four fifths of the heap. */
   long remainingIds(final NaiveAccount account) {
-    final long free =
-        ExchangeModelTest.HEAP_BYTES / 5 * 4 / 248 - everyAccount().mapToLong(this::entries).sum();
-    return (2 * free - entries(account)) / 3;
+    final long pool = ExchangeModelTest.HEAP_BYTES / 5 * 4 / 248;
+    final long free = pool - everyAccount().mapToLong(this::entries).sum();
+    return Math.min((2 * free - entries(account)) / 3, free - pool / 3);
   }
 
   private long entries(final NaiveAccount account) {
@@ -193,15 +193,9 @@ final class NaiveExchange {
     order.timeInForce = in.timeInForce();
     order.prevention = in.selfTradePrevention();
     order.cancelWithSession = in.cancelOnDisconnect() == Flag.YES ? session : null;
-    if (in.possResend() == Flag.NO) {
-      account.pastIds.computeIfPresent(order.id, (id, past) -> past.orderId == 0 ? null : past);
-    }
     final Reason reason = checkNew(account, order);
     if (reason != Reason.NONE) {
       final NaiveOrder holder = find(account, order.id);
-      if (holder == null && !order.id.isEmpty()) {
-        account.pastIds.put(order.id, order);
-      }
       if (holder != null && in.possResend() == Flag.YES) {
         return status(holder, order.id);
       }
@@ -407,7 +401,7 @@ final class NaiveExchange {
     final NaiveOrder order = find(account, request.origId);
     if (!request.keepsId() && isTaken(account, request.id)) {
       return Reason.DUPLICATE_CLIENT_ORDER_ID;
-    } else if (order == null || order.orderId == 0) {
+    } else if (order == null) {
       return Reason.UNKNOWN_ORDER;
     } else if (!order.isOpen()) {
       return Reason.ORDER_CLOSED;
@@ -456,7 +450,7 @@ final class NaiveExchange {
     market
         .report(order, type, reason, request.keepsId() ? order.id : request.id, order.id)
         .refusedTag(reason == Reason.UNSUPPORTED ? request.refusedTag : 0);
-    if (order.orderId != 0 && !request.keepsId() && !isTaken(account, request.id)) {
+    if (order.isOpen() && !request.keepsId() && !isTaken(account, request.id)) {
       account.pastIds.put(request.id, order);
     }
     return reason;
@@ -558,6 +552,9 @@ final class NaiveExchange {
     }
     account.positions.clear();
     account.isSuspended = false;
+    if (in.force() == Flag.YES) {
+      account.pastIds.clear();
+    }
     closed.put(in.name(), market.accounts.remove(in.name()));
     return Reason.NONE;
   }

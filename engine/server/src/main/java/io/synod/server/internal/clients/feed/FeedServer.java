@@ -160,6 +160,7 @@ final class FeedServer extends SelectorLoop {
     subscribers.forEach(this::close);
     live.close();
     history.close();
+    redacted.close();
   }
 
   private void onReady(final SelectionKey key) {

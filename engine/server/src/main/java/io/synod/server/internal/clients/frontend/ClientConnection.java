@@ -24,6 +24,9 @@ public final class ClientConnection {
    */
   private static final long FAILURE_PENALTY_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
+  /** A connection with a backlog is held back again within this time after each delay. */
+  private static final long BACKLOG_GAP_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
   enum State {
     UNAUTHENTICATED,
     /** The client is told who leads, and may ask for admission. */
@@ -76,12 +79,15 @@ public final class ClientConnection {
 
   private long penaltyEndNs;
 
-  /** The requests that have passed the throttle and have not been accepted yet. */
-  long passedRequests;
+  /** The commands that have passed the throttle and have not been accepted yet. */
+  long passedCommands;
 
-  /** True if the throttle has held back a request since the input was last read to its end. */
-  boolean isHeldBack;
+  /** The number of the latest query that has passed the throttle. */
+  long passedQuery;
 
+  private long heldBackUntilNs;
+
+  /** The start of the latest series of the throttle's delays. */
   long heldBackSinceNs;
 
   /** Null until the client is authenticated. */
@@ -133,17 +139,22 @@ public final class ClientConnection {
     lastHeardNs = nowNs;
     lastFrameNs = nowNs;
     penaltyEndNs = nowNs;
+    heldBackUntilNs = nowNs - BACKLOG_GAP_NS;
   }
 
-  void onCommandFailed(final long nowNs) {
+  void penalise(final long nowNs) {
     penaltyEndNs = nowNs + Math.max(0, penaltyEndNs - nowNs) + FAILURE_PENALTY_NS;
   }
 
   /** Stops reading for a time that the application's throttle has chosen. */
   void holdBack(final long nowNs, final long delayNs) {
-    heldBackSinceNs = isHeldBack ? heldBackSinceNs : nowNs;
-    isHeldBack = true;
-    penaltyEndNs = nowNs + delayNs;
+    heldBackSinceNs = isBehind(nowNs) ? heldBackSinceNs : nowNs;
+    penaltyEndNs = heldBackUntilNs = nowNs + delayNs;
+  }
+
+  /** Returns true if requests are probably waiting for the application's throttle. */
+  boolean isBehind(final long nowNs) {
+    return nowNs - heldBackUntilNs < BACKLOG_GAP_NS;
   }
 
   boolean isPenalised(final long nowNs) {

@@ -227,7 +227,7 @@ public final class ClientFrontend implements AutoCloseable {
   /** Writes pending messages and checks timeouts. Returns the work count. */
   public int doWork() {
     batcher.send();
-    int work = 0;
+    int work = ingress.closeAbandoned();
     for (int i = Math.min(MAX_WRITES_PER_CYCLE, connections.scheduled.size()); i > 0; i--) {
       final ClientConnection connection = connections.scheduled.remove();
       work += connection.state == ClientConnection.State.CLOSED ? 0 : serve(connection);
@@ -287,6 +287,7 @@ public final class ClientFrontend implements AutoCloseable {
   public void onFollowing() {
     batcher.send();
     ballot = 0;
+    connections.abandoned.clear();
     expiry.onFollowing();
     admission.onFollowing();
     announce(-1);

@@ -17,6 +17,9 @@ final class ConnectionLimiter {
   /** A long session timeout must not delay the transfer from a leader that has lost TCP. */
   private static final long MAX_SILENCE_NS = TimeUnit.SECONDS.toNanos(3);
 
+  /** A cancel, a Disconnect and the keep-alives all wait behind a client's throttled commands. */
+  private static final long MAX_BEHIND_NS = TimeUnit.SECONDS.toNanos(1);
+
   /** The time for which a client can read its rejection before the connection is closed. */
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -110,9 +113,7 @@ final class ConnectionLimiter {
         connections.close(connection);
       } else if (connection.replies.isStuck(nowNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR)) {
         evict(connection, "does not read its replies");
-      } else if (connection.isHeldBack
-          && nowNs - connection.heldBackSinceNs > sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR) {
-        // Otherwise the queued requests of a client that has died would keep its session alive.
+      } else if (connection.isBehind(nowNs) && nowNs - connection.heldBackSinceNs > MAX_BEHIND_NS) {
         evict(connection, "sends faster than the application's throttle allows");
       } else if (connection.isAuthenticated()) {
         checkInput(connection, nowNs);

@@ -27,6 +27,9 @@ final class ConnectionTable {
   /** The connections with other work, so that a duty cycle does not visit all of them. */
   final ArrayDeque<ClientConnection> scheduled = new ArrayDeque<>();
 
+  /** The connections that have ended behind the throttle, and whose sessions must be closed. */
+  final ArrayDeque<ClientConnection> abandoned = new ArrayDeque<>();
+
   private static final int READ_LENGTH = 64 << 10;
 
   private final ArrayList<ClientConnection> all = new ArrayList<>();
@@ -177,6 +180,9 @@ final class ConnectionTable {
 
   void close(final ClientConnection connection) {
     if (connection.state != State.CLOSED) {
+      if (connection.isAdmitted() && connection.isBehind(clock.nanoTime())) {
+        abandoned.add(connection);
+      }
       transition(connection, State.CLOSED);
       connection.channel.close();
       connection.quota.connections--;

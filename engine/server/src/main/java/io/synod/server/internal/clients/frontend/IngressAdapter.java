@@ -119,6 +119,18 @@ final class IngressAdapter implements FrameChannel.Handler {
     return work;
   }
 
+  /** Proposes to close the sessions that were abandoned, and returns the work count. */
+  int closeAbandoned() {
+    int work = 0;
+    for (ClientConnection ended = connections.abandoned.peek();
+        ended != null && proposer.closeSession(ended.sessionId, ended.request.epoch());
+        ended = connections.abandoned.peek()) {
+      connections.abandoned.remove();
+      work++;
+    }
+    return work;
+  }
+
   /** Gives turns while there is room. They leave half of the cycle's frames to the other reads. */
   private int serveWaiting() {
     int work = 0;
@@ -178,7 +190,6 @@ final class IngressAdapter implements FrameChannel.Handler {
     hasConnected = false;
     final int work = channel.receive(this);
     connection.isFlooding = work > MAX_FRAMES_AHEAD;
-    connection.isHeldBack &= channel.isBackPressured();
     if (work == FrameChannel.END) {
       connections.close(connection);
     } else if (work == FrameChannel.TOO_LONG) {
@@ -252,7 +263,8 @@ final class IngressAdapter implements FrameChannel.Handler {
         commands.confirmedThrough(),
         connection.acceptedThrough);
     final long first = run.sequence();
-    final long allowance = allowance(Throttle.Request.COMMAND);
+    final long allowance =
+        Math.min(connection.quota.allowance(clock.nanoTime()), throttle.allowance(connection, run));
     // A client resends its in-flight commands even if the limit has been lowered meanwhile.
     final boolean isAccepted =
         (run.maxLength() > maxCommandLength || allowance != Quota.UNLIMITED)
@@ -262,12 +274,6 @@ final class IngressAdapter implements FrameChannel.Handler {
     counts.commands += run.sequence() - first;
     counts.commandBytes += isAccepted ? run.payloadBytes() : 0;
     return onAccepted(isAccepted, first) || (!isThrottled() && awaitTurn());
-  }
-
-  /** Returns the number of requests of the run that may be accepted now. */
-  private long allowance(final Throttle.Request kind) {
-    return Math.min(
-        connection.quota.allowance(clock.nanoTime()), throttle.allowance(connection, kind, run));
   }
 
   /** Puts the connection at the end of the queue, and back-pressures its frame. */
@@ -300,7 +306,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     }
     run.identify(connection.id, 0, queries.number(), 0, connection.acceptedThrough);
     final long first = run.sequence();
-    final long allowance = allowance(Throttle.Request.QUERY);
+    final long allowance = connection.quota.allowance(clock.nanoTime());
     while (!run.isEmpty() && run.sequence() - first < allowance && offerNextQuery(queries.kind())) {
       run.advance();
     }
@@ -310,8 +316,8 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** Accounts for the requests of the run from {@code first} to its cursor. */
   private boolean onAccepted(final boolean isComplete, final long first) {
     connection.quota.onRequests(run.sequence() - first, clock.nanoTime());
-    connection.passedRequests =
-        isComplete ? 0 : Math.max(0, connection.passedRequests - (run.sequence() - first));
+    connection.passedCommands =
+        isComplete ? 0 : Math.max(0, connection.passedCommands - (run.sequence() - first));
     connection.acceptedThrough = isComplete ? 0 : run.sequence() - 1;
     return isComplete;
   }
@@ -322,7 +328,10 @@ final class IngressAdapter implements FrameChannel.Handler {
         || !connection.replies.isCaughtUp()) {
       return false;
     }
-    final String rejection = authoriser.checkQuery(connection.principal, run);
+    final String rejection =
+        throttle.admitsQuery(connection, run)
+            ? authoriser.checkQuery(connection.principal, run)
+            : RejectCode.LIMIT + ": the query exceeds the rate that the application allows";
     if (rejection != null) {
       queryApplier.reject(connection.id, run.sequence(), rejection);
       return true;

@@ -89,7 +89,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     if (connection != null) {
       // A resent outcome has cost no exception.
       if (!exception.isEmpty()) {
-        connection.onCommandFailed(clock.nanoTime());
+        connection.penalise(clock.nanoTime());
       }
       final DirectBuffer name =
           new UnsafeBuffer(

@@ -29,21 +29,35 @@ final class RequestThrottle {
     return throttle == null || passes(connection, Request.CONNECTION, empty, 0, 0);
   }
 
+  /** Returns true if the next query of a run may pass. A rejection costs its connection time. */
+  boolean admitsQuery(final ClientConnection connection, final CommandRun run) {
+    if (throttle == null || run.sequence() == connection.passedQuery) {
+      return true;
+    } else if (!passes(
+        connection, Request.QUERY, run.buffer(), run.commandOffset(), run.length())) {
+      connection.penalise(clock.nanoTime());
+      return false;
+    }
+    connection.passedQuery = run.sequence();
+    return true;
+  }
+
   /**
-   * Returns the number of requests of a run that may pass, and holds the connection back after
+   * Returns the number of commands of a run that may pass, and holds the connection back after
    * them. The result is {@link Quota#UNLIMITED} if all may pass.
    */
-  long allowance(final ClientConnection connection, final Request kind, final CommandRun run) {
+  long allowance(final ClientConnection connection, final CommandRun run) {
     if (throttle == null) {
       return Quota.UNLIMITED;
     }
     ahead.wrapRest(run);
     for (long count = 0; !ahead.isEmpty(); count++, ahead.advance()) {
-      if (count == connection.passedRequests) {
-        if (!passes(connection, kind, ahead.buffer(), ahead.commandOffset(), ahead.length())) {
+      if (count == connection.passedCommands) {
+        if (!passes(
+            connection, Request.COMMAND, ahead.buffer(), ahead.commandOffset(), ahead.length())) {
           return count;
         }
-        connection.passedRequests++;
+        connection.passedCommands++;
       }
     }
     return Quota.UNLIMITED;
@@ -66,7 +80,7 @@ final class RequestThrottle {
     } finally {
       gate.exit();
     }
-    if (delayNs > 0) {
+    if (delayNs > 0 && kind != Request.QUERY) {
       connection.holdBack(nowNs, delayNs);
     }
     return delayNs <= 0;

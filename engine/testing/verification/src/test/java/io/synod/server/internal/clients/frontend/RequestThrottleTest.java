@@ -2,6 +2,8 @@ package io.synod.server.internal.clients.frontend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
@@ -10,7 +12,6 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.api.Throttle;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
-import io.synod.server.internal.node.config.NodeSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a state machine's throttle holds requests back before the log. */
 class RequestThrottleTest {
-  private static final long DELAY_NS = 50_000_000;
+  private static final long DELAY_NS = 100_000_000;
 
   private final List<Throttle.Request> passed = new ArrayList<>();
   private int tokens = 1;
@@ -39,9 +40,7 @@ class RequestThrottleTest {
         return 0;
       };
 
-  private final ScriptedNode node =
-      new ScriptedNode(
-          new Throttled(), settings -> settings.set(NodeSettings.SESSION_TIMEOUT_MS, 4_000));
+  private final ScriptedNode node = new ScriptedNode(new Throttled(), settings -> settings);
   private final Client slow = node.admitted("slow", 1);
 
   private final class Throttled implements StateMachine {
@@ -106,7 +105,7 @@ class RequestThrottleTest {
   }
 
   @Test
-  void shouldCloseOnlyAConnectionThatStaysBehind() {
+  void shouldEndTheSessionOnlyOfAClientThatStaysBehind() {
     send(3);
     node.pass(2_000, () -> tokens++);
     assertFalse(slow.isClosedByNode());
@@ -117,6 +116,23 @@ class RequestThrottleTest {
 
     assertTrue(slow.isClosedByNode());
     assertTrue(node.warnings.toString().contains("throttle"), node.warnings::toString);
+    node.choose();
+    assertNull(node.applier.sessions().find(slow.sessionId()));
+  }
+
+  /** Its Disconnect may be among the bytes that the node has not read. */
+  @Test
+  void shouldEndTheSessionOnlyOfAClientThatLeavesWhileItIsBehind() {
+    final Client other = node.admitted("other", 2);
+    send(3);
+
+    slow.stream.close();
+    other.stream.close();
+    node.pass(200, () -> {});
+    node.choose();
+
+    assertNull(node.applier.sessions().find(slow.sessionId()));
+    assertNotNull(node.applier.sessions().find(other.sessionId()));
   }
 
   private void send(final int count) {
