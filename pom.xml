@@ -68,6 +68,7 @@
     <kafka.version>4.4.0</kafka.version>
     <nassau.version>1.0.0</nassau.version>
     <picocli.version>4.7.7</picocli.version>
+    <sbe.interfaces>false</sbe.interfaces>
     <sbe.version>1.38.1</sbe.version>
     <progressbar.version>0.10.2</progressbar.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -559,7 +560,7 @@
                   </systemProperty>
                   <systemProperty>
                     <key>sbe.java.generate.interfaces</key>
-                    <value>false</value>
+                    <value>${sbe.interfaces}</value>
                   </systemProperty>
                   <systemProperty>
                     <key>sbe.validation.stop.on.error</key>

@@ -14,6 +14,7 @@
   <properties>
     <module.name>io.synod.examples</module.name>
     <forkCount>${test.forks}</forkCount>
+    <sbe.interfaces>true</sbe.interfaces>
     <synod.unpublished>true</synod.unpublished>
   </properties>
 

@@ -2,36 +2,8 @@ package io.synod.examples.exchange;
 
 import io.synod.api.ApplicationFormatter;
 import io.synod.api.StateMachine;
-import io.synod.examples.exchange.codec.AccountQueryDecoder;
-import io.synod.examples.exchange.codec.AccountStateDecoder;
-import io.synod.examples.exchange.codec.AccountsDecoder;
-import io.synod.examples.exchange.codec.AccountsQueryDecoder;
-import io.synod.examples.exchange.codec.BookPageDecoder;
-import io.synod.examples.exchange.codec.BookPageQueryDecoder;
-import io.synod.examples.exchange.codec.CancelOrderDecoder;
-import io.synod.examples.exchange.codec.CloseAccountDecoder;
-import io.synod.examples.exchange.codec.DefineAccountDecoder;
-import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
-import io.synod.examples.exchange.codec.DepthDecoder;
-import io.synod.examples.exchange.codec.DepthQueryDecoder;
-import io.synod.examples.exchange.codec.ExecutionReportDecoder;
-import io.synod.examples.exchange.codec.InstrumentsDecoder;
-import io.synod.examples.exchange.codec.InstrumentsQueryDecoder;
-import io.synod.examples.exchange.codec.KillOrdersDecoder;
-import io.synod.examples.exchange.codec.MassCancelDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
-import io.synod.examples.exchange.codec.NewOrderDecoder;
-import io.synod.examples.exchange.codec.OpenOrdersDecoder;
-import io.synod.examples.exchange.codec.OpenOrdersQueryDecoder;
-import io.synod.examples.exchange.codec.OrderQueryDecoder;
-import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
-import io.synod.examples.exchange.codec.ResultDecoder;
-import io.synod.examples.exchange.codec.SetDayEndDecoder;
-import io.synod.examples.exchange.codec.SetHaltedDecoder;
-import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.Side;
-import io.synod.examples.exchange.codec.SubscribeDecoder;
-import io.synod.examples.exchange.codec.SupersedeDecoder;
 import io.synod.examples.exchange.engine.Account;
 import io.synod.examples.exchange.engine.Book;
 import io.synod.examples.exchange.engine.Exchange;
@@ -51,6 +23,7 @@ import java.util.regex.Pattern;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.sbe.MessageDecoderFlyweight;
 
 /** Turns the exchange's messages and state into text for {@code synod journal} and {@code feed}. */
 public final class ExchangeFormatter implements ApplicationFormatter {
@@ -67,12 +40,16 @@ public final class ExchangeFormatter implements ApplicationFormatter {
   @Override
   public String formatCommand(final DirectBuffer buffer, final int offset, final int length) {
     try {
-      final Object decoder = decoder(new UnsafeBuffer(buffer, offset, length));
-      if (decoder == null) {
+      header.wrap(new UnsafeBuffer(buffer, offset, length), 0);
+      final MessageDecoderFlyweight decoder = Messages.newDecoder(header.templateId()).orElse(null);
+      if (decoder == null || header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
         return null;
       }
       final String fields =
-          decoder.toString().replaceFirst("^\\[(\\w+)]\\(sbe[^)]*\\):", "$1 ").replace('|', ' ');
+          Messages.decode(decoder, header)
+              .toString()
+              .replaceFirst("^\\[(\\w+)]\\(sbe[^)]*\\):", "$1 ")
+              .replace('|', ' ');
       // Clients choose their ids, which must not be able to forge a line or control a terminal.
       return SYMBOL
           .matcher(fields.strip().replaceAll("[^ -~]", "?"))
@@ -153,49 +130,6 @@ public final class ExchangeFormatter implements ApplicationFormatter {
     return lines.toString();
   }
 
-  private Object decoder(final DirectBuffer message) {
-    if (header.wrap(message, 0).schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
-      return null;
-    }
-    final Wrapper wrapper =
-        switch (header.templateId()) {
-          case NewOrderDecoder.TEMPLATE_ID -> new NewOrderDecoder()::wrapAndApplyHeader;
-          case CancelOrderDecoder.TEMPLATE_ID -> new CancelOrderDecoder()::wrapAndApplyHeader;
-          case ReplaceOrderDecoder.TEMPLATE_ID -> new ReplaceOrderDecoder()::wrapAndApplyHeader;
-          case MassCancelDecoder.TEMPLATE_ID -> new MassCancelDecoder()::wrapAndApplyHeader;
-          case SupersedeDecoder.TEMPLATE_ID -> new SupersedeDecoder()::wrapAndApplyHeader;
-          case SubscribeDecoder.TEMPLATE_ID -> new SubscribeDecoder()::wrapAndApplyHeader;
-          case SetDayEndDecoder.TEMPLATE_ID -> new SetDayEndDecoder()::wrapAndApplyHeader;
-          case DefineAccountDecoder.TEMPLATE_ID -> new DefineAccountDecoder()::wrapAndApplyHeader;
-          case DefineInstrumentDecoder.TEMPLATE_ID ->
-              new DefineInstrumentDecoder()::wrapAndApplyHeader;
-          case SetHaltedDecoder.TEMPLATE_ID -> new SetHaltedDecoder()::wrapAndApplyHeader;
-          case SetSuspendedDecoder.TEMPLATE_ID -> new SetSuspendedDecoder()::wrapAndApplyHeader;
-          case KillOrdersDecoder.TEMPLATE_ID -> new KillOrdersDecoder()::wrapAndApplyHeader;
-          case CloseAccountDecoder.TEMPLATE_ID -> new CloseAccountDecoder()::wrapAndApplyHeader;
-          case AccountsQueryDecoder.TEMPLATE_ID -> new AccountsQueryDecoder()::wrapAndApplyHeader;
-          case OpenOrdersQueryDecoder.TEMPLATE_ID ->
-              new OpenOrdersQueryDecoder()::wrapAndApplyHeader;
-          case AccountsDecoder.TEMPLATE_ID -> new AccountsDecoder()::wrapAndApplyHeader;
-          case OpenOrdersDecoder.TEMPLATE_ID -> new OpenOrdersDecoder()::wrapAndApplyHeader;
-          case OrderQueryDecoder.TEMPLATE_ID -> new OrderQueryDecoder()::wrapAndApplyHeader;
-          case AccountQueryDecoder.TEMPLATE_ID -> new AccountQueryDecoder()::wrapAndApplyHeader;
-          case DepthQueryDecoder.TEMPLATE_ID -> new DepthQueryDecoder()::wrapAndApplyHeader;
-          case BookPageQueryDecoder.TEMPLATE_ID -> new BookPageQueryDecoder()::wrapAndApplyHeader;
-          case InstrumentsQueryDecoder.TEMPLATE_ID ->
-              new InstrumentsQueryDecoder()::wrapAndApplyHeader;
-          case ResultDecoder.TEMPLATE_ID -> new ResultDecoder()::wrapAndApplyHeader;
-          case ExecutionReportDecoder.TEMPLATE_ID ->
-              new ExecutionReportDecoder()::wrapAndApplyHeader;
-          case AccountStateDecoder.TEMPLATE_ID -> new AccountStateDecoder()::wrapAndApplyHeader;
-          case DepthDecoder.TEMPLATE_ID -> new DepthDecoder()::wrapAndApplyHeader;
-          case BookPageDecoder.TEMPLATE_ID -> new BookPageDecoder()::wrapAndApplyHeader;
-          case InstrumentsDecoder.TEMPLATE_ID -> new InstrumentsDecoder()::wrapAndApplyHeader;
-          default -> null;
-        };
-    return wrapper == null ? null : wrapper.wrap(message, 0, header);
-  }
-
   private static List<Instrument> select(final Exchange exchange, final String symbols) {
     if (symbols == null) {
       return exchange.instruments();
@@ -241,10 +175,5 @@ public final class ExchangeFormatter implements ApplicationFormatter {
 
   private static String price(final ByteBuffer itch) {
     return " price=" + Prices.format(itch.getInt());
-  }
-
-  /** The method that all SBE decoders have, although they share no interface. */
-  private interface Wrapper {
-    Object wrap(DirectBuffer buffer, int offset, MessageHeaderDecoder header);
   }
 }

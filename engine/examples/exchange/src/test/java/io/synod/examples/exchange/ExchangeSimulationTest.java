@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("simulation")
 class ExchangeSimulationTest {
-  private static final int SEEDS = Integer.getInteger("synod.test.exchangeSeeds", 20);
+  private static final int SEEDS = Integer.getInteger("synod.test.exchangeSeeds", 40);
 
   private final Set<String> holders = new HashSet<>();
   private final Set<Reason> reasons = new HashSet<>();

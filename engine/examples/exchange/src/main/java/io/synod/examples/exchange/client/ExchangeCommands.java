@@ -20,7 +20,6 @@ import io.synod.examples.exchange.codec.OpenOrdersQueryEncoder;
 import io.synod.examples.exchange.codec.OrderQueryEncoder;
 import io.synod.examples.exchange.codec.OrderType;
 import io.synod.examples.exchange.codec.ReplaceOrderEncoder;
-import io.synod.examples.exchange.codec.SelfTradePrevention;
 import io.synod.examples.exchange.codec.SetDayEndEncoder;
 import io.synod.examples.exchange.codec.SetHaltedEncoder;
 import io.synod.examples.exchange.codec.SetSuspendedEncoder;
@@ -36,6 +35,7 @@ import io.synod.examples.exchange.protocol.Symbols;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.sbe.MessageEncoderFlyweight;
 
 /**
  * Encodes commands and queries into a buffer that it reuses. Trading allocates nothing. Each method
@@ -85,38 +85,19 @@ public final class ExchangeCommands {
       final Side side,
       final long price,
       final long quantity) {
+    begin(newOrder);
     put(id, NewOrderEncoder.clientOrderIdEncodingOffset());
-    return newOrder
-        .wrapAndApplyHeader(buffer, 0, header)
-        .requestId(Messages.NO_REQUEST_ID)
-        .symbol(symbol)
-        .price(price)
-        .quantity(quantity)
-        .expireTimeNs(0)
-        .side(side)
-        .orderType(OrderType.LIMIT)
-        .timeInForce(TimeInForce.GTC)
-        .selfTradePrevention(SelfTradePrevention.NONE)
-        .cancelOnDisconnect(Flag.NO)
-        .possResend(Flag.NO)
-        .label("");
+    return newOrder.symbol(symbol).price(price).quantity(quantity).side(side);
   }
 
   /**
    * Encodes a cancel of the order {@code origId}, whose id becomes {@code id}. Both may be equal.
    */
   public CancelOrderEncoder cancel(final ClientOrderId id, final ClientOrderId origId) {
+    begin(cancel);
     put(id, CancelOrderEncoder.clientOrderIdEncodingOffset());
     put(origId, CancelOrderEncoder.origClientOrderIdEncodingOffset());
-    return cancel
-        .wrapAndApplyHeader(buffer, 0, header)
-        .requestId(Messages.NO_REQUEST_ID)
-        .orderId(0)
-        .symbol(Symbols.NONE)
-        .label("")
-        .refusedTag(0)
-        .side(Side.NULL_VAL)
-        .possResend(Flag.NO);
+    return cancel.side(Side.NULL_VAL);
   }
 
   /**
@@ -125,43 +106,32 @@ public final class ExchangeCommands {
    */
   public ReplaceOrderEncoder replace(
       final ClientOrderId id, final ClientOrderId origId, final long price, final long quantity) {
+    begin(replace);
     put(id, ReplaceOrderEncoder.clientOrderIdEncodingOffset());
     put(origId, ReplaceOrderEncoder.origClientOrderIdEncodingOffset());
     return replace
-        .wrapAndApplyHeader(buffer, 0, header)
-        .requestId(Messages.NO_REQUEST_ID)
         .price(price)
         .quantity(quantity)
-        .orderId(0)
-        .symbol(Symbols.NONE)
-        .label("")
-        .refusedTag(0)
         .side(Side.NULL_VAL)
-        .possResend(Flag.NO)
         .orderType(OrderType.NULL_VAL)
-        .timeInForce(TimeInForce.NULL_VAL)
-        .expireTimeNs(0);
+        .timeInForce(TimeInForce.NULL_VAL);
   }
 
   /**
    * Encodes a cancel of all orders. Use the returned encoder to restrict the symbol or the side.
    */
   public MassCancelEncoder massCancel() {
-    return massCancel
-        .wrapAndApplyHeader(buffer, 0, header)
-        .requestId(Messages.NO_REQUEST_ID)
-        .symbol(Symbols.NONE)
-        .side(Side.NULL_VAL);
+    return begin(massCancel).side(Side.NULL_VAL);
   }
 
   /** Encodes a request to push the account's reports to the sender. */
   public void subscribe() {
-    subscribe.wrapAndApplyHeader(buffer, 0, header);
+    begin(subscribe);
   }
 
   /** Encodes a request to end the session that sent the account's previous such request. */
   public void supersede() {
-    new SupersedeEncoder().wrapAndApplyHeader(buffer, 0, header);
+    begin(new SupersedeEncoder());
   }
 
   /**
@@ -169,7 +139,7 @@ public final class ExchangeCommands {
    * Messages#END_DAY_NOW}.
    */
   public void setDayEnd(final int secondOfDay) {
-    setDayEnd.wrapAndApplyHeader(buffer, 0, header).secondOfDay(secondOfDay);
+    begin(setDayEnd).secondOfDay(secondOfDay);
   }
 
   /**
@@ -179,8 +149,7 @@ public final class ExchangeCommands {
    *     ASCII.
    */
   public LimitsEncoder defineAccount(final String name, final AccountLimits limits) {
-    return new DefineAccountEncoder()
-        .wrapAndApplyHeader(buffer, 0, header)
+    return begin(new DefineAccountEncoder())
         .name(checkName(name))
         .maxOrderQuantity(limits.maxOrderQuantity())
         .maxPosition(limits.maxPosition())
@@ -188,14 +157,12 @@ public final class ExchangeCommands {
         .maxOpenOrders(limits.maxOpenOrders())
         .maxOrderValue(limits.maxOrderValue())
         .maxMessageRate(limits.maxMessageRate())
-        .keep()
-        .clear();
+        .keep();
   }
 
   /** Encodes a suspension of an account, which cancels its orders, or a resumption. */
   public void setSuspended(final String name, final boolean isSuspended) {
-    new SetSuspendedEncoder()
-        .wrapAndApplyHeader(buffer, 0, header)
+    begin(new SetSuspendedEncoder())
         .name(checkName(name))
         .suspended(isSuspended ? Flag.YES : Flag.NO);
   }
@@ -204,35 +171,27 @@ public final class ExchangeCommands {
    * Encodes the operator's cancel of an account's orders. Use the returned encoder to select some.
    */
   public KillOrdersEncoder killOrders(final String name) {
-    return new KillOrdersEncoder()
-        .wrapAndApplyHeader(buffer, 0, header)
-        .name(checkName(name))
-        .symbol(Symbols.NONE)
-        .orderId(0);
+    return begin(new KillOrdersEncoder()).name(checkName(name));
   }
 
   /** Encodes the closing of an account. If forced, it discards the positions. */
   public void closeAccount(final String name, final boolean isForced) {
-    new CloseAccountEncoder()
-        .wrapAndApplyHeader(buffer, 0, header)
-        .name(checkName(name))
-        .force(isForced ? Flag.YES : Flag.NO);
+    begin(new CloseAccountEncoder()).name(checkName(name)).force(isForced ? Flag.YES : Flag.NO);
   }
 
   /** Encodes a query for a page of the accounts. The cursor of the first page is 0. */
   public void accountsQuery(final int cursor) {
-    new AccountsQueryEncoder().wrapAndApplyHeader(buffer, 0, header).cursor(cursor);
+    begin(new AccountsQueryEncoder()).cursor(cursor);
   }
 
   /** Encodes a query for a page of an account's open orders. An empty name is the sender's. */
   public void openOrdersQuery(final String name, final int cursor) {
-    openOrdersQuery.wrapAndApplyHeader(buffer, 0, header).name(checkName(name)).cursor(cursor);
+    begin(openOrdersQuery).name(checkName(name)).cursor(cursor);
   }
 
   /** Encodes the listing of an instrument, or a move of its price band. */
   public void defineInstrument(final InstrumentSpec spec) {
-    new DefineInstrumentEncoder()
-        .wrapAndApplyHeader(buffer, 0, header)
+    begin(new DefineInstrumentEncoder())
         .symbol(spec.symbol())
         .tickSize(spec.tickSize())
         .lotSize(spec.lotSize())
@@ -242,36 +201,45 @@ public final class ExchangeCommands {
 
   /** Encodes a halt or a resumption of an instrument. */
   public void setHalted(final long symbol, final boolean isHalted) {
-    new SetHaltedEncoder()
-        .wrapAndApplyHeader(buffer, 0, header)
-        .symbol(symbol)
-        .halted(isHalted ? Flag.YES : Flag.NO);
+    begin(new SetHaltedEncoder()).symbol(symbol).halted(isHalted ? Flag.YES : Flag.NO);
   }
 
   /** Encodes a query for the state of an open order, or of one that ended today. */
   public void orderQuery(final ClientOrderId id) {
+    begin(orderQuery);
     put(id, OrderQueryEncoder.clientOrderIdEncodingOffset());
-    orderQuery.wrapAndApplyHeader(buffer, 0, header);
   }
 
   /** Encodes a query for the limits and positions of an account. An empty name is the sender's. */
   public void accountQuery(final String name) {
-    accountQuery.wrapAndApplyHeader(buffer, 0, header).name(checkName(name));
+    begin(accountQuery).name(checkName(name));
   }
 
   /** Encodes a query for 1 to {@value Messages#MAX_DEPTH} price levels per side. */
   public void depthQuery(final long symbol, final int levels) {
-    depthQuery.wrapAndApplyHeader(buffer, 0, header).symbol(symbol).levels(levels);
+    begin(depthQuery).symbol(symbol).levels(levels);
   }
 
   /** Encodes a query for a page of the public books. The cursor of the first page is 0. */
   public void bookPageQuery(final long cursor) {
-    bookPageQuery.wrapAndApplyHeader(buffer, 0, header).cursor(cursor);
+    begin(bookPageQuery).cursor(cursor);
   }
 
   /** Encodes a query for the listed instruments. */
   public void instrumentsQuery() {
-    instrumentsQuery.wrapAndApplyHeader(buffer, 0, header);
+    begin(instrumentsQuery);
+  }
+
+  /** Starts a message whose fields are all 0. That is the default of each, and an empty text. */
+  private <E extends MessageEncoderFlyweight> E begin(final E encoder) {
+    buffer.setMemory(Messages.HEADER_LENGTH, encoder.sbeBlockLength(), (byte) 0);
+    header
+        .wrap(buffer, 0)
+        .blockLength(encoder.sbeBlockLength())
+        .templateId(encoder.sbeTemplateId());
+    header.schemaId(encoder.sbeSchemaId()).version(encoder.sbeSchemaVersion());
+    encoder.wrap(buffer, Messages.HEADER_LENGTH);
+    return encoder;
   }
 
   private void put(final ClientOrderId id, final int fieldOffset) {

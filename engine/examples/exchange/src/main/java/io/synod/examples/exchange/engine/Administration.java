@@ -1,5 +1,7 @@
 package io.synod.examples.exchange.engine;
 
+import static io.synod.examples.exchange.protocol.Messages.decode;
+
 import io.synod.api.EventContext;
 import io.synod.examples.exchange.codec.CloseAccountDecoder;
 import io.synod.examples.exchange.codec.DefineAccountDecoder;
@@ -15,7 +17,6 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
-import org.agrona.DirectBuffer;
 
 /**
  * Applies the operator's commands, which are rare and may allocate. A definition reserves the heap
@@ -52,28 +53,20 @@ final class Administration {
     return (int) Math.min(heapBytes / 5 * 4 / Order.HEAP_BYTES, MAX_POOL_ENTRIES);
   }
 
-  Reason apply(
-      final EventContext context,
-      final MessageHeaderDecoder header,
-      final DirectBuffer buffer,
-      final int at) {
+  Reason apply(final EventContext context, final MessageHeaderDecoder header) {
     final Reason reason =
         switch (header.templateId()) {
           case DefineAccountDecoder.TEMPLATE_ID ->
-              defineAccount(
-                  context, new DefineAccountDecoder().wrapAndApplyHeader(buffer, at, header));
+              defineAccount(context, decode(new DefineAccountDecoder(), header));
           case DefineInstrumentDecoder.TEMPLATE_ID ->
-              defineInstrument(
-                  context, new DefineInstrumentDecoder().wrapAndApplyHeader(buffer, at, header));
+              defineInstrument(context, decode(new DefineInstrumentDecoder(), header));
           case SetSuspendedDecoder.TEMPLATE_ID ->
-              setSuspended(
-                  context, new SetSuspendedDecoder().wrapAndApplyHeader(buffer, at, header));
+              setSuspended(context, decode(new SetSuspendedDecoder(), header));
           case KillOrdersDecoder.TEMPLATE_ID ->
-              killOrders(context, new KillOrdersDecoder().wrapAndApplyHeader(buffer, at, header));
+              killOrders(context, decode(new KillOrdersDecoder(), header));
           case CloseAccountDecoder.TEMPLATE_ID ->
-              closeAccount(new CloseAccountDecoder().wrapAndApplyHeader(buffer, at, header));
-          default ->
-              setHalted(context, new SetHaltedDecoder().wrapAndApplyHeader(buffer, at, header));
+              closeAccount(decode(new CloseAccountDecoder(), header));
+          default -> setHalted(context, decode(new SetHaltedDecoder(), header));
         };
     exchange.orders.capacity =
         (int) Math.min(unreservedBytes() / Order.HEAP_BYTES, maxPoolEntries(maxHeapBytes));

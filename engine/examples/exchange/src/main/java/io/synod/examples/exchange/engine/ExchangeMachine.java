@@ -1,5 +1,7 @@
 package io.synod.examples.exchange.engine;
 
+import static io.synod.examples.exchange.protocol.Messages.decode;
+
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
 import io.synod.api.EventFilter;
@@ -97,13 +99,10 @@ public final class ExchangeMachine implements StateMachine {
     } else if (Messages.isOperatorCommand(templateId)) {
       reason =
           isOperator(context.principal())
-              ? administration.apply(context, header, buffer, offset)
+              ? administration.apply(context, header)
               : Reason.NOT_AUTHORISED;
     } else {
-      reason =
-          account == null
-              ? Reason.UNKNOWN_ACCOUNT
-              : onAccountCommand(context, account, buffer, offset);
+      reason = account == null ? Reason.UNKNOWN_ACCOUNT : onAccountCommand(context, account);
     }
     (reason == Reason.NONE ? metrics.accepted : metrics.rejected).increment();
     metrics.update(exchange.orders);
@@ -191,25 +190,18 @@ public final class ExchangeMachine implements StateMachine {
     return principal.equals(OPERATOR) || principal.isEmpty();
   }
 
-  private Reason onAccountCommand(
-      final CommandContext context,
-      final Account account,
-      final DirectBuffer buffer,
-      final int offset) {
+  private Reason onAccountCommand(final CommandContext context, final Account account) {
     return switch (header.templateId()) {
       case NewOrderDecoder.TEMPLATE_ID ->
-          orderEntry.newOrder(
-              context, account, newOrder.wrapAndApplyHeader(buffer, offset, header));
+          orderEntry.newOrder(context, account, decode(newOrder, header));
       case CancelOrderDecoder.TEMPLATE_ID ->
-          orderEntry.cancel(context, account, cancel.wrapAndApplyHeader(buffer, offset, header));
+          orderEntry.cancel(context, account, decode(cancel, header));
       case ReplaceOrderDecoder.TEMPLATE_ID ->
-          orderEntry.replace(context, account, replace.wrapAndApplyHeader(buffer, offset, header));
+          orderEntry.replace(context, account, decode(replace, header));
       case MassCancelDecoder.TEMPLATE_ID ->
-          orderEntry.massCancel(
-              context, account, massCancel.wrapAndApplyHeader(buffer, offset, header));
+          orderEntry.massCancel(context, account, decode(massCancel, header));
       case SetDayEndDecoder.TEMPLATE_ID ->
-          setDayEnd(
-              context, account, setDayEnd.wrapAndApplyHeader(buffer, offset, header).secondOfDay());
+          setDayEnd(context, account, decode(setDayEnd, header).secondOfDay());
       case SubscribeDecoder.TEMPLATE_ID -> {
         account.subscriber = context.sessionId();
         yield Reason.NONE;

@@ -407,7 +407,8 @@ final class OrderEntry {
       reporter.report(context, request, type, reason, id, origId, tag);
     } else {
       reporter.report(context, order, type, reason, id, order.clientOrderId, tag);
-      if (holder == null && order.isOpen() && orders.hasRoom(account)) {
+      final boolean isRemembered = order.day >= account.day && !account.isSuspended;
+      if (holder == null && isRemembered && orders.hasRoom(account)) {
         orders.alias(order, id);
       }
     }

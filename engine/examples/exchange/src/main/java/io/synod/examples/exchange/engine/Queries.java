@@ -1,5 +1,7 @@
 package io.synod.examples.exchange.engine;
 
+import static io.synod.examples.exchange.protocol.Messages.decode;
+
 import io.synod.api.QueryContext;
 import io.synod.examples.exchange.codec.AccountQueryDecoder;
 import io.synod.examples.exchange.codec.AccountStateEncoder;
@@ -68,18 +70,16 @@ final class Queries {
     final int replyLength =
         switch (Messages.templateId(request, buffer, offset, length)) {
           case OrderQueryDecoder.TEMPLATE_ID ->
-              order(context, account, orderQuery.wrapAndApplyHeader(buffer, offset, request));
-          case AccountQueryDecoder.TEMPLATE_ID ->
-              account(context, accountQuery.wrapAndApplyHeader(buffer, offset, request));
+              order(context, account, decode(orderQuery, request));
+          case AccountQueryDecoder.TEMPLATE_ID -> account(context, decode(accountQuery, request));
           case AccountsQueryDecoder.TEMPLATE_ID ->
-              accounts(context, accountsQuery.wrapAndApplyHeader(buffer, offset, request));
+              accounts(context, decode(accountsQuery, request));
           case OpenOrdersQueryDecoder.TEMPLATE_ID ->
-              openOrders(context, openOrdersQuery.wrapAndApplyHeader(buffer, offset, request));
-          case DepthQueryDecoder.TEMPLATE_ID ->
-              depth(depthQuery.wrapAndApplyHeader(buffer, offset, request));
+              openOrders(context, decode(openOrdersQuery, request));
+          case DepthQueryDecoder.TEMPLATE_ID -> depth(decode(depthQuery, request));
           case InstrumentsQueryDecoder.TEMPLATE_ID -> instruments();
           case BookPageQueryDecoder.TEMPLATE_ID ->
-              bookPage(context, bookPageQuery.wrapAndApplyHeader(buffer, offset, request));
+              bookPage(context, decode(bookPageQuery, request));
           default -> fail(Reason.MALFORMED);
         };
     context.reply(reply, 0, replyLength);
@@ -289,13 +289,7 @@ final class Queries {
   }
 
   private int fail(final Reason reason) {
-    return result
-        .wrapAndApplyHeader(reply, 0, header)
-        .orderId(0)
-        .filledQuantity(0)
-        .leavesQuantity(0)
-        .lastSequence(0)
-        .reason(reason)
-        .limit();
+    reply.setMemory(Messages.HEADER_LENGTH, ResultEncoder.BLOCK_LENGTH, (byte) 0);
+    return result.wrapAndApplyHeader(reply, 0, header).reason(reason).limit();
   }
 }

@@ -18,7 +18,8 @@ import quickfix.SessionSettings;
 
 /**
  * The settings of a {@link FixGateway}. They are QuickFIX/J's session settings, with the additional
- * keys that this class defines. The TargetCompID of a session is the client's SenderCompID.
+ * keys that the guide to the gateway lists. The TargetCompID of a session is the client's
+ * SenderCompID.
  */
 public final class GatewaySettings {
   /** The password that the client must send in its Logon. A session with an identity needs one. */
@@ -26,15 +27,6 @@ public final class GatewaySettings {
 
   /** The directory with the account's certificate, if the cluster has TLS. */
   public static final String IDENTITY = "Identity";
-
-  /** NONE, CANCEL_RESTING, CANCEL_INCOMING or CANCEL_BOTH, for all orders of the session. */
-  public static final String SELF_TRADE_PREVENTION = "SelfTradePrevention";
-
-  /** Y cancels the orders that were entered on a connection when that connection ends. */
-  public static final String CANCEL_ON_DISCONNECT = "CancelOnDisconnect";
-
-  /** The time of day in UTC at which the trading day ends and Day orders expire, as HH:MM:SS. */
-  public static final String DAY_END = "DayEnd";
 
   /** The number of seconds for which a request waits for the cluster before the logout. */
   public static final String CLUSTER_TIMEOUT = "ClusterTimeout";

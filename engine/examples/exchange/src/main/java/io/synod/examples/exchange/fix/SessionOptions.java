@@ -77,11 +77,10 @@ record SessionOptions(
       final String prevention =
           value(
               values,
-              GatewaySettings.SELF_TRADE_PREVENTION,
+              "SelfTradePrevention",
               "NONE|CANCEL_(RESTING|INCOMING|BOTH)",
               "NONE, CANCEL_RESTING, CANCEL_INCOMING or CANCEL_BOTH");
-      final String dayEnd =
-          value(values, GatewaySettings.DAY_END, "([01]\\d|2[0-3])(:[0-5]\\d){1,2}", "HH:MM:SS");
+      final String dayEnd = value(values, "DayEnd", "([01]\\d|2[0-3])(:[0-5]\\d){1,2}", "HH:MM:SS");
       final String timeout =
           value(values, GatewaySettings.CLUSTER_TIMEOUT, "[1-9]\\d{0,5}", "1 to 999999 seconds");
       return new SessionOptions(
@@ -89,7 +88,7 @@ record SessionOptions(
           identity,
           identity == null ? "" : account(identity.resolve("tls.crt")),
           SelfTradePrevention.valueOf(prevention),
-          isYes(values, GatewaySettings.CANCEL_ON_DISCONNECT) ? Flag.YES : Flag.NO,
+          isYes(values, "CancelOnDisconnect") ? Flag.YES : Flag.NO,
           LocalTime.parse(dayEnd),
           Duration.ofSeconds(Long.parseLong(timeout)),
           Long.parseLong(value(values, GatewaySettings.MAX_STORE, "[1-9]\\d{0,5}", "1 to 999999"))

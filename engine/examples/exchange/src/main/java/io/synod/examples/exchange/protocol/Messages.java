@@ -3,29 +3,41 @@ package io.synod.examples.exchange.protocol;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.synod.examples.exchange.codec.AccountQueryDecoder;
+import io.synod.examples.exchange.codec.AccountStateDecoder;
+import io.synod.examples.exchange.codec.AccountsDecoder;
 import io.synod.examples.exchange.codec.AccountsQueryDecoder;
+import io.synod.examples.exchange.codec.BookPageDecoder;
 import io.synod.examples.exchange.codec.BookPageQueryDecoder;
 import io.synod.examples.exchange.codec.CancelOrderDecoder;
 import io.synod.examples.exchange.codec.CloseAccountDecoder;
 import io.synod.examples.exchange.codec.DefineAccountDecoder;
 import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
+import io.synod.examples.exchange.codec.DepthDecoder;
 import io.synod.examples.exchange.codec.DepthQueryDecoder;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
+import io.synod.examples.exchange.codec.InstrumentsDecoder;
 import io.synod.examples.exchange.codec.InstrumentsQueryDecoder;
 import io.synod.examples.exchange.codec.KillOrdersDecoder;
 import io.synod.examples.exchange.codec.MarketDataDecoder;
 import io.synod.examples.exchange.codec.MassCancelDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.NewOrderDecoder;
+import io.synod.examples.exchange.codec.OpenOrdersDecoder;
 import io.synod.examples.exchange.codec.OpenOrdersQueryDecoder;
 import io.synod.examples.exchange.codec.OrderQueryDecoder;
 import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
+import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
 import io.synod.examples.exchange.codec.SupersedeDecoder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.sbe.MessageDecoderFlyweight;
 
 /** The framing and the limits of the messages in exchange.xml. */
 public final class Messages {
@@ -56,7 +68,62 @@ public final class Messages {
   /** The request id of a command that need not be checked for repetition. */
   public static final long NO_REQUEST_ID = 0;
 
+  private static final List<Supplier<MessageDecoderFlyweight>> DECODERS =
+      List.of(
+          NewOrderDecoder::new,
+          CancelOrderDecoder::new,
+          ReplaceOrderDecoder::new,
+          MassCancelDecoder::new,
+          SubscribeDecoder::new,
+          SetDayEndDecoder::new,
+          SupersedeDecoder::new,
+          DefineAccountDecoder::new,
+          DefineInstrumentDecoder::new,
+          SetHaltedDecoder::new,
+          SetSuspendedDecoder::new,
+          KillOrdersDecoder::new,
+          CloseAccountDecoder::new,
+          OrderQueryDecoder::new,
+          AccountQueryDecoder::new,
+          DepthQueryDecoder::new,
+          InstrumentsQueryDecoder::new,
+          AccountsQueryDecoder::new,
+          OpenOrdersQueryDecoder::new,
+          BookPageQueryDecoder::new,
+          ResultDecoder::new,
+          ExecutionReportDecoder::new,
+          AccountStateDecoder::new,
+          DepthDecoder::new,
+          InstrumentsDecoder::new,
+          AccountsDecoder::new,
+          OpenOrdersDecoder::new,
+          BookPageDecoder::new);
+
+  /** The block lengths of the commands and the queries, by template id. */
+  private static final int[] BLOCK_LENGTHS = new int[ResultDecoder.TEMPLATE_ID];
+
+  static {
+    Arrays.setAll(
+        BLOCK_LENGTHS, id -> newDecoder(id).map(d -> d.sbeBlockLength()).orElse(MALFORMED));
+  }
+
   private Messages() {}
+
+  /** Creates a decoder for the message with a template id, if there is one. */
+  public static Optional<MessageDecoderFlyweight> newDecoder(final int templateId) {
+    return DECODERS.stream()
+        .map(Supplier::get)
+        .filter(d -> d.sbeTemplateId() == templateId)
+        .findAny();
+  }
+
+  /** Wraps a decoder around the message that follows a header. */
+  public static <D extends MessageDecoderFlyweight> D decode(
+      final D decoder, final MessageHeaderDecoder header) {
+    decoder.wrap(
+        header.buffer(), header.offset() + HEADER_LENGTH, header.blockLength(), header.version());
+    return decoder;
+  }
 
   /**
    * Wraps the header around a command or a query, and returns its template id. The result is {@link
@@ -70,13 +137,14 @@ public final class Messages {
     if (length < HEADER_LENGTH) {
       return MALFORMED;
     }
-    final int blockLength = blockLength(header.wrap(buffer, offset).templateId());
+    final int id = header.wrap(buffer, offset).templateId();
+    final int blockLength = id < BLOCK_LENGTHS.length ? BLOCK_LENGTHS[id] : MALFORMED;
     final boolean isValid =
         header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
             && header.version() == MessageHeaderDecoder.SCHEMA_VERSION
             && header.blockLength() == blockLength
             && length == HEADER_LENGTH + blockLength;
-    return isValid ? header.templateId() : MALFORMED;
+    return isValid ? id : MALFORMED;
   }
 
   /** Returns true if only the operator may send the message with this template id. */
@@ -111,31 +179,5 @@ public final class Messages {
     final int field = offset + MessageHeaderDecoder.templateIdEncodingOffset();
     return buffer.getInt(field, LITTLE_ENDIAN)
         == (MessageHeaderDecoder.SCHEMA_ID << Short.SIZE | id);
-  }
-
-  private static int blockLength(final int templateId) {
-    return switch (templateId) {
-      case NewOrderDecoder.TEMPLATE_ID -> NewOrderDecoder.BLOCK_LENGTH;
-      case CancelOrderDecoder.TEMPLATE_ID -> CancelOrderDecoder.BLOCK_LENGTH;
-      case ReplaceOrderDecoder.TEMPLATE_ID -> ReplaceOrderDecoder.BLOCK_LENGTH;
-      case MassCancelDecoder.TEMPLATE_ID -> MassCancelDecoder.BLOCK_LENGTH;
-      case SupersedeDecoder.TEMPLATE_ID -> SupersedeDecoder.BLOCK_LENGTH;
-      case SubscribeDecoder.TEMPLATE_ID -> SubscribeDecoder.BLOCK_LENGTH;
-      case SetDayEndDecoder.TEMPLATE_ID -> SetDayEndDecoder.BLOCK_LENGTH;
-      case DefineAccountDecoder.TEMPLATE_ID -> DefineAccountDecoder.BLOCK_LENGTH;
-      case DefineInstrumentDecoder.TEMPLATE_ID -> DefineInstrumentDecoder.BLOCK_LENGTH;
-      case SetHaltedDecoder.TEMPLATE_ID -> SetHaltedDecoder.BLOCK_LENGTH;
-      case SetSuspendedDecoder.TEMPLATE_ID -> SetSuspendedDecoder.BLOCK_LENGTH;
-      case KillOrdersDecoder.TEMPLATE_ID -> KillOrdersDecoder.BLOCK_LENGTH;
-      case CloseAccountDecoder.TEMPLATE_ID -> CloseAccountDecoder.BLOCK_LENGTH;
-      case AccountsQueryDecoder.TEMPLATE_ID -> AccountsQueryDecoder.BLOCK_LENGTH;
-      case OpenOrdersQueryDecoder.TEMPLATE_ID -> OpenOrdersQueryDecoder.BLOCK_LENGTH;
-      case OrderQueryDecoder.TEMPLATE_ID -> OrderQueryDecoder.BLOCK_LENGTH;
-      case AccountQueryDecoder.TEMPLATE_ID -> AccountQueryDecoder.BLOCK_LENGTH;
-      case DepthQueryDecoder.TEMPLATE_ID -> DepthQueryDecoder.BLOCK_LENGTH;
-      case InstrumentsQueryDecoder.TEMPLATE_ID -> InstrumentsQueryDecoder.BLOCK_LENGTH;
-      case BookPageQueryDecoder.TEMPLATE_ID -> BookPageQueryDecoder.BLOCK_LENGTH;
-      default -> MALFORMED;
-    };
   }
 }

@@ -450,7 +450,10 @@ final class NaiveExchange {
     market
         .report(order, type, reason, request.keepsId() ? order.id : request.id, order.id)
         .refusedTag(reason == Reason.UNSUPPORTED ? request.refusedTag : 0);
-    if (order.isOpen() && !request.keepsId() && !isTaken(account, request.id)) {
+    if (order.orderId != 0
+        && !account.isSuspended
+        && !request.keepsId()
+        && !isTaken(account, request.id)) {
       account.pastIds.put(request.id, order);
     }
     return reason;
@@ -625,9 +628,8 @@ final class NaiveExchange {
   private Reason takeRequestId(final NaiveAccount account, final long requestId) {
     if (requestId != 0 && requestId <= account.lastRequestId) {
       return Reason.DUPLICATE_REQUEST;
-    } else if (requestId != 0) {
-      account.lastRequestId = requestId;
     }
+    account.lastRequestId = Math.max(account.lastRequestId, requestId);
     return Reason.NONE;
   }
 

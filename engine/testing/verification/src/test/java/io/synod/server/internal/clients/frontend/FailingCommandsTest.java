@@ -66,7 +66,7 @@ class FailingCommandsTest {
   @Test
   void shouldChargeEveryFailureOfALargeWindowAndKeepTheClientAlive() {
     for (int i = 0; i < 65_536; i++) {
-      faulty.connection.onCommandFailed(node.nowNs);
+      faulty.connection.penalise(node.nowNs);
     }
     faulty.commit(1, VALID);
     node.pass(6500, node::choose);
