@@ -47,7 +47,13 @@ final class DemoAccounts {
     // The taker's orders never rest.
     accounts.put(
         TAKER,
-        new AccountLimits(maker.maxOrderQuantity(), maker.maxPosition(), maker.maxNotional(), 0));
+        new AccountLimits(
+            maker.maxOrderQuantity(),
+            maker.maxPosition(),
+            maker.maxNotional(),
+            0,
+            Long.MAX_VALUE,
+            Integer.MAX_VALUE));
     try (SynodClient operator = SynodClient.connect(cluster.client(ExchangeMachine.OPERATOR))) {
       new Market(flow).define(operator, accounts);
     }

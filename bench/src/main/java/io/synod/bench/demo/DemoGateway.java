@@ -22,7 +22,13 @@ import java.util.stream.Collectors;
 final class DemoGateway implements AutoCloseable {
   /** These limits are small enough for a user to reach them by hand. */
   static final AccountLimits LIMITS =
-      new AccountLimits(1_000, 10_000, Prices.toUnits(BigDecimal.valueOf(1_000_000)), 100);
+      new AccountLimits(
+          1_000,
+          10_000,
+          Prices.toUnits(BigDecimal.valueOf(1_000_000)),
+          100,
+          Long.MAX_VALUE,
+          Integer.MAX_VALUE);
 
   private static final String COMP_ID = "TRADER";
 

@@ -118,7 +118,8 @@ public final class GeneratedFlow extends OrderFlow {
   public AccountLimits limits() {
     final int orders = 2 * ids.length;
     final long notional = orders * FIRST_MID * CENT * LOTS * LOT;
-    return new AccountLimits(MAX_ORDER_QUANTITY, MAX_POSITION, notional, orders);
+    return new AccountLimits(
+        MAX_ORDER_QUANTITY, MAX_POSITION, notional, orders, Long.MAX_VALUE, Integer.MAX_VALUE);
   }
 
   @Override

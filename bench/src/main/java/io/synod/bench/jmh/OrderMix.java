@@ -54,7 +54,8 @@ public final class OrderMix {
   private static final int COMMANDS = 1 << 18;
   private static final long MID = 10_000;
   private static final int REACH = 400;
-  private static final AccountLimits LIMITS = new AccountLimits(1000, 1L << 40, 1L << 40, 128);
+  private static final AccountLimits LIMITS =
+      new AccountLimits(1000, 1L << 40, 1L << 40, 128, Long.MAX_VALUE, Integer.MAX_VALUE);
   private static final List<String> PRINCIPALS =
       IntStream.range(0, ACCOUNTS).mapToObj(i -> "account" + i).toList();
 

@@ -93,6 +93,16 @@ public final class ClientContext {
     return this;
   }
 
+  /** Returns the id of the cluster. */
+  public long clusterId() {
+    return clusterId;
+  }
+
+  /** Returns the nodes' addresses as an immutable list of {@code host:port}. */
+  public List<String> endpoints() {
+    return ingressEndpoints;
+  }
+
   /**
    * Sets the nodes' addresses, as {@code host:port} with the ports in their {@code members}
    * setting, or the address of a load balancer. Write an IPv6 address in brackets. One running node

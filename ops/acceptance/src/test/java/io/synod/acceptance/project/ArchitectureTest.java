@@ -311,8 +311,7 @@ class ArchitectureTest {
 
   /**
    * Other modules reach a node's internals through NodeInternals. The transport uses reflection
-   * only on Aeron's driver, and the FIX gateway only on QuickFIX/J's session. The verification
-   * module is not published.
+   * only on Aeron's driver. The verification module is not published.
    */
   @Test
   void shouldNotReachIntoTheServerByReflection() {
@@ -320,8 +319,6 @@ class ArchitectureTest {
         .that()
         .resideOutsideOfPackages(
             "io.synod.server.internal.peers.transport", "io.synod.verification..")
-        .and()
-        .doNotHaveFullyQualifiedName("io.synod.examples.exchange.fix.FixConnection")
         .should()
         .callMethodWhere(
             DescribedPredicate.describe(

@@ -155,7 +155,8 @@ class StoppedLeaderTest implements ConnectionListener {
    */
   private void write(final SynodClient writer, final SynodClient reader) {
     for (int i = 0; i < WRITES; i++) {
-      commands.defineAccount("", new AccountLimits(offered + 1, 0, 0, 0));
+      commands.defineAccount(
+          "", new AccountLimits(offered + 1, 0, 0, 0, Long.MAX_VALUE, Integer.MAX_VALUE));
       await(writer, reader, () -> writer.offer(commands.buffer(), 0, commands.length()) > 0);
       offered++;
     }

@@ -125,7 +125,8 @@ class BoundedStepsTest {
   @Test
   void shouldNotHoldDeadOrdersAgainstAnAccountAfterAnotherHasUsedUpTheBudget() {
     final long expiryNs = venue.harness.clusterTimeNs() + LIFETIME.toNanos();
-    venue.define("other", new AccountLimits(10, 4, Long.MAX_VALUE, 4));
+    venue.define(
+        "other", new AccountLimits(10, 4, Long.MAX_VALUE, 4, Long.MAX_VALUE, Integer.MAX_VALUE));
     other.buy("live", 1, 99);
     for (int i = 0; i < 3; i++) {
       other.buy(

@@ -32,7 +32,9 @@ public final class ExchangeFuzzTarget implements FuzzTarget {
     final ExchangeCommands commands = new ExchangeCommands();
     final Stream<Consumer<ExchangeCommands>> messages =
         Stream.of(
-            c -> c.defineAccount("", new AccountLimits(100, 200, 50_000, 4)),
+            c ->
+                c.defineAccount(
+                    "", new AccountLimits(100, 200, 50_000, 4, Long.MAX_VALUE, Integer.MAX_VALUE)),
             c -> c.subscribe(),
             c -> c.newOrder(id("a"), ACME, Side.BUY, 100, 10).cancelOnDisconnect(Flag.YES),
             c ->
@@ -70,7 +72,8 @@ public final class ExchangeFuzzTarget implements FuzzTarget {
     }
     venue.harness.snapshotRoundTrip();
     final Exchange exchange = venue.harness.stateMachine().exchange();
-    assertTrue(Invariants.isUncrossed(exchange) && Invariants.isBalanced(exchange));
+    assertTrue(Invariants.isUncrossed(exchange));
+    assertTrue(exchange.account("") == null || trader.position() == 0, "it trades with itself");
     venue.harness.closeSession(trader.session());
     venue.harness.jumpTime(Duration.ofDays(365));
     return exchange.tradeCount() > 0;

@@ -22,11 +22,4 @@ final class Invariants {
     }
     return true;
   }
-
-  /** Returns true if the positions in each instrument sum to zero. */
-  static boolean isBalanced(final Exchange exchange) {
-    return exchange.instruments().stream()
-        .allMatch(
-            each -> exchange.accounts().stream().mapToLong(a -> a.netQuantity(each)).sum() == 0);
-  }
 }

@@ -29,7 +29,7 @@ class RiskTest {
 
   @Test
   void shouldLimitTheQuantityOfAnOrder() {
-    final Trader alice = venue.open("alice", new AccountLimits(10, ANY, ANY, 10));
+    final Trader alice = venue.open("alice", limits(10, ANY, ANY, 10));
 
     assertEquals(Reason.ORDER_QUANTITY_LIMIT, alice.buy("x", 11, 100));
     assertEquals(Reason.NONE, alice.buy("a", 10, 100));
@@ -41,7 +41,7 @@ class RiskTest {
     final Trader alice = venue.open("alice");
     final ClientOrderId id = ClientOrderId.of("a");
     alice.buy("a", 1, 100, order -> order.timeInForce(TimeInForce.GTD).expireTimeNs(ANY - 1));
-    venue.open("alice", new AccountLimits(0, ANY, ANY, 10));
+    venue.open("alice", limits(0, ANY, ANY, 10));
 
     assertEquals(
         Reason.ORDER_QUANTITY_LIMIT,
@@ -66,7 +66,7 @@ class RiskTest {
 
   @Test
   void shouldLimitThePositionAsIfAllOrdersOfOneSideWereFilled() {
-    final Trader alice = venue.open("alice", new AccountLimits(ANY, 10, ANY, 10));
+    final Trader alice = venue.open("alice", limits(ANY, 10, ANY, 10));
     alice.buy("a", 8, 100);
     bob.sell("b", 6, 100);
     venue.harness.snapshotRoundTrip();
@@ -81,7 +81,7 @@ class RiskTest {
 
   @Test
   void shouldLimitTheNotionalOfAllOpenOrders() {
-    final Trader alice = venue.open("alice", new AccountLimits(ANY, ANY, 1_500, 10));
+    final Trader alice = venue.open("alice", limits(ANY, ANY, 1_500, 10));
     alice.buy("a", 6, 100);
 
     assertEquals(Reason.NOTIONAL_LIMIT, alice.sell("x", 1, 901));
@@ -114,8 +114,8 @@ class RiskTest {
   @Test
   void shouldAllowOnlyReductionsAfterTheOperatorLowersTheLimits() {
     bob.buy("b", 10, 100);
-    assertEquals(Reason.INVALID_ARGUMENT, venue.define("bob", new AccountLimits(1, -1, 1, 1)));
-    assertEquals(Reason.NONE, venue.define("bob", new AccountLimits(1, 1, 1, 0)));
+    assertEquals(Reason.INVALID_ARGUMENT, venue.define("bob", limits(1, -1, 1, 1)));
+    assertEquals(Reason.NONE, venue.define("bob", limits(1, 1, 1, 0)));
 
     assertEquals(Reason.OPEN_ORDER_LIMIT, bob.replace("b", 9, 99));
     assertEquals(Reason.NONE, bob.replace("b", 9, 100));
@@ -129,13 +129,13 @@ class RiskTest {
     alice.buy("bid", 10, 20);
     bob.buy("b", 10, 60);
     bob.sell("s", 10, 70);
-    venue.define("alice", new AccountLimits(0, 0, 0, 0));
+    venue.define("alice", limits(0, 0, 0, 0));
 
     assertEquals(Reason.OPEN_ORDER_LIMIT, alice.replace("ask", 10, 50));
     assertEquals(Reason.OPEN_ORDER_LIMIT, alice.replace("bid", 1, 70));
-    venue.define("alice", new AccountLimits(5, ANY, ANY, 10));
+    venue.define("alice", limits(5, ANY, ANY, 10));
     assertEquals(Reason.ORDER_QUANTITY_LIMIT, alice.replace("ask", 9, 50));
-    venue.define("alice", new AccountLimits(ANY, 5, ANY, 10));
+    venue.define("alice", limits(ANY, 5, ANY, 10));
     assertEquals(Reason.POSITION_LIMIT, alice.replace("ask", 9, 50));
     assertEquals(0, alice.position());
     assertEquals(Reason.NONE, alice.replace("ask", 5, 50));
@@ -143,7 +143,7 @@ class RiskTest {
 
   @Test
   void shouldValueASellAtTheBidsThatItReaches() {
-    final Trader alice = venue.open("alice", new AccountLimits(ANY, ANY, 1_000, 10));
+    final Trader alice = venue.open("alice", limits(ANY, ANY, 1_000, 10));
     final Trader carol = venue.open("carol", new AccountLimits(ANY, ANY, ANY, 10, 1_000, 99));
     alice.sell("resting", 5, 150);
     bob.buy("b", 1_000, 100);
@@ -254,5 +254,10 @@ class RiskTest {
       assertEquals(Reason.NONE, small.define("a" + (count + i), limits));
     }
     small.harness.snapshotRoundTrip();
+  }
+
+  private static AccountLimits limits(
+      final long shares, final long position, final long notional, final int orders) {
+    return new AccountLimits(shares, position, notional, orders, ANY, 1);
   }
 }

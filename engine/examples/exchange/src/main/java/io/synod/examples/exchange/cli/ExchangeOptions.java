@@ -1,12 +1,8 @@
 package io.synod.examples.exchange.cli;
 
 import io.synod.client.ClientContext;
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Properties;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -49,14 +45,11 @@ final class ExchangeOptions {
       return clusterId == null ? localContext() : localContext().clusterId(clusterId);
     }
     final boolean needsSettings = hasIdentity() && (nodes == null || clusterId == null);
-    final ClientContext context = needsSettings ? readSettings() : new ClientContext().clusterId(1);
-    if (nodes != null) {
-      context.ingressEndpoints(nodes.toArray(String[]::new));
-    }
-    if (clusterId != null) {
-      context.clusterId(clusterId);
-    }
-    return context;
+    final ClientContext stored =
+        needsSettings ? ClientContext.load(identity) : new ClientContext().clusterId(1);
+    return new ClientContext()
+        .clusterId(clusterId == null ? stored.clusterId() : clusterId)
+        .ingressEndpoints((nodes == null ? stored.endpoints() : nodes).toArray(String[]::new));
   }
 
   private ClientContext localContext() {
@@ -76,24 +69,5 @@ final class ExchangeOptions {
   /** A variable that is set but empty arrives as the empty path. */
   private boolean hasIdentity() {
     return identity != null && !identity.toString().isEmpty();
-  }
-
-  private ClientContext readSettings() {
-    final Path file = identity.resolve("cluster.properties");
-    final Properties settings = new Properties();
-    try (Reader reader = Files.newBufferedReader(file)) {
-      settings.load(reader);
-      // A member has the form ID=HOST:PORT[/ROLE].
-      final String members = settings.getProperty("members", "").replaceAll("\\d+=|/\\w+|\\s", "");
-      return new ClientContext()
-          .clusterId(Long.parseLong(settings.getProperty("cluster.id", "").strip()))
-          .ingressEndpoints(members.split(",", -1));
-    } catch (final IOException | NumberFormatException e) {
-      throw new IllegalArgumentException(
-          "cannot read the cluster's id from "
-              + file
-              + ": name a directory from synod init, or give --nodes and --cluster",
-          e);
-    }
   }
 }

@@ -55,10 +55,10 @@ public final class Account {
   long throttledUntilNs;
 
   boolean isSuspended;
+  AccountLimits limits;
 
   private final String name;
   private final Position[] positions = new Position[Exchange.MAX_INSTRUMENTS];
-  private AccountLimits limits;
 
   Account(final String name) {
     this.name = name;
@@ -91,10 +91,6 @@ public final class Account {
   public long netQuantity(final Instrument instrument) {
     final Position position = positions[instrument.index];
     return position == null ? 0 : position.netQuantity;
-  }
-
-  void limits(final AccountLimits newLimits) {
-    limits = newLimits;
   }
 
   /** Discards the positions and the suspension of an account that is closed. */

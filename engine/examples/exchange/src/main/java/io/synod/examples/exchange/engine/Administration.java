@@ -93,7 +93,7 @@ final class Administration {
     if (!exists && accountBytes() > freeHeapBytes()) {
       return Reason.NO_CAPACITY;
     }
-    (exists ? existing : exchange.openAccount(name, context.clusterTimeNs())).limits(limits);
+    (exists ? existing : exchange.openAccount(name, context.clusterTimeNs())).limits = limits;
     return Reason.NONE;
   }
 

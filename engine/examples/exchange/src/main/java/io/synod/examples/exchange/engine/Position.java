@@ -37,10 +37,7 @@ final class Position {
   }
 
   void addOpenQuantity(final Side side, final long shares) {
-    if (side == Side.BUY) {
-      openBuyQuantity += shares;
-    } else {
-      openSellQuantity += shares;
-    }
+    openBuyQuantity += side == Side.BUY ? shares : 0;
+    openSellQuantity += side == Side.BUY ? 0 : shares;
   }
 }

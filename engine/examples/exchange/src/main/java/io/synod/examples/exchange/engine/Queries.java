@@ -102,12 +102,9 @@ final class Queries {
 
   private int account(final QueryContext context, final AccountQueryDecoder query) {
     final String name = query.name(0) == 0 ? context.principal() : query.name();
-    if (!name.equals(context.principal()) && !ExchangeMachine.isOperator(context.principal())) {
-      return fail(Reason.NOT_AUTHORISED);
-    }
     final Account account = exchange.account(name);
-    if (account == null) {
-      return fail(Reason.UNKNOWN_ACCOUNT);
+    if (account == null || !mayRead(context, name)) {
+      return fail(mayRead(context, name) ? Reason.UNKNOWN_ACCOUNT : Reason.NOT_AUTHORISED);
     }
     final AccountLimits limits = account.limits();
     accountState
@@ -168,12 +165,9 @@ final class Queries {
   /** An order keeps its slot, so the pages include each order that stays open exactly once. */
   private int openOrders(final QueryContext context, final OpenOrdersQueryDecoder query) {
     final String name = query.name(0) == 0 ? context.principal() : query.name();
-    if (!name.equals(context.principal()) && !ExchangeMachine.isOperator(context.principal())) {
-      return fail(Reason.NOT_AUTHORISED);
-    }
     final Account account = exchange.account(name);
-    if (account == null) {
-      return fail(Reason.UNKNOWN_ACCOUNT);
+    if (account == null || !mayRead(context, name)) {
+      return fail(mayRead(context, name) ? Reason.UNKNOWN_ACCOUNT : Reason.NOT_AUTHORISED);
     }
     final OpenOrdersEncoder.EntriesEncoder entries =
         openOrders.wrapAndApplyHeader(reply, 0, header).entriesCount(PAGE_LENGTH);
@@ -286,6 +280,10 @@ final class Queries {
     }
     orders.resetCountToIndex();
     return slot < slots.end ? slot : 0;
+  }
+
+  private static boolean mayRead(final QueryContext context, final String account) {
+    return account.equals(context.principal()) || ExchangeMachine.isOperator(context.principal());
   }
 
   private int fail(final Reason reason) {

@@ -87,7 +87,7 @@ final class StateReader {
 
   private Account readAccount() {
     final Account account = new Account(input.readString());
-    account.limits(new AccountLimits(get(), get(), get(), (int) get(), get(), (int) get()));
+    account.limits = new AccountLimits(get(), get(), get(), (int) get(), get(), (int) get());
     account.number = (int) get();
     account.isSuspended = get() != 0;
     account.dayEndNs = get();

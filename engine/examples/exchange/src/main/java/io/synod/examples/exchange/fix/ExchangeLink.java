@@ -61,7 +61,6 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     int sequence;
     int length;
     boolean isResent;
-    boolean isThrottled;
 
     /** The command or the query, or null if the request needs neither. */
     UnsafeBuffer bytes;
@@ -101,14 +100,14 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
 
   private long lastSequence;
 
-  /** The client may have received the reports through this sequence before its reset. */
-  private long possiblySent;
+  /** True if the client may have received the reports of that state before its reset. */
+  private boolean mayRepeat;
 
   /**
-   * True while a throttled request's rejection is not durable. After a crash the request would be
+   * True while an answer of the gateway is not durable. After a crash a throttled request would be
    * resent, and the exchange would ignore it if a later one had been entered.
    */
-  private boolean isRejectionUnstored;
+  private boolean isAnswerUnstored;
 
   /**
    * Connects to the cluster, and checks that the store matches the account's state.
@@ -185,7 +184,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
 
   /** Declares that all responses so far are durable. */
   void onStored() {
-    isRejectionUnstored = false;
+    isAnswerUnstored = false;
   }
 
   /** Runs one duty cycle, and returns the amount of work. */
@@ -197,9 +196,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     work += client.poll();
     final ReportPosition position = client.position();
     if (!position.equals(store.reports())) {
-      store.reported(position);
-      progressNs = inFlight.isEmpty() ? System.nanoTime() : progressNs;
-      complete();
+      advance(position);
     }
     if (queuedBytes > 0 && System.nanoTime() - progressNs > timeout.toNanos()) {
       throw new IllegalStateException("the exchange is unavailable");
@@ -210,11 +207,15 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   @Override
   public void onReport(final ExecutionReportDecoder report) {
     final Outbound message = Outbound.of(report);
-    if (report.sequence() <= possiblySent) {
+    if (mayRepeat && report.sequence() <= lastSequence) {
       message.getHeader().setBoolean(PossResend.FIELD, true);
     }
     session.send(message);
-    store.reported(new ReportPosition(report.sequence(), report.eventNumber()));
+    advance(new ReportPosition(report.sequence(), report.eventNumber()));
+  }
+
+  private void advance(final ReportPosition position) {
+    store.reported(position);
     progressNs = inFlight.isEmpty() ? System.nanoTime() : progressNs;
     complete();
   }
@@ -266,7 +267,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   @Override
   public void onQueryRejected(final long number, final String reason) {
     throttle(inFlight.element());
-    isRejectionUnstored = true;
+    isAnswerUnstored = true;
     decide(inFlight.remove());
   }
 
@@ -305,11 +306,11 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
       return false;
     }
     if (next.bytes == null) {
-      isRejectionUnstored |= next.isThrottled;
+      isAnswerUnstored = true;
       decide(waiting.remove());
       return true;
     }
-    if (isRejectionUnstored || client.offer(next.bytes, next.bytes.capacity()) < 0) {
+    if (isAnswerUnstored || client.offer(next.bytes, next.bytes.capacity()) < 0) {
       return false;
     }
     // The client may use a rejected id again.
@@ -321,7 +322,6 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   }
 
   private void throttle(final Request request) {
-    request.isThrottled = true;
     request.bytes = null;
     request.answer = throttled -> Outbound.businessReject(throttled.message, "RATE_LIMIT");
     if (request.origId != null) {
@@ -387,7 +387,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
       throw new IllegalStateException("the exchange has lost reports that were sent" + RECONCILE);
     } else if (store.epoch() == SessionStore.NO_EPOCH && (isFirstMessage || usedEpoch == 0)) {
       store.begin(Math.addExact(usedEpoch, 1));
-      possiblySent = usedEpoch == 0 ? 0 : account.lastSequence();
+      mayRepeat = usedEpoch > 0;
     } else if (store.epoch() < usedEpoch) {
       // Continuing could enter resent orders twice.
       throw new IllegalStateException(

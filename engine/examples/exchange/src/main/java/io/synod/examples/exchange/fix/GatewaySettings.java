@@ -28,12 +28,6 @@ public final class GatewaySettings {
   /** The directory with the account's certificate, if the cluster has TLS. */
   public static final String IDENTITY = "Identity";
 
-  /** The number of seconds for which a request waits for the cluster before the logout. */
-  public static final String CLUSTER_TIMEOUT = "ClusterTimeout";
-
-  /** The size in MiB at which a session's message store must be reset. */
-  public static final String MAX_STORE = "MaxStoreMiB";
-
   /** QuickFIX/J's key for the port. 0 chooses a free port. */
   public static final String PORT = Acceptor.SETTING_SOCKET_ACCEPT_PORT;
 

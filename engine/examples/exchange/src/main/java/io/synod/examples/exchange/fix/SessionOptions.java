@@ -82,7 +82,7 @@ record SessionOptions(
               "NONE, CANCEL_RESTING, CANCEL_INCOMING or CANCEL_BOTH");
       final String dayEnd = value(values, "DayEnd", "([01]\\d|2[0-3])(:[0-5]\\d){1,2}", "HH:MM:SS");
       final String timeout =
-          value(values, GatewaySettings.CLUSTER_TIMEOUT, "[1-9]\\d{0,5}", "1 to 999999 seconds");
+          value(values, "ClusterTimeout", "[1-9]\\d{0,5}", "1 to 999999 seconds");
       return new SessionOptions(
           password,
           identity,
@@ -91,8 +91,7 @@ record SessionOptions(
           isYes(values, "CancelOnDisconnect") ? Flag.YES : Flag.NO,
           LocalTime.parse(dayEnd),
           Duration.ofSeconds(Long.parseLong(timeout)),
-          Long.parseLong(value(values, GatewaySettings.MAX_STORE, "[1-9]\\d{0,5}", "1 to 999999"))
-              << 20,
+          Long.parseLong(value(values, "MaxStoreMiB", "[1-9]\\d{0,5}", "1 to 999999")) << 20,
           isYes(values, GatewaySettings.SYNC));
     } catch (final IllegalArgumentException e) {
       throw new ConfigError("session " + name + ": " + e.getMessage());

@@ -28,24 +28,10 @@ public record AccountLimits(
   /** The default of {@link #maxOpenOrders}. */
   public static final int DEFAULT_OPEN_ORDERS = 10_000;
 
-  /** Creates limits that restrict neither the value of one order nor the message rate. */
-  public AccountLimits(
-      final long maxOrderQuantity,
-      final long maxPosition,
-      final long maxNotional,
-      final int maxOpenOrders) {
-    this(
-        maxOrderQuantity,
-        maxPosition,
-        maxNotional,
-        maxOpenOrders,
-        Long.MAX_VALUE,
-        Integer.MAX_VALUE);
-  }
-
   /** Returns limits that restrict only the number of open orders. */
   public static AccountLimits ofOpenOrders(final int maxOpenOrders) {
-    return new AccountLimits(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, maxOpenOrders);
+    final long any = Long.MAX_VALUE;
+    return new AccountLimits(any, any, any, maxOpenOrders, any, Integer.MAX_VALUE);
   }
 
   /** Returns true if all limits are within their bounds. */

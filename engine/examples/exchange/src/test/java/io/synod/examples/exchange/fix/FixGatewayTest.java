@@ -198,8 +198,8 @@ class FixGatewayTest {
   void shouldNotLetAnUnauthenticatedClientChangeASession() throws Exception {
     final String name = venue.open();
     final String other = venue.open();
-    final GatewaySettings settings = settings(name);
-    settings.session(other, venue.session(other)).session(other, Map.of("Password", "other"));
+    final GatewaySettings settings = venue.settings(name, other);
+    settings.session(other, Map.of("Password", "other"));
     try (FixGateway gateway = start(name, settings)) {
       try (RawClient client = new RawClient(gateway, name, 1).logOn("")) {
         client.expect("35=A 34=1");
@@ -241,7 +241,7 @@ class FixGatewayTest {
   @Tag("slow")
   void shouldResetASessionWithoutEndingItsConnection() throws Exception {
     final String name = venue.open();
-    try (FixGateway gateway = start(name, settings(name).set("CancelOnDisconnect", "Y"));
+    try (FixGateway gateway = start(name, venue.settings(name).set("CancelOnDisconnect", "Y"));
         RawClient client = new RawClient(gateway, name, 1)) {
       for (final String id : List.of("a", "b", "c")) {
         client.next = 1;
@@ -319,7 +319,7 @@ class FixGatewayTest {
   void shouldRequireHeartbeatsForCancelOnDisconnectAndSetTheDayEnd() throws Exception {
     final String name = venue.open();
     final GatewaySettings settings =
-        settings(name).set("CancelOnDisconnect", "Y").set("DayEnd", "00:01");
+        venue.settings(name).set("CancelOnDisconnect", "Y").set("DayEnd", "00:01");
     try (FixGateway gateway = start(name, settings)) {
       for (final int interval : List.of(0, 61, 60)) {
         try (RawClient client = new RawClient(gateway, name, 1)) {
@@ -384,9 +384,9 @@ class FixGatewayTest {
             "ClusterTimeout", "10s",
             "CancelOnDisconnect", "yes",
             "SenderCompID", "LATE");
-    values.forEach((key, value) -> assertRefused(settings("t19").set(key, value), key));
-    assertRefused(settings("t19").session("t19", Map.of("Identity", "absent")), "Identity");
-    assertRefused(settings("t19").session("twin", venue.session("t19")), "own account");
+    values.forEach((key, value) -> assertRefused(venue.settings("t19").set(key, value), key));
+    assertRefused(venue.settings("t19").session("t19", Map.of("Identity", "absent")), "Identity");
+    assertRefused(venue.settings("t19").session("twin", venue.session("t19")), "own account");
     final Path file = venue.privateFile("malformed", "[session]\nTargetCompID ann\n");
     assertThrows(IllegalArgumentException.class, () -> GatewaySettings.load(file));
   }
@@ -400,21 +400,14 @@ class FixGatewayTest {
 
   @Test
   void shouldRefuseSettingsThatLeaveAnAccountUnprotected() throws IOException {
-    assertRefused(settings("t19").session("t19", Map.of("Password", "")), "needs a Password");
+    assertRefused(venue.settings("t19").session("t19", Map.of("Password", "")), "needs a Password");
     final Path file = Files.writeString(directory.resolve("readable"), "");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     assertThrows(IllegalArgumentException.class, () -> GatewaySettings.load(file));
   }
 
-  private static GatewaySettings settings(final String name) {
-    return new GatewaySettings()
-        .set(GatewaySettings.PORT, 0)
-        .set(GatewaySettings.SYNC, "N")
-        .session(name, venue.session(name));
-  }
-
   private static FixGateway start(final String name) throws IOException {
-    return start(name, settings(name));
+    return start(name, venue.settings(name));
   }
 
   private static FixGateway start(final String name, final GatewaySettings settings)

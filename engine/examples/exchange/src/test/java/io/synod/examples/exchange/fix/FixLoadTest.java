@@ -47,7 +47,7 @@ class FixLoadTest {
   @Test
   void shouldAnswerPipelinedRequestsInOrder() throws Exception {
     final String name = venue.open();
-    try (FixGateway gateway = start(settings(name).set(GatewaySettings.SYNC, "Y"));
+    try (FixGateway gateway = start(venue.settings(name).set(GatewaySettings.SYNC, "Y"));
         RawClient client = logOn(gateway, name)) {
       final StringBuilder requests = new StringBuilder();
       final List<String> responses = new ArrayList<>();
@@ -85,7 +85,7 @@ class FixLoadTest {
   void shouldRejectAFloodBeforeTheLogAndLetTheCancelsThrough() throws Exception {
     final long max = Long.MAX_VALUE;
     final String name = venue.open(new AccountLimits(max, max, max, 512, max, 5));
-    try (FixGateway gateway = start(settings(name).set(GatewaySettings.SYNC, "Y"));
+    try (FixGateway gateway = start(venue.settings(name).set(GatewaySettings.SYNC, "Y"));
         RawClient client = logOn(gateway, name)) {
       final StringBuilder flood = new StringBuilder();
       for (int i = 0; i < 3_000; i++) {
@@ -120,7 +120,8 @@ class FixLoadTest {
         List.of("-genkeypair -keyalg EC -dname CN=localhost -storepass secret".split(" ", -1)));
     assertEquals(0, new ProcessBuilder(command).start().waitFor());
     final GatewaySettings settings =
-        settings(name)
+        venue
+            .settings(name)
             .set("SocketUseSSL", "Y")
             .set("SocketKeyStore", keys)
             .set("SocketKeyStorePassword", "secret");
@@ -150,7 +151,7 @@ class FixLoadTest {
     final String name = venue.open();
     final PrintStream original = System.err;
     final ByteArrayOutputStream log = new ByteArrayOutputStream();
-    try (FixGateway gateway = start(settings(name));
+    try (FixGateway gateway = start(venue.settings(name));
         RawClient client = logOn(gateway, name)) {
       System.setErr(new PrintStream(log, true, UTF_8));
       for (int i = 0; i < 1000; i++) {
@@ -169,7 +170,7 @@ class FixLoadTest {
   void shouldKeepUnreadOutputAndResendsInTheStore() throws Exception {
     final String name = venue.open();
     final String other = venue.open();
-    try (FixGateway gateway = start(settings(name, other));
+    try (FixGateway gateway = start(venue.settings(name, other));
         RawClient client = logOn(gateway, name);
         RawClient bystander = logOn(gateway, other)) {
       final int count = 3000;
@@ -205,7 +206,7 @@ class FixLoadTest {
   void shouldEvictAnonymousConnectionsOfTheAddressThatHasTheMost() throws Exception {
     final String name = venue.open();
     final List<Socket> flood = new ArrayList<>();
-    try (FixGateway gateway = start(settings(name));
+    try (FixGateway gateway = start(venue.settings(name));
         RawClient early = new RawClient(gateway, name, 1)) {
       final InetAddress attacker = InetAddress.getByName("127.0.0.2");
       for (int i = 0; i < ConnectionGuard.MAX_ANONYMOUS + 100; i++) {
@@ -237,7 +238,7 @@ class FixLoadTest {
   void shouldServeALogonStormWithOneThread() throws Exception {
     final String name = venue.open();
     final String other = venue.open();
-    try (FixGateway gateway = start(settings(name, other));
+    try (FixGateway gateway = start(venue.settings(name, other));
         RawClient bystander = logOn(gateway, other)) {
       for (int i = 0; i < 200; i++) {
         try (RawClient client = new RawClient(gateway, name, 1)) {
@@ -256,7 +257,7 @@ class FixLoadTest {
   @Test
   void shouldDemandAResetBeforeTheStoreIsFull() throws Exception {
     final String name = venue.open();
-    try (FixGateway gateway = start(settings(name).set(GatewaySettings.MAX_STORE, 1))) {
+    try (FixGateway gateway = start(venue.settings(name).set("MaxStoreMiB", 1))) {
       int next = 1;
       for (int connection = 0; connection < 2; connection++) {
         try (RawClient client = new RawClient(gateway, name, next).logOn("")) {
@@ -293,15 +294,6 @@ class FixLoadTest {
     final RawClient client = new RawClient(gateway, name, 1).logOn("141=Y");
     client.expect("35=A");
     return client;
-  }
-
-  private static GatewaySettings settings(final String... names) {
-    final GatewaySettings settings =
-        new GatewaySettings().set(GatewaySettings.PORT, 0).set(GatewaySettings.SYNC, "N");
-    for (final String name : names) {
-      settings.session(name, venue.session(name));
-    }
-    return settings;
   }
 
   private static FixGateway start(final GatewaySettings settings) throws IOException {

@@ -61,7 +61,7 @@ class FixRecoveryTest {
   @Test
   void shouldSurviveAFailoverWithoutALogout() throws Exception {
     final String name = venue.open();
-    try (FixGateway gateway = start(name, Map.of(GatewaySettings.CLUSTER_TIMEOUT, "60"));
+    try (FixGateway gateway = start(name, Map.of("ClusterTimeout", "60"));
         Trader trader = new Trader(gateway.clientSettings())) {
       final int leader = venue.cluster.awaitLeader();
       trader.send("D", "11=1" + BUY);
@@ -259,7 +259,7 @@ class FixRecoveryTest {
   @Test
   void shouldLogOutDuringAnOutageAndEnterTheResentOrderOnce() throws Exception {
     final String name = venue.open();
-    try (FixGateway gateway = start(name, Map.of(GatewaySettings.CLUSTER_TIMEOUT, "2"));
+    try (FixGateway gateway = start(name, Map.of("ClusterTimeout", "2"));
         Trader trader = new Trader(gateway.clientSettings())) {
       venue.cluster.nodeIds().forEach(venue.cluster::isolate);
       try {
@@ -278,7 +278,7 @@ class FixRecoveryTest {
   @Test
   void shouldReadHeartbeatsWhileARequestWaits() throws Exception {
     final String name = venue.open();
-    try (FixGateway gateway = start(name, Map.of(GatewaySettings.CLUSTER_TIMEOUT, "60"));
+    try (FixGateway gateway = start(name, Map.of("ClusterTimeout", "60"));
         RawClient client = new RawClient(gateway, name, 1).logOn("")) {
       client.expect("35=A");
       venue.cluster.nodeIds().forEach(venue.cluster::isolate);
@@ -303,11 +303,7 @@ class FixRecoveryTest {
 
   private static FixGateway start(final String name, final Map<String, String> options)
       throws IOException {
-    final GatewaySettings settings = new GatewaySettings().set(GatewaySettings.PORT, 0);
-    settings
-        .set(GatewaySettings.SYNC, "N")
-        .session(name, venue.session(name))
-        .session(name, options);
+    final GatewaySettings settings = venue.settings(name).session(name, options);
     return FixGateway.start(settings, directory.resolve("store-" + name), venue::context);
   }
 

@@ -36,10 +36,8 @@ class OrderStatesTest {
   @BeforeAll
   static void start() throws Exception {
     venue = new Venue(1, directory);
-    final GatewaySettings settings =
-        new GatewaySettings().set(GatewaySettings.PORT, 0).set(GatewaySettings.SYNC, "N");
     final List<String> names = List.of(venue.open(), venue.open(), venue.open());
-    names.forEach(name -> settings.session(name, venue.session(name)));
+    final GatewaySettings settings = venue.settings(names.toArray(String[]::new));
     gateway = FixGateway.start(settings, directory.resolve("store"), venue::context);
     member = new RawClient(gateway, names.get(0), 1).logOn("");
     rival = new RawClient(gateway, names.get(1), 1).logOn("");

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 
 /** An exchange in this process that has TLS and lists ACME. */
@@ -75,6 +76,14 @@ final class Venue implements AutoCloseable {
   Map<String, String> session(final String name) {
     final String identity = cluster.certificate(name).toString();
     return Map.of(GatewaySettings.IDENTITY, identity, GatewaySettings.PASSWORD, PASSWORD);
+  }
+
+  /** Returns the settings of a gateway for some accounts, on a free port and without fsync. */
+  GatewaySettings settings(final String... names) {
+    final GatewaySettings settings =
+        new GatewaySettings().set(GatewaySettings.PORT, 0).set(GatewaySettings.SYNC, "N");
+    Stream.of(names).forEach(name -> settings.session(name, session(name)));
+    return settings;
   }
 
   /** Enters an order for an account without FIX, and with a request id if that is not 0. */

@@ -176,9 +176,8 @@ final class NaiveExchange {
         || in.cancelOnDisconnectRaw() > 1) {
       return Reason.MALFORMED;
     }
-    final Reason ignored = takeRequestId(account, in.requestId());
-    if (ignored != Reason.NONE) {
-      return ignored;
+    if (isRepeated(account, in.requestId())) {
+      return Reason.DUPLICATE_REQUEST;
     }
     final NaiveOrder order = new NaiveOrder();
     order.owner = account.name;
@@ -215,7 +214,7 @@ final class NaiveExchange {
     final Listing listing = market.listings.get(order.symbol);
     if (order.id.isEmpty()) {
       return Reason.MISSING_CLIENT_ORDER_ID;
-    } else if (isTaken(account, order.id)) {
+    } else if (find(account, order.id) != null) {
       return Reason.DUPLICATE_CLIENT_ORDER_ID;
     } else if (listing == null) {
       return Reason.UNKNOWN_SYMBOL;
@@ -328,9 +327,8 @@ final class NaiveExchange {
             in.refusedTag(),
             in.possResend());
     final Reason reason = check(account, request);
-    final Reason ignored = takeRequestId(account, in.requestId());
-    if (ignored != Reason.NONE) {
-      return ignored;
+    if (isRepeated(account, in.requestId())) {
+      return Reason.DUPLICATE_REQUEST;
     } else if (reason != Reason.NONE) {
       return reject(account, ExecType.CANCEL_REJECTED, reason, request);
     }
@@ -347,9 +345,8 @@ final class NaiveExchange {
         || (in.timeInForceRaw() > 4 && in.timeInForceRaw() != 255)) {
       return Reason.MALFORMED;
     }
-    final Reason ignored = takeRequestId(account, in.requestId());
-    if (ignored != Reason.NONE) {
-      return ignored;
+    if (isRepeated(account, in.requestId())) {
+      return Reason.DUPLICATE_REQUEST;
     }
     final Amendment request =
         new Amendment(
@@ -399,7 +396,7 @@ final class NaiveExchange {
 
   private Reason check(final NaiveAccount account, final Amendment request) {
     final NaiveOrder order = find(account, request.origId);
-    if (!request.keepsId() && isTaken(account, request.id)) {
+    if (!request.keepsId() && find(account, request.id) != null) {
       return Reason.DUPLICATE_CLIENT_ORDER_ID;
     } else if (order == null) {
       return Reason.UNKNOWN_ORDER;
@@ -414,10 +411,6 @@ final class NaiveExchange {
             && List.of(Side.NULL_VAL, order.side).contains(request.side)
             && List.of("", order.label).contains(request.label);
     return matches ? Reason.NONE : Reason.TERMS_MISMATCH;
-  }
-
-  private boolean isTaken(final NaiveAccount account, final String id) {
-    return find(account, id) != null;
   }
 
   /** Accepts the request, and returns the id that its order had. */
@@ -453,7 +446,7 @@ final class NaiveExchange {
     if (order.orderId != 0
         && !account.isSuspended
         && !request.keepsId()
-        && !isTaken(account, request.id)) {
+        && find(account, request.id) == null) {
       account.pastIds.put(request.id, order);
     }
     return reason;
@@ -468,9 +461,8 @@ final class NaiveExchange {
     if (in.sideRaw() > 1 && in.sideRaw() != 255) {
       return Reason.MALFORMED;
     }
-    final Reason ignored = takeRequestId(account, in.requestId());
-    if (ignored != Reason.NONE) {
-      return ignored;
+    if (isRepeated(account, in.requestId())) {
+      return Reason.DUPLICATE_REQUEST;
     } else if (in.symbol() != 0 && !market.listings.containsKey(in.symbol())) {
       return Reason.UNKNOWN_SYMBOL;
     }
@@ -625,12 +617,10 @@ final class NaiveExchange {
     return Reason.NONE;
   }
 
-  private Reason takeRequestId(final NaiveAccount account, final long requestId) {
-    if (requestId != 0 && requestId <= account.lastRequestId) {
-      return Reason.DUPLICATE_REQUEST;
-    }
-    account.lastRequestId = Math.max(account.lastRequestId, requestId);
-    return Reason.NONE;
+  private static boolean isRepeated(final NaiveAccount account, final long requestId) {
+    final long last = account.lastRequestId;
+    account.lastRequestId = Math.max(last, requestId);
+    return requestId != 0 && requestId <= last;
   }
 
   private static boolean isAbove(final BigInteger value, final long limit) {

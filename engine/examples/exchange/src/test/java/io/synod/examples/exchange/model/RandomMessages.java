@@ -121,7 +121,12 @@ final class RandomMessages {
       commands.defineAccount(
           trader(),
           new AccountLimits(
-              extreme(50, 3), extreme(500, 3), extreme(50_000, 3), counts[random.nextInt(6)]));
+              extreme(50, 3),
+              extreme(500, 3),
+              extreme(50_000, 3),
+              counts[random.nextInt(6)],
+              Long.MAX_VALUE,
+              Integer.MAX_VALUE));
     } else {
       final long high = oneIn(3) ? InstrumentSpec.MAX_TICKS + random.nextLong(2) : 10;
       final long symbol = extreme(oneIn(2) ? symbol() : Symbols.pack("NEW"), 8);
