@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,16 +26,11 @@ class FixGatewayTest {
   private static final String BUY = "55=ACME 54=1 40=2 38=10 44=60 ";
 
   @TempDir private static Path directory;
-  private static Venue venue;
+  @AutoClose private static Venue venue;
 
   @BeforeAll
   static void startVenue() throws IOException {
     venue = new Venue(1, directory);
-  }
-
-  @AfterAll
-  static void stopVenue() {
-    venue.close();
   }
 
   @Test

@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,16 +32,11 @@ class FixLoadTest {
   private static final String LONG = "x".repeat(3800);
 
   @TempDir private static Path directory;
-  private static Venue venue;
+  @AutoClose private static Venue venue;
 
   @BeforeAll
   static void startVenue() throws IOException {
     venue = new Venue(1, directory);
-  }
-
-  @AfterAll
-  static void stopVenue() {
-    venue.close();
   }
 
   @Test

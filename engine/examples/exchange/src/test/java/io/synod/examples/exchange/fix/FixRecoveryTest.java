@@ -18,7 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class FixRecoveryTest {
   private static final String RESENT = "43=Y 122=20000101-00:00:00 ";
 
   @TempDir private static Path directory;
-  private static Venue venue;
+  @AutoClose private static Venue venue;
 
   /** Runs {@code synod exchange} in a child process, which exits with its parent. */
   static final class Child {
@@ -51,11 +51,6 @@ class FixRecoveryTest {
   @BeforeAll
   static void startVenue() throws IOException {
     venue = new Venue(3, directory);
-  }
-
-  @AfterAll
-  static void stopVenue() {
-    venue.close();
   }
 
   @Test
