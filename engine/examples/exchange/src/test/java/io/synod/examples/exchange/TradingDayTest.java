@@ -20,8 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that ids and outcomes last exactly for the trading day, also if the pool is full. */
 class TradingDayTest {
-  private static final Consumer<NewOrderEncoder> IOC = order -> order.timeInForce(TimeInForce.IOC);
-
   private final Venue venue = new Venue(2 << 20, new NodeContext());
   private final Trader ann = venue.open("ann", AccountLimits.ofOpenOrders(2_000));
   private final Trader bob = venue.open("bob");
@@ -32,7 +30,7 @@ class TradingDayTest {
     ann.buy("filled", 2, 100);
     IntStream.range(0, 50).forEach(i -> ann.buy("open" + i, 1, 50));
     int count = 0;
-    while (ann.buy("i" + count, 1, 1, IOC) == Reason.NONE) {
+    while (ann.buy("i" + count, 1, 1, TradingDayTest::ioc) == Reason.NONE) {
       count++;
     }
     assertEquals(Reason.NO_CAPACITY, ann.result().reason());
@@ -58,7 +56,7 @@ class TradingDayTest {
   void shouldKeepOnlyTheCurrentIdsOfOpenOrdersAfterTheDay() {
     ann.buy("first", 1, 100);
     ann.send(c -> c.replace(id("second"), id("first"), 99, 1));
-    ann.buy("closed", 1, 100, IOC);
+    ann.buy("closed", 1, 100, TradingDayTest::ioc);
     final int remaining = ann.account().remainingIds();
     venue.harness.jumpTime(untilDayEnd().minusNanos(1));
     assertEquals(Reason.DUPLICATE_CLIENT_ORDER_ID, ann.buy("closed", 1, 100));
@@ -84,7 +82,7 @@ class TradingDayTest {
     assertEquals(Reason.NONE, ann.buy("new", 2, 99));
     venue.harness.snapshotRoundTrip();
     ann.reports();
-    ann.buy("d1499", 1, 1, IOC);
+    ann.buy("d1499", 1, 1, TradingDayTest::ioc);
     assertEquals(List.of("EXPIRED d1499", "NEW d1499"), ann.reports().subList(0, 2));
     venue.harness.advanceTime(Duration.ofSeconds(1));
 
@@ -96,8 +94,8 @@ class TradingDayTest {
   @Test
   void shouldEndTheDayOfOneAccountAtItsOwnTime() {
     final long nowS = TimeUnit.NANOSECONDS.toSeconds(venue.harness.clusterTimeNs());
-    ann.buy("a", 1, 100, IOC);
-    bob.buy("a", 1, 100, IOC);
+    ann.buy("a", 1, 100, TradingDayTest::ioc);
+    bob.buy("a", 1, 100, TradingDayTest::ioc);
     assertEquals(Reason.INVALID_ARGUMENT, ann.send(c -> c.setDayEnd(86_400)));
     ann.send(c -> c.setDayEnd((int) ((nowS + 60) % 86_400)));
 
@@ -109,5 +107,9 @@ class TradingDayTest {
 
   private Duration untilDayEnd() {
     return Duration.ofNanos(ann.account().dayEndNs() - venue.harness.clusterTimeNs());
+  }
+
+  private static void ioc(final NewOrderEncoder order) {
+    order.timeInForce(TimeInForce.IOC);
   }
 }
