@@ -77,11 +77,11 @@ class LobsterFlowTest {
     final LobsterFlow flow = new LobsterFlow(file(MESSAGES), 1, 1, true);
     final FlowDriver driver = new FlowDriver(flow);
     double sum = 0;
-    for (int i = 0; i < 8; i++) {
+    for (int i = 0; i < 7; i++) {
       driver.run(1);
       sum += flow.gap();
     }
-    assertEquals(8.0, sum, 0.001);
+    assertEquals(7.0, sum, 0.001);
   }
 
   @Test

@@ -23,12 +23,12 @@ public final class Account {
   /**
    * The orders that the {@link Canceller} has marked. They are not in the lists of the positions.
    */
-  final OrderList marked = new OrderList();
+  final IntrusiveList<Order> marked = new IntrusiveList<>();
 
   /** The closed orders and the aliases of the current trading day. */
-  final OrderList closed = new OrderList();
+  final IntrusiveList<Order> closed = new IntrusiveList<>();
 
-  final OrderList aliases = new OrderList();
+  final IntrusiveList<Order> aliases = new IntrusiveList<>();
 
   /** Counts the trading days. Replicas may differ in where they started to count. */
   long day;

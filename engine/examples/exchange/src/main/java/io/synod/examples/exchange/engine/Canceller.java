@@ -77,7 +77,7 @@ final class Canceller {
     }
     exchange.isCancelling = false;
     for (int i = 0; i < exchange.accounts.size(); i++) {
-      final OrderList marked = exchange.accounts.get(i).marked;
+      final IntrusiveList<Order> marked = exchange.accounts.get(i).marked;
       int turn = Math.min(marked.size(), ORDERS_PER_TURN);
       while (turn-- > 0 && exchange.cancelBudget.take(context)) {
         matcher.closeMarked(context, marked.first());
@@ -93,7 +93,7 @@ final class Canceller {
 
   private void cancelAll(
       final EventContext context,
-      final OrderList orders,
+      final IntrusiveList<Order> orders,
       final long onlySession,
       final Reason reason) {
     Order order = orders.first();

@@ -12,7 +12,7 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
  * An entry of the {@link OrderStore}: an open or closed order, or a further id of one. The object
  * is reused after its id has been forgotten.
  */
-public final class Order {
+public final class Order extends IntrusiveList.Node<Order> {
   /**
    * An upper bound of an order's heap with its id and index entries. All such bounds assume
    * compressed references. {@link ExchangeMachine#maxHeapBytes} allows for longer ones.
@@ -70,11 +70,6 @@ public final class Order {
   Order ahead;
 
   Order behind;
-
-  /** The neighbours in an {@link OrderList}. */
-  Order previous;
-
-  Order next;
 
   /** The next order in the same bucket of the {@link OrderStore}. */
   Order collision;

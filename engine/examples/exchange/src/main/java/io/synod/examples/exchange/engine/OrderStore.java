@@ -26,7 +26,7 @@ final class OrderStore {
 
   final OrderSlots open;
 
-  private final OrderList forgotten = new OrderList();
+  private final IntrusiveList<Order> forgotten = new IntrusiveList<>();
   private final Order[] buckets;
   private int usedBuckets = 1;
   private int size;

@@ -9,8 +9,8 @@ final class Position {
 
   final Instrument instrument;
   long netQuantity;
-  private final OrderList buys = new OrderList();
-  private final OrderList sells = new OrderList();
+  private final IntrusiveList<Order> buys = new IntrusiveList<>();
+  private final IntrusiveList<Order> sells = new IntrusiveList<>();
   private long openBuyQuantity;
   private long openSellQuantity;
 
@@ -19,7 +19,7 @@ final class Position {
   }
 
   /** Returns the open orders of a side, in ascending order of their references. */
-  OrderList orders(final Side side) {
+  IntrusiveList<Order> orders(final Side side) {
     return side == Side.BUY ? buys : sells;
   }
 

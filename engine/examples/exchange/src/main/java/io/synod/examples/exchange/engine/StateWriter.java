@@ -68,7 +68,7 @@ final class StateWriter {
     }
   }
 
-  private StateWriter writeOrders(final OrderList orders) {
+  private StateWriter writeOrders(final IntrusiveList<Order> orders) {
     for (Order order = orders.first(); order != null; order = order.next) {
       put(order.clientOrderId).put(order.orderId).put(order.reference).put(order.symbol);
       put(order.price).put(order.quantity).put(order.filledQuantity).put(order.filledNotional);

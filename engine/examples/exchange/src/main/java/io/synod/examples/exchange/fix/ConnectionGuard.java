@@ -87,17 +87,17 @@ final class ConnectionGuard extends IoFilterAdapter {
     final Peer peer = peer(socket);
     final String input = peer.input + ISO_8859_1.decode(((IoBuffer) bytes).buf());
     int consumed = 0;
-    for (MessageBounds bounds = MessageBounds.find(input, 0);
-        bounds != null && !socket.isClosing();
-        bounds = MessageBounds.find(input, bounds.end() - MessageBounds.TRAILER_LENGTH)) {
-      if (bounds.end() - consumed > MAX_MESSAGE_LENGTH) {
+    for (FixFrame frame = FixFrame.find(input, 0);
+        frame != null && !socket.isClosing();
+        frame = FixFrame.find(input, frame.end() - FixFrame.TRAILER_LENGTH)) {
+      if (frame.end() - consumed > MAX_MESSAGE_LENGTH) {
         close(socket, TOO_LONG);
         return;
-      } else if (bounds.end() > input.length()) {
+      } else if (frame.end() > input.length()) {
         break;
-      } else if (bounds.hasTrailer(input)) {
-        consumed = bounds.end();
-        onMessage(socket, peer, input.substring(bounds.start(), consumed));
+      } else if (frame.hasTrailer(input)) {
+        consumed = frame.end();
+        onMessage(socket, peer, input.substring(frame.start(), consumed));
       } else if (peer.connection == null) {
         close(socket, "the first message has a wrong BodyLength");
       }

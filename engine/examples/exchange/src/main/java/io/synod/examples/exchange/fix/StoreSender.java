@@ -120,9 +120,9 @@ final class StoreSender {
   private void repeat(final Resend resend, final SessionStore.Batch batch)
       throws InvalidMessage, FieldNotFound {
     final String messages = batch.messages();
-    for (MessageBounds at = MessageBounds.find(messages, 0);
+    for (FixFrame at = FixFrame.find(messages, 0);
         at != null;
-        at = MessageBounds.find(messages, at.end())) {
+        at = FixFrame.find(messages, at.end())) {
       final String text = messages.substring(at.start(), at.end());
       final int sequence = Integer.parseInt(MessageUtils.getStringField(text, MsgSeqNum.FIELD));
       if (sequence < resend.first || sequence > resend.last) {

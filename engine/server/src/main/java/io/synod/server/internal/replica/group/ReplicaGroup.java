@@ -125,7 +125,6 @@ public final class ReplicaGroup implements AutoCloseable {
     isDurable = config.frontend().durability() == Durability.DURABLE;
     isLearner = config.frontend().self().isLearner();
     peers = env.peers();
-
     store = env.store();
     metrics = env.metrics();
     tracer = env.tracer();

@@ -5,7 +5,7 @@ package io.synod.examples.exchange.fix;
  *
  * @param end the index after the message, which may be beyond the text.
  */
-record MessageBounds(int start, int end) {
+record FixFrame(int start, int end) {
   static final int TRAILER_LENGTH = "10=000\001".length();
 
   private static final String BEGIN_STRING = "8=FIX";
@@ -15,7 +15,7 @@ record MessageBounds(int start, int end) {
   private static final int MAX_BODY_LENGTH = 1 << 26;
 
   /** Returns the first message that has a complete header at or after an index, or null. */
-  static MessageBounds find(final String text, final int from) {
+  static FixFrame find(final String text, final int from) {
     int start = text.indexOf(BEGIN_STRING, from);
     for (; start >= 0; start = text.indexOf(BEGIN_STRING, start + 1)) {
       final int field =
@@ -27,7 +27,7 @@ record MessageBounds(int start, int end) {
         length = Math.min(10 * length + text.charAt(at++) - '0', MAX_BODY_LENGTH);
       }
       if (text.startsWith(BODY_LENGTH, field) && at > digits && text.startsWith("\001", at)) {
-        return new MessageBounds(start, at + 1 + length + TRAILER_LENGTH);
+        return new FixFrame(start, at + 1 + length + TRAILER_LENGTH);
       }
     }
     return null;
