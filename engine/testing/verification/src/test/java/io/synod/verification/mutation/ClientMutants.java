@@ -12,6 +12,7 @@ final class ClientMutants {
   private static final String HOSTILE = "server.internal.clients.frontend.HostileConnectionTest";
   private static final String FAILING = "server.internal.clients.frontend.FailingCommandsTest";
   private static final String READERS = "server.internal.clients.frontend.ReaderDiversionTest";
+  private static final String THROTTLE = "server.internal.clients.frontend.RequestThrottleTest";
 
   static final List<Mutant> ALL =
       List.of(
@@ -34,8 +35,20 @@ final class ClientMutants {
                   "if (false) {")
               .failsTest(ADMISSION, "shouldFenceEveryConnectionWithALowerEpoch"),
           mutant("failures cost nothing", "a client waits after a failed command")
-              .edit("ReplyBatcher", "connection.onCommandFailed(clock.nanoTime());", "")
+              .edit("ReplyBatcher", "connection.penalise(clock.nanoTime());", "")
               .failsTest(FAILING, "shouldServeAnotherClientAtFullSpeedDuringAFlood"),
+          mutant("throttle ignored", "a throttled command stays out of the log")
+              .edit("IngressAdapter", "throttle.allowance(connection, run)", "Quota.UNLIMITED")
+              .failsTest(THROTTLE, "shouldProposeOnlyTheCommandsThatPassAndServeOthersMeanwhile"),
+          mutant("throttle charges twice", "a throttle is asked once for each command")
+              .edit("RequestThrottle", "count == connection.passedCommands", "true")
+              .failsTest(THROTTLE, "shouldAskOnceForACommandThatIsBackPressuredAfterwards"),
+          mutant("backlog behind a throttle", "a client that stays behind loses its session")
+              .edit("ConnectionLimiter", "heldBackSinceNs > MAX_BEHIND_NS", "heldBackSinceNs < 0")
+              .failsTest(THROTTLE, "shouldEndTheSessionOnlyOfAClientThatStaysBehind"),
+          mutant("abandoned session kept", "a session ends if its throttled client leaves")
+              .edit("ConnectionTable", "abandoned.add(connection);", "")
+              .failsTest(THROTTLE, "shouldEndTheSessionOnlyOfAClientThatLeavesWhileItIsBehind"),
           mutant("reader admitted during a snapshot", "a busy node sends readers away")
               .edit("SessionAdmission", "diversion.mustDivert(connection)", "false")
               .failsTest(READERS, "shouldSendOnlyReadersAwayAndOnlyDuringALongSnapshot"),
