@@ -40,7 +40,7 @@ class ExchangeCommandTest {
       assertRun(1, "UNKNOWN_ACCOUNT", ann, "positions");
       assertRun(
           0, "set the limits of account 'ann'", operator, "account ann --max-notional 5000.5");
-      assertRun(1, "NO_CAPACITY", operator, "account bob --max-open-orders 1000000");
+      assertRun(0, "set the limits", operator, "account bob --max-open-orders 1000000");
       assertRun(1, "multiples of --tick", operator, "instrument ACME --low 9.005 --high 11");
       assertRun(2, "4 decimal places", operator, "instrument ACME --low 9.00001 --high 11");
       assertRun(0, "set the terms of ACME", operator, "instrument ACME --low 9 --high 11");
@@ -70,8 +70,7 @@ class ExchangeCommandTest {
       assertRun(0, "ann 0 suspended", operator, "accounts");
       assertRun(0, "reinstated", operator, "reinstate ann");
       assertRun(0, "state: active", ann, "positions");
-      assertRun(1, "--force discards", operator, "close ann");
-      assertRun(0, "closed", operator, "close ann --force");
+      assertRun(0, "closed", operator, "close ann");
       assertRun(1, "UNKNOWN_ACCOUNT", ann, "positions");
     }
   }

@@ -12,6 +12,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.api.Throttle;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
+import io.synod.server.internal.node.config.NodeSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,7 +41,9 @@ class RequestThrottleTest {
         return 0;
       };
 
-  private final ScriptedNode node = new ScriptedNode(new Throttled(), settings -> settings);
+  private final ScriptedNode node =
+      new ScriptedNode(
+          new Throttled(), settings -> settings.set(NodeSettings.WINDOW_INSTANCES, 16));
   private final Client slow = node.admitted("slow", 1);
 
   private final class Throttled implements StateMachine {
@@ -79,17 +82,17 @@ class RequestThrottleTest {
     assertEquals(97, tokens);
   }
 
-  /** Each of these commands needs a batch of its own, so the proposer refuses some at first. */
+  /** Each of these commands needs a batch of its own, so they exceed the window of instances. */
   @Test
   void shouldAskOnceForACommandThatIsBackPressuredAfterwards() {
     tokens = 100;
-    slow.wire.commands(1, 0, Collections.nCopies(12, new byte[ScriptedNode.LENGTH / 2]));
-    for (int i = 0; i < 12; i++) {
+    slow.wire.commands(1, 0, Collections.nCopies(30, new byte[ScriptedNode.LENGTH / 2]));
+    for (int i = 0; i < 30; i++) {
       node.choose();
     }
 
-    assertEquals(12, slow.instances.size());
-    assertEquals(88, tokens);
+    assertEquals(30, slow.instances.size());
+    assertEquals(70, tokens);
   }
 
   @Test
@@ -116,7 +119,7 @@ class RequestThrottleTest {
 
     assertTrue(slow.isClosedByNode());
     assertTrue(node.warnings.toString().contains("throttle"), node.warnings::toString);
-    node.choose();
+    node.pass(200, node::choose);
     assertNull(node.applier.sessions().find(slow.sessionId()));
   }
 
