@@ -181,13 +181,15 @@ class ClientProcess implements ConnectionListener {
     return new SimulationFailure(violation + " client=" + client);
   }
 
-  private int completeQuery(
-      final long number, final boolean isAnswered, final boolean isAuthorised) {
+  private int completeQuery(final long number, final boolean isAnswered, final String rejection) {
     final Query query = queries.remove(number);
     if (query == null) {
       throw failure("a query that is not in flight has a result:");
     }
-    if (isAuthorised != environment.principals().may(client, Operation.QUERY, query.bytes)) {
+    // A query that exceeds a limit is rejected before the authoriser sees it.
+    final boolean isAuthorised = !rejection.startsWith(RejectCode.NOT_AUTHORISED.name());
+    if (!rejection.startsWith(RejectCode.LIMIT.name())
+        && isAuthorised != environment.principals().may(client, Operation.QUERY, query.bytes)) {
       throw failure("a query's outcome contradicts the authoriser: answered=" + isAnswered);
     }
     final ClientFeature feature =
@@ -209,13 +211,13 @@ class ClientProcess implements ConnectionListener {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      final int operation = completeQuery(number, true, true);
+      final int operation = completeQuery(number, true, "");
       environment.recorder().onAnswer(operation, instance, Bytes.copy(buffer, offset, length));
     }
 
     @Override
     public void onRejected(final long number, final String reason) {
-      completeQuery(number, false, !reason.startsWith(RejectCode.NOT_AUTHORISED.name()));
+      completeQuery(number, false, reason);
     }
 
     @Override

@@ -42,6 +42,8 @@ final class GroupObserver implements Interceptor {
   private static final Pattern REJECTION =
       Pattern.compile(RejectCode.NOT_AUTHORISED.name() + "|max.command.length=");
 
+  private static final String THROTTLED = RejectCode.LIMIT + ": the query exceeds the rate";
+
   private final SimulatedNode node;
   private final SimulationPlan plan;
   private final SafetyChecker checker;
@@ -323,7 +325,7 @@ final class GroupObserver implements Interceptor {
     }
     if (!isAnswered
         && machine.thrown() == null
-        && !REJECTION.matcher(answer.getStringWithoutLengthAscii(0, length)).lookingAt()) {
+        && !isExpectedRejection(answer.getStringWithoutLengthAscii(0, length))) {
       throw new SimulationFailure(
           "a query was rejected: "
               + answer.getStringWithoutLengthAscii(0, length)
@@ -334,6 +336,11 @@ final class GroupObserver implements Interceptor {
               + " sequence="
               + number);
     }
+  }
+
+  private boolean isExpectedRejection(final String reason) {
+    return REJECTION.matcher(reason).lookingAt()
+        || (reason.startsWith(THROTTLED) && machine.throttle().isPresent());
   }
 
   private final class Replies implements ReplySink {
