@@ -91,6 +91,12 @@ void synod_session_disconnect(synod_client_t *client)
         synod_conn_flush(&client->leader->conn);
 }
 
+/* Converts the leader's number of a push to the application's, without overflow. */
+static int64_t push_number(const synod_client_t *client, int64_t number)
+{
+    return MIN(number, INT64_MAX - 1 - client->push_offset) + client->push_offset;
+}
+
 /* Reports the pushes through this number as lost, unless they have been delivered. */
 static void skip_pushes(synod_client_t *client, int64_t through)
 {
@@ -178,6 +184,10 @@ static bool on_connected(synod_client_t *client, struct link *link, const struct
         return false;
     if (!synod_link_on_admitted(client, link, session_connected_ballot(&message)))
         return true;
+    /* A new leader may have counted fewer pushes, if the output depends on the node. */
+    int64_t pushed = session_connected_pushedThrough(&message);
+    if (session_connected_ballot(&message) > client->highest_ballot)
+        client->push_offset = MAX(client->push_offset, client->pushed_through - pushed);
     if (!options->read_only && join_session(client, &message) < 0) {
         synod_client_stop(client, SYNOD_E_SESSION_ENDED);
         return true;
@@ -187,7 +197,7 @@ static bool on_connected(synod_client_t *client, struct link *link, const struct
     client->max_length =
         MIN(options->max_request_length, (uint32_t)session_connected_maxCommandLength(&message));
     synod_requests_on_admitted(client);
-    skip_pushes(client, session_connected_pushedThrough(&message));
+    skip_pushes(client, push_number(client, pushed));
     return true;
 }
 
@@ -200,7 +210,7 @@ static bool on_push(synod_client_t *client, const struct frame *frame)
         !is_count(session_push_number(&message)))
         return false;
     synod_message_t push = {
-        .number = session_push_number(&message),
+        .number = push_number(client, session_push_number(&message)),
         .instance = session_push_instance(&message),
         .data = payload.data,
         .length = payload.length,
@@ -220,7 +230,7 @@ static bool on_keep_alive_ack(synod_client_t *client, const struct frame *frame)
         !is_count(session_keepAliveAck_pushedThrough(&message)))
         return false;
     client->alive_ns = client->now_ns;
-    skip_pushes(client, session_keepAliveAck_pushedThrough(&message));
+    skip_pushes(client, push_number(client, session_keepAliveAck_pushedThrough(&message)));
     return true;
 }
 

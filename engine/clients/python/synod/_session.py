@@ -57,6 +57,7 @@ class Session(Router):
         self._max_length = 0
         self._alive_at = -inf  # When the last keep-alive arrived on an admitted connection.
         self._pushed = self._pushes_reported = 0
+        self._push_offset = 0  # Added to the leader's numbers, so that the application's ascend.
         self._flushing = False
         self._rtt = self._rtt_variation = self._probe_timeout = 0.0
         self._probe_at, self._expire_at = inf, 0.0
@@ -119,6 +120,9 @@ class Session(Router):
             if self._resumed:
                 self._pushed = self._pushes_reported = pushed
         last = max(commands.next - 1, self._replay_through)
+        if ballot > self._highest_ballot:
+            # A new leader may have counted fewer pushes, if the output depends on the node.
+            self._push_offset = max(self._push_offset, self._pushed - pushed)
         # A deposed leader may not know the commands that a later one has answered.
         self._highest_ballot = max(self._highest_ballot, ballot)
         is_current = not self.read_only and ballot == self._highest_ballot
@@ -131,7 +135,7 @@ class Session(Router):
                 f"through {applied} and confirmed through {confirmed}; {cause}"
             )
         self._window = min(window, self._max_window) if window > 0 else self._max_window
-        self._on_pushed(pushed)
+        self._on_pushed(pushed + self._push_offset)
         commands.rewind()
         self._queries.charge_attempt(self._alive_at)
         self._queries.rewind()
@@ -153,15 +157,15 @@ class Session(Router):
             if progress:
                 link.useful = True
                 self.loop.call_soon(self._settle, self._replied)
-        elif message is wire.PUSH and fields[0] > self._pushed:
-            self._on_pushed(fields[0] - 1)
-            self._pushed = fields[0]
+        elif message is wire.PUSH and (number := fields[0] + self._push_offset) > self._pushed:
+            self._on_pushed(number - 1)
+            self._pushed = number
             if self._accepts_pushes and not self.pushes.full:
-                self.pushes.put(Push(data, fields[1], fields[0]), len(data))
-                self._pushes_reported = fields[0]
+                self.pushes.put(Push(data, fields[1], number), len(data))
+                self._pushes_reported = number
         elif message is wire.KEEP_ALIVE_ACK:
             self._alive_at = link.heard_at
-            self._on_pushed(fields[0])
+            self._on_pushed(fields[0] + self._push_offset)
         elif message is wire.REJECTED:
             # A node that can send the client away does not hang, so its queries use up no attempt.
             self._queries.rewind()

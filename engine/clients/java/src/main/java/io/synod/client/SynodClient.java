@@ -194,6 +194,15 @@ public final class SynodClient implements AutoCloseable {
   }
 
   /**
+   * Returns the id by which the state machine knows this client's session.
+   *
+   * @throws IllegalStateException if the session is not open yet.
+   */
+  public long sessionId() {
+    return core.sessionToken().sessionId();
+  }
+
+  /**
    * Returns the sequence that the next command will get, from 1. After a session has been resumed,
    * all of the previous client's commands below this sequence have been applied.
    *

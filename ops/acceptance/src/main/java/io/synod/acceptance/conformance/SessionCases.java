@@ -256,6 +256,14 @@ final class SessionCases {
     cluster.elect(2);
     cluster.pushedThrough = 11;
     client.awaitStream(11);
+
+    // The next leader has counted fewer pushes, and its next one is the client's twelfth.
+    final long admissions = cluster.admissions;
+    cluster.elect(1);
+    cluster.pushedThrough = 3;
+    trial.await("The client must connect to a new leader.", () -> cluster.admissions > admissions);
+    cluster.pushedThrough = 4;
+    client.awaitStream(12);
   }
 
   /** Makes the nodes send longer messages, and messages that no client knows. */

@@ -332,7 +332,7 @@ public final class ClientCore {
       commands.onConnected(response);
       queries.onConnected();
       if (!isClosed) {
-        pushes.onConnected(response.pushedThrough());
+        pushes.onConnected(response.ballot(), response.pushedThrough());
       }
       final int previousLeaderId = leaderId;
       leaderId = nodeId;

@@ -9,6 +9,7 @@ final class PushSequencer {
 
   private final PushListener listener;
   private long through;
+  private long highestBallot;
 
   /**
    * Creates the sequencer.
@@ -21,11 +22,15 @@ final class PushSequencer {
     through = isNewSession ? 0 : UNKNOWN;
   }
 
-  /** A new connection carries the messages after the given number. */
-  void onConnected(final long pushedThrough) {
-    if (through == UNKNOWN) {
+  /**
+   * A new connection carries the messages after the given number. A new leader may have counted
+   * fewer than its predecessor, if the state machine's output depends on the node.
+   */
+  void onConnected(final long ballot, final long pushedThrough) {
+    if (through == UNKNOWN || (ballot > highestBallot && pushedThrough < through)) {
       through = pushedThrough;
     }
+    highestBallot = Math.max(highestBallot, ballot);
     advanceTo(pushedThrough);
   }
 

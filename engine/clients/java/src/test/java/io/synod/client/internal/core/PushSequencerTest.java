@@ -29,14 +29,14 @@ class PushSequencerTest {
   @Test
   void shouldDeliverEachMessageOnceAndReportGapsInOrder() {
     final PushSequencer pushes = new PushSequencer(listener, true);
-    pushes.onConnected(0);
+    pushes.onConnected(1, 0);
     push(pushes, 1);
     push(pushes, 2);
     push(pushes, 5);
     pushes.advanceTo(5);
     push(pushes, 4);
     pushes.advanceTo(7);
-    pushes.onConnected(8);
+    pushes.onConnected(1, 8);
     push(pushes, 8);
     push(pushes, 9);
 
@@ -47,7 +47,7 @@ class PushSequencerTest {
   @Test
   void shouldNotReportEarlierMessagesOfAResumedSession() {
     final PushSequencer pushes = new PushSequencer(listener, false);
-    pushes.onConnected(70);
+    pushes.onConnected(1, 70);
     push(pushes, 71);
 
     assertEquals(List.of("at 71"), received);
@@ -55,9 +55,23 @@ class PushSequencerTest {
 
   @Test
   void shouldReportMessagesPushedBeforeANewSessionConnected() {
-    new PushSequencer(listener, true).onConnected(3);
+    new PushSequencer(listener, true).onConnected(1, 3);
 
     assertEquals(List.of("missed 3"), received);
+  }
+
+  @Test
+  void shouldCountFromALowerNumberOnlyOfANewLeader() {
+    final PushSequencer pushes = new PushSequencer(listener, true);
+    pushes.onConnected(2, 0);
+    push(pushes, 1);
+    push(pushes, 2);
+    pushes.onConnected(1, 1);
+    push(pushes, 2);
+    pushes.onConnected(3, 0);
+    push(pushes, 1);
+
+    assertEquals(List.of("at 1", "at 2", "at 1"), received);
   }
 
   private void push(final PushSequencer pushes, final long number) {
