@@ -61,6 +61,17 @@ public interface StateMachine {
       final EventContext context, final long sessionId, final SessionCloseReason reason) {}
 
   /**
+   * Applies a message that a leader has appended with {@link LocalNode#append}.
+   *
+   * @throws UnsupportedOperationException by default.
+   */
+  default void onLeaderMessage(
+      final EventContext context, final DirectBuffer buffer, final int offset, final int length) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " appends messages, but does not implement onLeaderMessage");
+  }
+
+  /**
    * Answers a query on a single node, between two instances of the log. This method must not change
    * the state, or the replicas diverge. If it throws an exception, the client is told and the node
    * continues. The default rejects every query.
@@ -74,9 +85,10 @@ public interface StateMachine {
   }
 
   /**
-   * Writes the whole state. Equal states must produce equal bytes on every node. This method must
-   * not change the state. Write the format of {@link SnapshotOutput#applicationVersion()}, so that
-   * the previous release can load the snapshot until a new version is activated.
+   * Writes the whole state. Equal states must produce equal bytes on every node, unless {@link
+   * #hasEqualSnapshots()} is false. This method must not change the state. Write the format of
+   * {@link SnapshotOutput#applicationVersion()}, so that the previous release can load the snapshot
+   * until a new version is activated.
    *
    * <p>If the node must campaign for leadership meanwhile, it aborts the snapshot by throwing from
    * {@code output}. Let that exception propagate. Write incrementally rather than once at the end,
@@ -113,6 +125,28 @@ public interface StateMachine {
    */
   default long stateHash() {
     return 0;
+  }
+
+  /**
+   * Declares whether all nodes give the same replies and pushes, and throw the same exceptions. If
+   * not, the nodes do not compare them, and only {@link #stateHash()} can reveal a divergence. A
+   * reply that is resent after a failover is then the new leader's, and the number of missed pushes
+   * is an estimate. Timers, events and closed sessions must still be the same on every node.
+   *
+   * @return a value that is constant for the life of the cluster. The default is true.
+   */
+  default boolean hasEqualOutput() {
+    return true;
+  }
+
+  /**
+   * Declares whether equal states produce equal snapshots. If not, neither a node nor the test kit
+   * compares the bytes of snapshots, and only {@link #stateHash()} checks a loaded state.
+   *
+   * @return a value that is constant for the life of the cluster. The default is true.
+   */
+  default boolean hasEqualSnapshots() {
+    return true;
   }
 
   /**
@@ -192,6 +226,14 @@ public interface StateMachine {
    * the replicated state.
    */
   default void registerMetrics(final MetricRegistry registry) {}
+
+  /**
+   * Returns the listener for the start, the role and the end of the node. A node calls this method
+   * once, when it starts. By default there is none.
+   */
+  default Optional<Lifecycle> lifecycle() {
+    return Optional.empty();
+  }
 
   /**
    * Returns the throttle for clients' requests. A node calls this method once, when it starts. By

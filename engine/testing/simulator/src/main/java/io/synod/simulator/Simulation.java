@@ -86,6 +86,11 @@ public final class Simulation<M extends StateMachine> {
   public static <M extends StateMachine> Simulation<M> of(final Supplier<M> machines) {
     ClientJvmFlags.check();
     final M first = Objects.requireNonNull(machines.get(), "the supplier returned null");
+    if (!first.hasEqualOutput()) {
+      throw new IllegalArgumentException(
+          "a simulation compares the nodes' replies, but hasEqualOutput() is false: supply a state"
+              + " machine that answers alike in every role, such as ClusteredServiceMachine.forSimulation");
+    }
     return new Simulation<>(machines, (Class<M>) first.getClass());
   }
 

@@ -1,5 +1,6 @@
 package io.synod.testkit;
 
+import io.synod.api.Lifecycle;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
@@ -21,6 +22,7 @@ import io.synod.server.internal.replica.rsm.Callback;
 import io.synod.server.internal.replica.rsm.ClientSession;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.DeterminismChecker;
+import io.synod.server.internal.replica.rsm.LifecycleInvoker;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.QueryInvoker;
 import io.synod.server.internal.replica.rsm.ReplySink;
@@ -63,6 +65,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * StateMachine#stopsOn stop}, or a message is too long, every later action throws {@link
  * IllegalStateException}.
  *
+ * <p>The state machine's {@link Lifecycle} is told that node 1 has started and leads. After each
+ * action, the harness calls {@link Lifecycle#doWork} and applies the messages that it appends,
+ * until there are no more.
+ *
  * <p>Returned buffers are copies that span from index 0 to their capacity. This class is not
  * thread-safe and holds nothing that must be closed.
  *
@@ -73,6 +79,8 @@ public final class StateMachineHarness<M extends StateMachine> {
   public static final Instant START_TIME = Instant.parse("2030-01-01T00:00:00Z");
 
   private static final long EPOCH = 1;
+  private static final int NODE_ID = 1;
+  private static final int MAX_LEADER_MESSAGES = 1 << 22;
 
   private final int maxCommandLength;
   private final int maxReplyLength;
@@ -88,6 +96,7 @@ public final class StateMachineHarness<M extends StateMachine> {
   private M machine;
   private Metrics metrics;
   private CommandApplier applier;
+  private LifecycleInvoker lifecycle;
   private QueryInvoker queries;
   private long instance;
   private long nowNs = toNanos(START_TIME);
@@ -110,6 +119,8 @@ public final class StateMachineHarness<M extends StateMachine> {
     final int version = stated == 0 ? initial.maxVersion() : stated;
     checkSupported(initial, version);
     attach(start(initial), version);
+    applyLeaderMessages();
+    rethrow();
   }
 
   /**
@@ -342,7 +353,10 @@ public final class StateMachineHarness<M extends StateMachine> {
     final byte[] snapshot = SnapshotBytes.save(machine, version);
     final Started<M> started = load(release, version, snapshot);
     final M restored = started.machine();
-    final int difference = Arrays.mismatch(snapshot, SnapshotBytes.save(restored, version));
+    final int difference =
+        machine.hasEqualSnapshots()
+            ? Arrays.mismatch(snapshot, SnapshotBytes.save(restored, version))
+            : -1;
     if (difference >= 0) {
       throw new AssertionError(
           "the restored state machine saves a different snapshot; loadSnapshot must restore"
@@ -403,6 +417,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     moveTo(nowNs);
     final byte[] change = ConfigurationCodec.encode(configuration(version));
     apply(new UnsafeBuffer(change), change.length);
+    applyLeaderMessages();
     rethrow();
   }
 
@@ -461,9 +476,12 @@ public final class StateMachineHarness<M extends StateMachine> {
   private void continueWith(final Started<M> restored, final int version) {
     final byte[] systemState = SnapshotBytes.save(applier.systemState()::save);
     final long timeNs = applier.clusterTimeNs();
+    lifecycle.stop();
     attach(restored, version);
     SnapshotBytes.load(applier.systemState()::load, systemState);
     applier.restore(timeNs);
+    applyLeaderMessages();
+    rethrow();
   }
 
   private static void checkSupported(final StateMachine target, final int version) {
@@ -503,6 +521,15 @@ public final class StateMachineHarness<M extends StateMachine> {
     applier.gate().failureListener(this::onFailure);
     applier.warnings(this::onTooLong);
     queries = new QueryInvoker(checked, applier, maxReplyLength);
+    lifecycle =
+        new LifecycleInvoker(
+            checked,
+            NODE_ID,
+            true,
+            applier.gate(),
+            () -> maxCommandLength,
+            batch::appendLeaderMessage);
+    lifecycle.onLeading(instance);
   }
 
   private void onFailure(final Callback callback, final String call, final Throwable cause) {
@@ -549,6 +576,20 @@ public final class StateMachineHarness<M extends StateMachine> {
   private void applyBatch() {
     batch.finish(nowNs);
     apply(batch.buffer(), batch.length());
+    applyLeaderMessages();
+  }
+
+  private void applyLeaderMessages() {
+    for (int count = 0; count < MAX_LEADER_MESSAGES; count++) {
+      lifecycle.doWork(instance, nowNs);
+      if (batch.count() == 0) {
+        return;
+      }
+      batch.finish(nowNs);
+      apply(batch.buffer(), batch.length());
+    }
+    throw new IllegalStateException(
+        "the state machine appends messages without end; use a timer to pace them");
   }
 
   private void apply(final DirectBuffer value, final int length) {

@@ -284,6 +284,22 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
     }
 
     @Override
+    public void onLeaderMessage(
+        final long instance,
+        final long batchTimeNs,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      clusterTimeNs = batchTimeNs;
+      if (!filter.isOfSession()) {
+        final Map<String, Object> entry = new LinkedHashMap<>();
+        entry.put("entry", "leader_message");
+        entry.put("payload", MessageText.hex(buffer, offset, length));
+        commands.add(entry);
+      }
+    }
+
+    @Override
     public void onTime(final long batchTimeNs) {
       clusterTimeNs = batchTimeNs;
       if (!filter.isOfSession()) {

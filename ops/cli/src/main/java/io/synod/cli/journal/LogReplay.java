@@ -153,7 +153,8 @@ public final class LogReplay implements ValueVisitor {
         machine.maxVersion(),
         application,
         applier.applicationVersion(),
-        applied.agreed().formatVersion());
+        applied.agreed().formatVersion(),
+        !machine.hasEqualSnapshots());
   }
 
   /** Writes the snapshot that a node would take now into a new directory, and returns its file. */

@@ -124,8 +124,8 @@ final class ReleaseComparison {
   /** Code of another version may hash differently, but must save the active version's format. */
   private static long state(final LogReplay replay, final boolean isSameHash) {
     final SnapshotHash bytes = new SnapshotHash(replay.applier().applicationVersion(), () -> {});
-    replay.machine().saveSnapshot(bytes);
+    bytes.add(replay.machine());
     final long machineHash = isSameHash ? replay.machine().stateHash() : 0;
-    return bytes.with(CommandApplier.stateHash(machineHash, replay.applier().systemState().hash()));
+    return bytes.with(CommandApplier.stateHash(machineHash, replay.applier().systemHash()));
   }
 }

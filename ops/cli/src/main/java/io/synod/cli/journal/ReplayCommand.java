@@ -131,7 +131,7 @@ final class ReplayCommand implements Callable<Integer> {
     final Map<String, String> hashes = new LinkedHashMap<>();
     hashes.put("state", hex.toHexDigits(applier.stateHash()));
     hashes.put("full", hex.toHexDigits(applier.fullStateHash(() -> {})));
-    hashes.put("system", hex.toHexDigits(applier.systemState().hash()));
+    hashes.put("system", hex.toHexDigits(applier.systemHash()));
     hashes.put("machine", hex.toHexDigits(applier.machineHash()));
     return hashes;
   }

@@ -45,6 +45,7 @@ final class Transcript implements ReplySink, PushSink, EventSink {
             case COMMAND -> formatter::formatCommand;
             case REPLY, PUSH -> formatter::formatReply;
             case EVENT -> formatter::formatEvent;
+            case LEADER_MESSAGE -> (buffer, offset, length) -> null;
             default ->
                 (buffer, offset, length) -> buffer.getStringWithoutLengthUtf8(offset, length);
           };
@@ -69,6 +70,7 @@ final class Transcript implements ReplySink, PushSink, EventSink {
 
   enum Kind {
     COMMAND("session"),
+    LEADER_MESSAGE("bytes"),
     TIMER("id"),
     SESSION_OPEN("session"),
     SESSION_CLOSE("session"),
@@ -199,12 +201,12 @@ final class Transcript implements ReplySink, PushSink, EventSink {
 
   private static Message input(final String method, final Object[] arguments) {
     if (arguments[1] instanceof DirectBuffer buffer) {
+      final DirectBuffer payload = copy(buffer, (int) arguments[2], (int) arguments[3]);
+      if (method.equals("onLeaderMessage")) {
+        return new Message(Kind.LEADER_MESSAGE, payload.capacity(), 0, payload);
+      }
       final CommandContext context = (CommandContext) arguments[0];
-      return new Message(
-          Kind.COMMAND,
-          context.sessionId(),
-          context.sequence(),
-          copy(buffer, (int) arguments[2], (int) arguments[3]));
+      return new Message(Kind.COMMAND, context.sessionId(), context.sequence(), payload);
     }
     final Kind kind =
         switch (method) {

@@ -4,9 +4,10 @@ import static io.synod.verification.mutation.Mutant.mutant;
 
 import java.util.List;
 
-/** Breaks the rules for callbacks that are slow or throw. */
+/** Breaks the rules for callbacks that are slow or throw, and for those of the lifecycle. */
 final class CallbackMutants {
   private static final String TEST = "server.internal.replica.rsm.FaultyCallbackTest";
+  private static final String UNEQUAL_TEST = "server.internal.replica.rsm.UnequalOutputTest";
 
   static final List<Mutant> SLOW =
       List.of(
@@ -44,7 +45,7 @@ final class CallbackMutants {
   static final List<Mutant> THROWING =
       List.of(
           mutant("exception stops the node", "the cluster continues after an exception")
-              .edit("StateMachineInvoker", "machine.stopsOn(exception)", "true"),
+              .edit("CallbackGate", "machine.stopsOn(exception)", "true"),
           mutant("failure reported as a reply", "a client is told that its command threw")
               .edit("StateMachineInvoker", "failure = thrown;", "")
               .caughtBy("whether it threw"),
@@ -69,7 +70,7 @@ final class CallbackMutants {
                   "")
               .failsTest(TEST, "shouldKeepEveryKindOfOutputInTheRunningHash"),
           mutant("choice to stop ignored", "a state machine may stop at an exception")
-              .edit("StateMachineInvoker", "machine.stopsOn(exception)", "false")
+              .edit("CallbackGate", "machine.stopsOn(exception)", "false")
               .failsTest(TEST, "shouldStopOnAnErrorOrIfTheStateMachineChoosesTo"),
           mutant("command sees the whole batch", "a callback reads only its own input")
               .edit(
@@ -77,6 +78,27 @@ final class CallbackMutants {
                   "machine.onCommand(this, command, 0, length);",
                   "machine.onCommand(this, buffer, offset, length);")
               .failsTest(TEST, "shouldShowACallbackOnlyItsOwnInput"));
+
+  static final List<Mutant> LIFECYCLE =
+      List.of(
+          mutant("told to lead too early", "a new leader has applied its predecessors' log")
+              .edit("LifecycleInvoker", "appliedThrough >= leadsAfter", "leadsAfter != NEVER")
+              .caughtBy("out of turn"),
+          mutant("deposition not reported", "a state machine learns of the end of its leadership")
+              .edit("LifecycleInvoker", "isDeposed = isToldToLead;", ""),
+          mutant("leader's message not applied", "every node applies the messages in the log")
+              .edit("CommandApplier", "invoker.onLeaderMessage(buffer, offset, length);", ""),
+          mutant("leader's message before timers", "due timers fire before an instance's entries")
+              .edit(
+                  "CommandApplier",
+                  "advance(batchTimeNs); invoker.onLeaderMessage",
+                  "invoker.onLeaderMessage"),
+          mutant("unequal output hashed", "output that depends on the node is no divergence")
+              .edit("CommandApplier", "stateMachine.hasEqualOutput()", "true")
+              .failsTest(UNEQUAL_TEST, "shouldHashOutputAndSnapshotsOnlyIfTheyMustBeEqual"),
+          mutant("unequal snapshots hashed", "bytes that depend on the node are no divergence")
+              .edit("SnapshotHash", "machine.hasEqualSnapshots()", "true")
+              .failsTest(UNEQUAL_TEST, "shouldHashOutputAndSnapshotsOnlyIfTheyMustBeEqual"));
 
   private CallbackMutants() {}
 }

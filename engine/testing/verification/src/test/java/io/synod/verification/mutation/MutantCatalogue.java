@@ -33,6 +33,7 @@ final class MutantCatalogue {
             ScriptedMutants.ALL,
             needing(Fault.SLOW_CALLBACK, CallbackMutants.SLOW),
             needing(Fault.THROWING_CALLBACK, CallbackMutants.THROWING),
+            CallbackMutants.LIFECYCLE,
             needing(Fault.UNREACHABLE_LEADER, RelayMutants.ALL),
             needing(Fault.CRASH_HINTS, CrashHintMutants.ALL),
             needing(Fault.RECONFIGURATION, ReconfigurationMutants.IN_MEMORY),

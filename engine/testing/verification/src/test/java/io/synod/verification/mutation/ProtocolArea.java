@@ -96,6 +96,8 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "JaCoCo does not count a call that throws",
                   "SnapshotManager.hashFully: result.completeExceptionally",
                   "needs a saveSnapshot that throws",
+                  "SnapshotFetcher.onChunk: onRefused",
+                  "needs snapshots of different lengths, as in SnapshotTransferTest",
                   "SnapshotFetcher.isIdle:",
                   "needs a hole below a fetched snapshot, as in SnapshotManagerTest",
                   "SnapshotFetcher.execute: } catch (final ClosedChannelException",

@@ -196,7 +196,7 @@ public enum Metric {
       COUNTER,
       "Callbacks that threw, including those that were replayed.",
       "callback",
-      "command timer session activation query authoriser throttle"),
+      "command timer session leader_message activation query authoriser throttle lifecycle"),
   QUERIES_ANSWERED(COUNTER, "Queries that this node answered."),
   LEASE_QUERIES_ANSWERED(
       COUNTER, "Queries answered under a leader lease, without a round of messages."),

@@ -35,6 +35,7 @@ import io.synod.server.internal.replica.rsm.ClusterClock;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.replica.rsm.LifecycleInvoker;
 import io.synod.server.internal.replica.rsm.PeerClocks;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.TimerService;
@@ -90,6 +91,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final ClusterClock clusterClock;
   private final CommandProposer proposer;
   private final TimerService timers;
+  private final LifecycleInvoker lifecycle;
   private final SnapshotManager snapshots;
   private final LogReaders logReaders;
   private final ArchiveProgress archive;
@@ -142,8 +144,6 @@ public final class ReplicaGroup implements AutoCloseable {
 
     frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, logger::onWarning);
     applier = createApplier(stateMachine, env);
-    applier.warnings(logger::onWarning);
-    applier.gate().failureListener(new CallbackFailures(clock, logger, metrics));
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
 
@@ -152,6 +152,7 @@ public final class ReplicaGroup implements AutoCloseable {
             peerClocks, config.maxClockSkewNs(), applier::clusterTimeNs, logger::onWarning);
     proposer = createProposer();
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
+    lifecycle = createLifecycle(stateMachine);
     snapshots = createSnapshotManager(stateMachine, env);
     logReaders = new LogReaders(replica);
     archive = new ArchiveProgress(env.wallClock());
@@ -234,6 +235,10 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend.tick(nowNs, replica.status().leaderId());
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
+    if (!snapshots.isSnapshotInProgress()) {
+      // The leader's own messages precede those of its clients, which therefore cannot starve them.
+      work += lifecycle.doWork(replica.status().appliedThrough(), nowNs);
+    }
     work += frontend.poll();
     timers.doWork();
     work += proposer.propose();
@@ -408,7 +413,7 @@ public final class ReplicaGroup implements AutoCloseable {
   @Override
   public void close() {
     refuseStateHashes("is closed");
-    CloseHelper.closeAll(transfer::close, changes::close, snapshots);
+    CloseHelper.closeAll(transfer::close, changes::close, snapshots, lifecycle::stop);
   }
 
   private void onReconfigured() {
@@ -479,11 +484,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private void recordHashes(final long instance, final boolean isPeriodic) {
     divergence.record(
-        instance,
-        applier.systemState().hash(),
-        applier.machineHash(),
-        applier.configuration(),
-        isPeriodic);
+        instance, applier.systemHash(), applier.machineHash(), applier.configuration(), isPeriodic);
   }
 
   private void answerStateHashes() {
@@ -544,12 +545,29 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private CommandApplier createApplier(final StateMachine stateMachine, final Environment env) {
     final Interceptor interceptor = env.interceptor();
-    return new CommandApplier(
+    final CommandApplier created =
+        new CommandApplier(
+            stateMachine,
+            interceptor.replies(frontend.replies()),
+            interceptor.pushes(frontend.pushes()),
+            env.events(),
+            config.frontend().maxReplyLength());
+    created.warnings(logger::onWarning);
+    created.gate().failureListener(new CallbackFailures(clock, logger, metrics));
+    return created;
+  }
+
+  private LifecycleInvoker createLifecycle(final StateMachine stateMachine) {
+    return new LifecycleInvoker(
         stateMachine,
-        interceptor.replies(frontend.replies()),
-        interceptor.pushes(frontend.pushes()),
-        env.events(),
-        config.frontend().maxReplyLength());
+        nodeId,
+        isLearner,
+        applier.gate(),
+        () ->
+            Math.min(
+                config.frontend().maxCommandLength(),
+                replica.status().configuration().agreed().maxCommandLength()),
+        proposer::appendLeaderMessage);
   }
 
   private CommandProposer createProposer() {
@@ -685,6 +703,7 @@ public final class ReplicaGroup implements AutoCloseable {
       // Proposals and votes must not wait for the state machine.
       peers.flush();
       tracer.onApplying(instance);
+      lifecycle.update(instance - 1);
       final long fromClusterNs = applier.clusterTimeNs();
       applier.apply(instance, value.buffer(), value.offset(), value.length());
       tracer.onApplied();
@@ -716,6 +735,7 @@ public final class ReplicaGroup implements AutoCloseable {
     public void onLeading(final long ballot) {
       tracer.onRole(true);
       window.reset();
+      lifecycle.onLeading(replica.status().proposedThrough());
       frontend.onLeading(ballot);
       roles.onLeading(ballot);
     }
@@ -736,6 +756,7 @@ public final class ReplicaGroup implements AutoCloseable {
       // Unproposed commands must not be proposed in a later leadership, where they would follow a
       // gap.
       proposer.drop();
+      lifecycle.onFollowing();
       tracer.onRole(false);
       frontend.onFollowing();
       roles.onFollowing(leader, ballot);

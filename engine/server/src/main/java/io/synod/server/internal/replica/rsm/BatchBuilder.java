@@ -282,6 +282,24 @@ public final class BatchBuilder {
     return true;
   }
 
+  /**
+   * Appends a copy of a message of the leader's state machine.
+   *
+   * @param payloadLength at most the length of the longest command or {@link #MAX_TEXT_LENGTH}.
+   * @return false if the message does not fit into this batch.
+   */
+  public boolean appendLeaderMessage(
+      final DirectBuffer payload, final int offset, final int payloadLength) {
+    final int entryLength = entryLength(EntryEncoder.BLOCK_LENGTH, payloadLength);
+    if (!hasCapacity(entryLength)) {
+      return false;
+    }
+    begin(EntryKind.LEADER_MESSAGE, entryLength, payloadLength);
+    buffer.putBytes(length + EntryEncoder.BLOCK_LENGTH, payload, offset, payloadLength);
+    end(entryLength, false);
+    return true;
+  }
+
   /** Appends an entry that only advances cluster time. The batch must be empty. */
   public void appendTime() {
     begin(EntryKind.TIME, TIME_LENGTH, 0);

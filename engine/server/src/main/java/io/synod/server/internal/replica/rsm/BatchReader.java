@@ -126,6 +126,11 @@ public final class BatchReader {
     final int next =
         at + BitUtil.align(payloadAt - at + payloadLength, BatchBuilder.ENTRY_ALIGNMENT);
     require(next <= end, "an entry's padding is missing: bytes=", end - at);
+    if (kind == EntryKind.LEADER_MESSAGE.value()) {
+      hasOrigin = false;
+      handler.onLeaderMessage(instance, clusterTimeNs, buffer, payloadAt, payloadLength);
+      return next;
+    }
     if (kind > EntryKind.NEXT_COMMAND.value() && kind != EntryKind.REJECTED_COMMAND.value()) {
       final int maxLength =
           kind == EntryKind.SESSION_OPEN.value() ? BatchBuilder.MAX_TEXT_LENGTH : 0;
@@ -162,8 +167,8 @@ public final class BatchReader {
     if (kind == EntryKind.SESSION_OPEN.value()) {
       return BatchBuilder.SESSION_OPEN_LENGTH;
     }
-    if (kind == EntryKind.TIME.value()) {
-      return BatchBuilder.TIME_LENGTH;
+    if (kind == EntryKind.TIME.value() || kind == EntryKind.LEADER_MESSAGE.value()) {
+      return EntryDecoder.BLOCK_LENGTH;
     }
     require(
         kind == EntryKind.SESSION_CLOSE.value()

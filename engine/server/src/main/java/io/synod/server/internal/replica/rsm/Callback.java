@@ -5,10 +5,12 @@ public enum Callback {
   COMMAND("a command"),
   TIMER("a timer"),
   SESSION("a session event"),
+  LEADER_MESSAGE("a message of the leader"),
   ACTIVATION("the activation of a version"),
   QUERY("a query"),
   AUTHORISER("the authoriser"),
   THROTTLE("the throttle"),
+  LIFECYCLE("the lifecycle"),
   STATE_HASH("stateHash()");
 
   private final String description;

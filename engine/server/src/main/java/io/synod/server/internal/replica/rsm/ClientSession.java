@@ -133,11 +133,14 @@ public final class ClientSession {
   }
 
   /** Returns a hash of the session's replicated state. */
-  long hash() {
+  long hash(final boolean withOutput) {
     long hash = Hash.add(Hash.add(Hash.add(0, id), clientId), nonce);
     hash = Hash.add(Hash.add(Hash.add(hash, timeoutNs), window), lastActiveNs);
     hash = Hash.add(hash, principal.hashCode());
     hash = Hash.add(Hash.add(Hash.add(hash, epoch), confirmedThrough()), appliedThrough());
+    if (!withOutput) {
+      return Hash.mix(hash);
+    }
     hash = Hash.add(hash, evictedThrough());
     return Hash.mix(Hash.add(Hash.add(hash, pushOffset), replies.bytes()));
   }

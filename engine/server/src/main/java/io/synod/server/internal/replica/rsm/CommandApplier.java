@@ -245,7 +245,12 @@ public final class CommandApplier {
    * with that of the {@link SystemState}.
    */
   public long stateHash() {
-    return stateHash(machineHash(), systemState.hash());
+    return stateHash(machineHash(), systemHash());
+  }
+
+  /** Returns the hash of the part of the {@link SystemState} that is the same on every node. */
+  public long systemHash() {
+    return systemState.hash(stateMachine.hasEqualOutput());
   }
 
   /** Returns the state machine's own hash. */
@@ -266,8 +271,8 @@ public final class CommandApplier {
    */
   public long fullStateHash(final Runnable progress) {
     final SnapshotHash bytes = new SnapshotHash(applicationVersion(), progress);
-    stateMachine.saveSnapshot(bytes);
-    return bytes.with(stateHash(stateMachine.stateHash(), systemState.hash()));
+    bytes.add(stateMachine);
+    return bytes.with(stateHash(stateMachine.stateHash(), systemHash()));
   }
 
   /**
@@ -482,6 +487,17 @@ public final class CommandApplier {
         expired++;
         invoker.endSession(session, SessionCloseReason.EXPIRED);
       }
+    }
+
+    @Override
+    public void onLeaderMessage(
+        final long instance,
+        final long batchTimeNs,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      advance(batchTimeNs);
+      invoker.onLeaderMessage(buffer, offset, length);
     }
 
     @Override

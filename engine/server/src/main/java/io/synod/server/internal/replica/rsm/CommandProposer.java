@@ -2,6 +2,7 @@ package io.synod.server.internal.replica.rsm;
 
 import io.synod.codec.log.EntryKind;
 import io.synod.paxos.Replica;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochNanoClock;
 
 /**
@@ -165,6 +166,13 @@ public final class CommandProposer {
   /** Adds an entry that expires an inactive session. */
   public boolean expireSession(final long sessionId) {
     return appendSessionEvent(EntryKind.SESSION_EXPIRE, sessionId, 0);
+  }
+
+  /** Adds a message of the state machine. */
+  public boolean appendLeaderMessage(
+      final DirectBuffer buffer, final int offset, final int length) {
+    return batch.appendLeaderMessage(buffer, offset, length)
+        || (propose() > 0 && batch.appendLeaderMessage(buffer, offset, length));
   }
 
   /** Returns true if no entry is waiting to be proposed. */

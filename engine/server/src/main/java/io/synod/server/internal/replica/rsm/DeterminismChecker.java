@@ -4,6 +4,7 @@ import io.synod.api.CommandContext;
 import io.synod.api.DeterminismException;
 import io.synod.api.EventContext;
 import io.synod.api.EventFilter;
+import io.synod.api.Lifecycle;
 import io.synod.api.MetricRegistry;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
@@ -11,7 +12,6 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.api.Throttle;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -23,7 +23,7 @@ import org.agrona.DirectBuffer;
  * was saved.
  *
  * <p>This detects the use of clocks, randomness or identity hash codes, and incomplete snapshots,
- * at the command that reveals them. A checked call costs four saves, one load and four state
+ * at the command that reveals them. A checked call costs five saves, one load and four state
  * hashes, so use the checker only for testing and debugging.
  */
 public final class DeterminismChecker implements StateMachine {
@@ -83,6 +83,16 @@ public final class DeterminismChecker implements StateMachine {
   }
 
   @Override
+  public void onLeaderMessage(
+      final EventContext context, final DirectBuffer buffer, final int offset, final int length) {
+    if (isDue()) {
+      check(context, recorder -> machine.onLeaderMessage(recorder, buffer, offset, length));
+    } else {
+      machine.onLeaderMessage(context, buffer, offset, length);
+    }
+  }
+
+  @Override
   public void onVersionActivated(final EventContext context, final int version) {
     check(context, version - 1, recorder -> machine.onVersionActivated(recorder, version));
   }
@@ -111,6 +121,21 @@ public final class DeterminismChecker implements StateMachine {
   @Override
   public int maxTimers() {
     return machine.maxTimers();
+  }
+
+  @Override
+  public boolean hasEqualOutput() {
+    return machine.hasEqualOutput();
+  }
+
+  @Override
+  public boolean hasEqualSnapshots() {
+    return machine.hasEqualSnapshots();
+  }
+
+  @Override
+  public Optional<Lifecycle> lifecycle() {
+    return machine.lifecycle();
   }
 
   @Override
@@ -207,16 +232,14 @@ public final class DeterminismChecker implements StateMachine {
       final Consumer<RecordedCalls> call,
       final RecordedCalls first) {
     final int version = context.applicationVersion();
-    final long hashBefore = machine.stateHash();
+    final long hashBefore = SnapshotHash.of(machine, versionBefore);
     final byte[] before = SnapshotBytes.save(machine, versionBefore);
     first.run(call);
-    final long hash = machine.stateHash();
-    final byte[] after = SnapshotBytes.save(machine, version);
+    final long hash = SnapshotHash.of(machine, version);
 
     SnapshotBytes.load(machine, versionBefore, before);
     require(
-        machine.stateHash() == hashBefore
-            && Arrays.equals(SnapshotBytes.save(machine, versionBefore), before),
+        SnapshotHash.of(machine, versionBefore) == hashBefore,
         "loading a snapshot does not restore the state that was saved; saveSnapshot and"
             + " loadSnapshot must cover every field");
     final RecordedCalls second = new RecordedCalls(context, first);
@@ -230,7 +253,7 @@ public final class DeterminismChecker implements StateMachine {
             + " twice to the same state, it "
             + difference);
     require(
-        machine.stateHash() == hash && Arrays.equals(SnapshotBytes.save(machine, version), after),
+        SnapshotHash.of(machine, version) == hash,
         "the state machine is not deterministic, or its snapshot is incomplete: applied"
             + " twice to the same state, it ends in two different states");
   }

@@ -79,6 +79,14 @@ public interface EntryHandler {
   default void onSessionEvent(
       final long clusterTimeNs, final EntryKind kind, final long sessionId, final long epoch) {}
 
+  /** Handles a message that the leader's state machine has appended. */
+  default void onLeaderMessage(
+      final long instance,
+      final long clusterTimeNs,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {}
+
   /** Handles an entry that only advances cluster time, because a timer is due. */
   default void onTime(final long clusterTimeNs) {}
 }

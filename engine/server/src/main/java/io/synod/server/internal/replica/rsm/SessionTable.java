@@ -43,6 +43,7 @@ public final class SessionTable {
   private ReplyCache replyCache = new ReplyCache();
   private ClientSession last;
   private long hashSum;
+  private boolean hashesOutput;
   private final BiConsumer<Client, ClientSession> hashAdder = this::addToHash;
 
   /** The number of pushes that the state machine has addressed to all sessions. */
@@ -184,15 +185,18 @@ public final class SessionTable {
   /**
    * Returns a hash of the whole table, which is equal on all nodes that have applied the same
    * prefix of the log. It visits every session, but no reply, and allocates nothing.
+   *
+   * @param withOutput false to leave out what depends on the replies and the pushes.
    */
-  public long hash() {
-    hashSum = Hash.add(Hash.add(byId.size(), pushes), replyCache.limit());
+  public long hash(final boolean withOutput) {
+    hashesOutput = withOutput;
+    hashSum = Hash.add(Hash.add(byId.size(), withOutput ? pushes : 0), replyCache.limit());
     byClient.forEach(hashAdder);
     return hashSum;
   }
 
   private void addToHash(final Client unused, final ClientSession session) {
-    hashSum += session.hash();
+    hashSum += session.hash(hashesOutput);
   }
 
   private void save(final ClientSession session, final SnapshotOutput output) {

@@ -29,8 +29,15 @@ public final class SnapshotHash implements SnapshotOutput {
    */
   public static long of(final StateMachine machine, final int applicationVersion) {
     final SnapshotHash bytes = new SnapshotHash(applicationVersion, () -> {});
-    machine.saveSnapshot(bytes);
+    bytes.add(machine);
     return bytes.with(machine.stateHash());
+  }
+
+  /** Adds a state machine's snapshot, unless its bytes may differ for the same state. */
+  public void add(final StateMachine machine) {
+    if (machine.hasEqualSnapshots()) {
+      machine.saveSnapshot(this);
+    }
   }
 
   @Override

@@ -1,10 +1,8 @@
 package io.synod.server.internal.replica.rsm;
 
 import io.synod.api.CommandContext;
-import io.synod.api.DeterminismException;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
-import io.synod.api.StateMachineException;
 import io.synod.codec.snapshot.Outcome;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -131,6 +129,18 @@ final class StateMachineInvoker implements CommandContext {
     }
     finishCallback();
     sender = null;
+    endClosingSessions();
+  }
+
+  void onLeaderMessage(final DirectBuffer buffer, final int offset, final int length) {
+    final DirectBuffer message = gate.input(buffer, offset, length);
+    gate.enter(Callback.LEADER_MESSAGE, "");
+    try {
+      machine.onLeaderMessage(this, message, 0, length);
+    } catch (final Throwable e) {
+      onThrown(e, "bytes=" + length);
+    }
+    finishCallback();
     endClosingSessions();
   }
 
@@ -306,16 +316,9 @@ final class StateMachineInvoker implements CommandContext {
   private void onThrown(final Throwable thrown, final String subject) {
     gate.reclaim();
     checkSinks();
-    final String position = subject + " instance=" + instance;
-    // An Error, such as a lack of memory, depends on the host, so a replay might not repeat it.
-    if (!(thrown instanceof Exception exception)
-        || thrown instanceof DeterminismException
-        || machine.stopsOn(exception)) {
-      throw new StateMachineException(gate.describe(position), thrown);
-    }
+    gate.onThrown(machine, subject + " instance=" + instance, thrown);
     failure = thrown;
     systemState.onOutput(PendingOutput.FAILURE, instance);
-    gate.onFailure(position, thrown);
   }
 
   private void finishCallback() {

@@ -9,7 +9,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The replicated state that the engine keeps beside the state machine: the client sessions, the
  * timers, the number of the last published event and a running hash of all that the state machine
- * has emitted. It is the same on every node and is part of every snapshot.
+ * has emitted. It is part of every snapshot. It is the same on every node, except for what derives
+ * from the output of a state machine whose {@link io.synod.api.StateMachine#hasEqualOutput()} is
+ * false.
  */
 public final class SystemState {
   private final SessionTable sessions = new SessionTable();
@@ -76,8 +78,11 @@ public final class SystemState {
   /**
    * Returns a hash that is equal on all nodes that have applied the same prefix of the log. The
    * cost is proportional to the number of sessions.
+   *
+   * @param withOutput false to leave out the running hash, the cached replies and the pushes.
    */
-  public long hash() {
-    return Hash.add(Hash.add(Hash.add(sessions.hash(), timers.hash()), published), outputHash);
+  public long hash(final boolean withOutput) {
+    final long tables = Hash.add(Hash.add(sessions.hash(withOutput), timers.hash()), published);
+    return withOutput ? Hash.add(tables, outputHash) : tables;
   }
 }

@@ -21,9 +21,10 @@ import org.agrona.DirectBuffer;
  * InstallSnapshot. Requests are pipelined, but limited by the bytes that are not yet written, so
  * the transfer cannot outrun the disk.
  *
- * <p>The file is identical on all nodes with the same code, so the transfer continues from the next
- * node if its source stops responding. It also resumes after the intact part that an earlier
- * attempt or incarnation has left.
+ * <p>The file is usually identical on all nodes, so the transfer continues from the next node if
+ * its source stops responding. It also resumes after the intact part that an earlier attempt or
+ * incarnation has left. If the files differ, their lengths or the checksum of the whole reveal it,
+ * and the transfer starts again.
  */
 final class SnapshotFetcher implements AutoCloseable {
   private static final int NO_NODE = -1;
@@ -197,6 +198,8 @@ final class SnapshotFetcher implements AutoCloseable {
       backoff = 1;
       refusals = 0;
       requestedNs = nowNs;
+    } else if (state == State.FETCHING && ofInstance == instance && ofTotal != total) {
+      onRefused(Configuration.indexOf(nodes, from), nowNs);
     } else if (ofInstance == instance && position < received) {
       // The link is busy with a repeated request. Another timeout would only add to its queue.
       requestedNs = nowNs;
@@ -259,15 +262,8 @@ final class SnapshotFetcher implements AutoCloseable {
   }
 
   private void onOffer(final int from, final long offered, final long length, final long nowNs) {
-    if (state == State.FETCHING && from == source && offered != instance) {
-      // The source does not have this snapshot, or no longer has it. Try the next node.
-      refusals++;
-      requestedNs = nowNs - timeoutNs();
-      if (refusals >= nodes.size()) {
-        // The only source may be slower than the timeout, and then every attempt would end here.
-        slowdown = Math.min(MAX_SLOWDOWN, 2 * slowdown);
-        onFailed(transfer, "its source does not answer, and no other node has the same snapshot");
-      }
+    if (state == State.FETCHING && (offered != instance || length != total)) {
+      onRefused(from, nowNs);
     }
     if (from >= 0 && state == State.IDLE && owner.wants(offered)) {
       refusals = 0;
@@ -279,6 +275,20 @@ final class SnapshotFetcher implements AutoCloseable {
       state = State.CHECKING;
       final long transferId = ++transfer;
       execute(transferId, () -> check(transferId, offered, length));
+    }
+  }
+
+  /** Tries the next node, because the source does not have this file or no longer has it. */
+  private void onRefused(final int from, final long nowNs) {
+    if (from != source) {
+      return;
+    }
+    refusals++;
+    requestedNs = nowNs - timeoutNs();
+    if (refusals >= nodes.size()) {
+      // The only source may be slower than the timeout, and then every attempt would end here.
+      slowdown = Math.min(MAX_SLOWDOWN, 2 * slowdown);
+      onFailed(transfer, "its source does not answer, and no other node has the same snapshot");
     }
   }
 

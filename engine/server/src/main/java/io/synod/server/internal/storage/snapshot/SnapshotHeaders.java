@@ -24,6 +24,7 @@ final class SnapshotHeaders {
       MessageHeaderDecoder.ENCODED_LENGTH + SnapshotHeaderDecoder.checksumEncodingOffset();
   private static final int LENGTH_OFFSET =
       MessageHeaderDecoder.ENCODED_LENGTH + SnapshotHeaderDecoder.lengthEncodingOffset();
+  private static final int MIN_BLOCK_LENGTH = SnapshotHeaderDecoder.isNodeSpecificEncodingOffset();
   private static final int MAX_LENGTH = 1 << 20;
 
   /** The number of bytes that {@link #length} needs. */
@@ -47,6 +48,7 @@ final class SnapshotHeaders {
             .hashVersion(head.hashVersion())
             .applicationVersion(head.applicationVersion())
             .formatVersion(head.formatVersion())
+            .isNodeSpecific((short) (head.isNodeSpecific() ? 1 : 0))
             .putApplication(name, 0, name.length)
             .putConfiguration(change, 0, change.length);
     encoder.length(encoder.limit());
@@ -68,7 +70,7 @@ final class SnapshotHeaders {
         "it does not start with a snapshot header");
     final int length = prefix.getInt(LENGTH_OFFSET, ByteOrder.LITTLE_ENDIAN);
     require(
-        header.blockLength() >= SnapshotHeaderDecoder.BLOCK_LENGTH
+        header.blockLength() >= MIN_BLOCK_LENGTH
             && length >= MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()
             && length <= MAX_LENGTH,
         "its header has an invalid length");
@@ -103,7 +105,8 @@ final class SnapshotHeaders {
         decoder.hashVersion(),
         name,
         version,
-        decoder.formatVersion());
+        decoder.formatVersion(),
+        decoder.isNodeSpecific() == 1);
   }
 
   /** Reads a data field with explicit checks, because Agrona's bounds checks can be disabled. */

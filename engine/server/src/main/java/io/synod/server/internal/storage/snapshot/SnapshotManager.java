@@ -497,11 +497,12 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         instance,
         clusterTimeNs,
         logBytes,
-        CommandApplier.stateHash(machine.stateHash(), applier.systemState().hash()),
+        CommandApplier.stateHash(machine.stateHash(), applier.systemHash()),
         applier.supportedVersions().max(),
         settings.application(),
         applier.applicationVersion(),
-        applied.agreed().formatVersion());
+        applied.agreed().formatVersion(),
+        !machine.hasEqualSnapshots());
   }
 
   private void onWritten(final long instance, final boolean loadsBack, final Throwable thrown) {

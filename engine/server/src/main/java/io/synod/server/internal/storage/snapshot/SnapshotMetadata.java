@@ -17,6 +17,7 @@ import io.synod.paxos.Configuration;
  * @param application the application's name, or empty if none was recorded.
  * @param applicationVersion the version that is active at the instance.
  * @param formatVersion the version of the engine's formats that is active at the instance.
+ * @param isNodeSpecific whether other nodes may write other bytes for the same state.
  */
 public record SnapshotMetadata(
     long clusterId,
@@ -28,7 +29,8 @@ public record SnapshotMetadata(
     int hashVersion,
     String application,
     int applicationVersion,
-    int formatVersion) {
+    int formatVersion,
+    boolean isNodeSpecific) {
 
   /** Whether the named application may load the snapshot. Any may, if it records no name. */
   public boolean isUsableBy(final String name) {
@@ -58,6 +60,7 @@ public record SnapshotMetadata(
         hashVersion,
         name,
         applicationVersion,
-        formatVersion);
+        formatVersion,
+        isNodeSpecific);
   }
 }

@@ -141,7 +141,9 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   public static long fullStateHash(final Path file) {
     try (SnapshotReader reader = open(SnapshotDisk.SYSTEM, file).requireKnownFormat()) {
       final SnapshotHash bytes = new SnapshotHash(reader.applicationVersion(), () -> {});
-      reader.copyTo(bytes);
+      if (!reader.head.isNodeSpecific()) {
+        reader.copyTo(bytes);
+      }
       return bytes.with(reader.head.stateHash());
     }
   }
@@ -265,8 +267,9 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
       return false;
     }
     final long machineHash = machine.stateHash();
-    requireEqual(CommandApplier.stateHash(machineHash, systemState.hash()), head.stateHash());
-    if (machineHash == 0) {
+    final long systemHash = systemState.hash(machine.hasEqualOutput());
+    requireEqual(CommandApplier.stateHash(machineHash, systemHash), head.stateHash());
+    if (machineHash == 0 && machine.hasEqualSnapshots()) {
       final SnapshotHash savedAgain = new SnapshotHash(applicationVersion(), progress);
       machine.saveSnapshot(savedAgain);
       requireEqual(savedAgain.value(), stateBytes.value());

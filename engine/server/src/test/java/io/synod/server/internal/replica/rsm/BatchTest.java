@@ -155,7 +155,7 @@ class BatchTest {
     SnapshotBytes.load(loaded::load, SnapshotBytes.save(applier.systemState()::save));
 
     assertEquals(1, loaded.sessions().size());
-    assertEquals(applier.systemState().hash(), loaded.hash());
+    assertEquals(applier.systemState().hash(true), loaded.hash(true));
   }
 
   @Test
@@ -309,7 +309,7 @@ class BatchTest {
     assertEquals(1, applier.commands());
     final SystemState loaded = new SystemState();
     SnapshotBytes.load(loaded::load, SnapshotBytes.save(applier.systemState()::save));
-    return loaded.hash();
+    return loaded.hash(true);
   }
 
   private long open(final CommandApplier applier) {

@@ -161,12 +161,12 @@ class MachineEventsTest {
           context.publish(payload, 0, 2);
         };
     command(session, 110);
-    final long hash = applier.systemState().hash();
+    final long hash = applier.systemState().hash(true);
     final byte[] tables = SnapshotBytes.save(applier.systemState()::save);
     final SystemState others = new SystemState();
     SnapshotBytes.load(others::load, tables);
     applier.systemState().replaceBy(others);
-    assertEquals(hash, applier.systemState().hash());
+    assertEquals(hash, applier.systemState().hash(true));
     command(session, 120);
 
     assertEquals(List.of("1@110=1", "2@110=2", "3@120=1", "4@120=2"), published);

@@ -84,11 +84,11 @@ class ReplyCacheTest implements StateMachine, ReplySink {
     send(session, 501, 504);
     assertEquals(expected, received);
 
-    final long hash = applier.systemState().hash();
+    final long hash = applier.systemState().hash(true);
     final SystemState loaded = new SystemState();
     SnapshotBytes.load(loaded::load, SnapshotBytes.save(applier.systemState()::save));
     applier.systemState().replaceBy(loaded);
-    assertEquals(hash, applier.systemState().hash());
+    assertEquals(hash, applier.systemState().hash(true));
     received.clear();
     send(session, 501, 504);
     assertEquals(expected, received);
@@ -105,7 +105,7 @@ class ReplyCacheTest implements StateMachine, ReplySink {
     final SystemState loaded = new SystemState();
     SnapshotBytes.load(loaded::load, SnapshotBytes.save(applier.systemState()::save));
 
-    assertEquals(applier.systemState().hash(), loaded.hash());
+    assertEquals(applier.systemState().hash(true), loaded.hash(true));
     assertEquals(16 * REPLY_COST, loaded.sessions().replyCache().limit());
     assertEquals(15 * REPLY_COST, loaded.sessions().replyCache().bytes());
     assertEquals(0, loaded.sessions().find(session).confirmedThrough());

@@ -245,14 +245,14 @@ class SessionTest {
     final SessionTable loaded = new SessionTable();
     load(loaded, bytes);
 
-    assertEquals(applier.sessions().hash(), loaded.hash());
+    assertEquals(applier.sessions().hash(true), loaded.hash(true));
     assertEquals(Arrays.toString(bytes), Arrays.toString(save(loaded)));
     applier.sessions().load(input(bytes));
     final ClientSession session = applier.sessions().findByClient(2, 0);
     received.clear();
     command(session.id(), session.appliedThrough() + 1);
     assertEquals(1, received.size());
-    assertNotEquals(loaded.hash(), applier.sessions().hash());
+    assertNotEquals(loaded.hash(true), applier.sessions().hash(true));
   }
 
   @Test

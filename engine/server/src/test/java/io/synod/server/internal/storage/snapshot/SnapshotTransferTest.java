@@ -71,7 +71,7 @@ class SnapshotTransferTest {
     final byte[] state = new byte[STATE_LENGTH];
     new Random(1).nextBytes(state);
     source.save(
-        new SnapshotMetadata(CLUSTER, null, INSTANCE, 2, 3, 4, 1, "", 1, 1),
+        new SnapshotMetadata(CLUSTER, null, INSTANCE, 2, 3, 4, 1, "", 1, 1, false),
         output -> output.write(new UnsafeBuffer(state), 0, state.length),
         output -> {});
     total = Files.size(source.file(INSTANCE));
@@ -111,6 +111,32 @@ class SnapshotTransferTest {
     drive(() -> fetched == INSTANCE);
 
     assertTrue(sentBy[other] <= total - received + 16 * PART_LENGTH);
+    assertSame();
+  }
+
+  @Test
+  void shouldStartAgainIfTheOtherNodeHasSavedOtherBytes() throws IOException {
+    fetcher.look(nowNs += RETRY_NS);
+    drive(() -> fetcher.received() > 0);
+    deaf = sentBy[1] > 0 ? 1 : 2;
+    source = new SnapshotDirectory(temp.resolve("other"), CLUSTER, 1);
+    source.save(
+        new SnapshotMetadata(CLUSTER, null, INSTANCE, 2, 3, 4, 1, "", 1, 1, true),
+        output -> output.write(new UnsafeBuffer(new byte[STATE_LENGTH]), 0, STATE_LENGTH - 1),
+        output -> {});
+    final int other = 3 - deaf;
+    servers[other].close();
+    servers[other] =
+        new SnapshotServer(
+            settings(other), SnapshotDisk.SYSTEM, new FromServer(other), worker, source::file);
+    servers[other].newest(INSTANCE, total - 1);
+
+    drive(
+        () -> {
+          fetcher.look(nowNs += RETRY_NS / 100_000);
+          return fetched == INSTANCE;
+        });
+
     assertSame();
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -214,22 +215,24 @@ public final class ExecutionCheck {
   void onActivated(final long instance, final long timeNs, final int version) {
     if (version > activatedVersion) {
       activatedVersion = version;
-      events.add(new AppliedEvent(instance, 0, timeNs, AppliedEvent.Kind.ACTIVATED, version, ""));
+      events.add(
+          new AppliedEvent(instance, 0, timeNs, AppliedEvent.Kind.ACTIVATED, version, "", ""));
     }
   }
 
-  /** Called before a state machine receives a timer expiry or a session event. */
+  /** Called before a state machine receives a timer expiry, a session event or a message. */
   void onEvent(
       final int node,
       final long instance,
       final long timeNs,
       final AppliedEvent.Kind kind,
       final long id,
-      final String principal) {
+      final String principal,
+      final String message) {
     final Cursor cursor = cursors.get(node);
     final Batch batch = cursor.batch;
     final AppliedEvent event =
-        new AppliedEvent(instance, cursor.commands, timeNs, kind, id, principal);
+        new AppliedEvent(instance, cursor.commands, timeNs, kind, id, principal, message);
     final boolean isTimer = kind == AppliedEvent.Kind.TIMER;
     require(
         instance == batch.instance && timeNs == batch.timeNs && (isTimer || isNext(cursor, event)),
@@ -440,7 +443,9 @@ public final class ExecutionCheck {
       return false;
     }
     final SessionModel.Due next = cursor.due.get(cursor.at++);
-    return next.event() == event.kind() && next.session() == event.id();
+    return next.event() == event.kind()
+        && next.session() == event.id()
+        && HexFormat.of().formatHex(next.command()).equals(event.message());
   }
 
   private boolean isNext(final Cursor cursor, final AppliedCommand command) {

@@ -22,9 +22,13 @@ public final class ServiceState {
     return machine.maxVersion();
   }
 
+  boolean hasEqualSnapshots() {
+    return machine.hasEqualSnapshots();
+  }
+
   long hash() {
     return CommandApplier.stateHash(
-        machine.wholeHash(applier.applicationVersion()), applier.systemState().hash());
+        machine.wholeHash(applier.applicationVersion()), applier.systemHash());
   }
 
   /** Serialises the length of the state machine's snapshot, that snapshot, and the system state. */

@@ -27,10 +27,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * derives one call at a time, because each call may close sessions.
  */
 final class SessionModel {
-  /** A command to execute, or a session event, which has no sequence and no bytes. */
+  /** A command to execute, or an event, which has no sequence. A session event has no bytes. */
   record Due(AppliedEvent.Kind event, long session, long sequence, byte[] command) {
     private static Due of(final AppliedEvent.Kind event, final long session) {
-      return new Due(event, session, 0, null);
+      return new Due(event, session, 0, new byte[0]);
     }
   }
 
@@ -162,6 +162,7 @@ final class SessionModel {
             case COMMAND, NEXT_COMMAND, REJECTED_COMMAND -> command(block, due);
             case SESSION_OPEN -> open(instance << INDEX_BITS | index, block, due);
             case TIME -> block;
+            case LEADER_MESSAGE -> message(block, due);
             default -> mark(block, due);
           };
       offset = (end + ALIGNMENT_MASK) & ~ALIGNMENT_MASK;
@@ -194,6 +195,17 @@ final class SessionModel {
         }
       }
     }
+    return end;
+  }
+
+  private int message(final int payloadAt, final List<Due> due) {
+    final int end = payloadAt + entry.payloadLength();
+    due.add(
+        new Due(
+            AppliedEvent.Kind.MESSAGE,
+            0,
+            0,
+            Arrays.copyOfRange(buffer.byteArray(), payloadAt, end)));
     return end;
   }
 

@@ -2,6 +2,7 @@ package io.synod.simulator.internal.check;
 
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
+import io.synod.api.Lifecycle;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
@@ -18,6 +19,7 @@ import io.synod.simulator.internal.history.AppliedEvent;
 import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -151,9 +153,12 @@ public final class SimulatedMachine implements StateMachine {
    * older state, like that of a node that fetches a snapshot.
    */
   void reload(final int version, final byte[] snapshot) {
-    final StateMachine next = former == null ? create() : former;
-    former = former == null ? current : null;
-    current = next;
+    // The node has started the lifecycle of this instance, so it must keep the instance.
+    if (current.lifecycle().isEmpty()) {
+      final StateMachine next = former == null ? create() : former;
+      former = former == null ? current : null;
+      current = next;
+    }
     try {
       SnapshotBytes.load(current, version, snapshot);
     } catch (final RuntimeException | SimulationFailure ex) {
@@ -244,6 +249,24 @@ public final class SimulatedMachine implements StateMachine {
   }
 
   @Override
+  public void onLeaderMessage(
+      final EventContext context, final DirectBuffer buffer, final int offset, final int length) {
+    final String message = HexFormat.of().formatHex(Bytes.copy(buffer, offset, length));
+    check.onEvent(
+        node,
+        context.instance(),
+        context.clusterTimeNs(),
+        AppliedEvent.Kind.MESSAGE,
+        0,
+        "",
+        message);
+    callAndCheck(
+        () -> current.onLeaderMessage(watched.of(context), buffer, offset, length),
+        context.instance(),
+        () -> "message [" + message + "]");
+  }
+
+  @Override
   public void onVersionActivated(final EventContext context, final int version) {
     check.onActivated(context.instance(), context.clusterTimeNs(), version);
     callAndCheck(
@@ -320,6 +343,16 @@ public final class SimulatedMachine implements StateMachine {
   }
 
   @Override
+  public Optional<Lifecycle> lifecycle() {
+    return current.lifecycle();
+  }
+
+  @Override
+  public boolean hasEqualSnapshots() {
+    return current.hasEqualSnapshots();
+  }
+
+  @Override
   public int maxTimers() {
     return current.maxTimers();
   }
@@ -355,7 +388,7 @@ public final class SimulatedMachine implements StateMachine {
       final long id,
       final String principal,
       final Runnable call) {
-    check.onEvent(node, context.instance(), context.clusterTimeNs(), kind, id, principal);
+    check.onEvent(node, context.instance(), context.clusterTimeNs(), kind, id, principal, "");
     callAndCheck(call, context.instance(), () -> kind + " id=" + id);
   }
 

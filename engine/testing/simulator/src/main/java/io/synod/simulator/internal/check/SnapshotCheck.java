@@ -17,6 +17,7 @@ public final class SnapshotCheck {
   /** A file's header holds a state hash, so the files of different releases differ. */
   private boolean hasMixedReleases;
 
+  private boolean comparesBytes = true;
   private int divergedNode;
   private long loadedThrough;
 
@@ -46,13 +47,14 @@ public final class SnapshotCheck {
     if (node == divergedNode) {
       return;
     }
+    comparesBytes = state.hasEqualSnapshots();
     hasMixedReleases |= state.hashVersion() > 1;
     final Long hash = hashes.putIfAbsent(new Hashed(instance, state.hashVersion()), state.hash());
     final Saved first = saved.putIfAbsent(instance, new Saved(node, snapshot));
     if (first != null) {
       final String where = ": nodes=" + first.node + "," + node + " instance=" + instance;
       require(hash == null || hash == state.hash(), "state hashes differ" + where);
-      require(Arrays.equals(first.snapshot, snapshot), "snapshots differ" + where);
+      require(isSame(first.snapshot, snapshot), "snapshots differ" + where);
     }
   }
 
@@ -67,11 +69,11 @@ public final class SnapshotCheck {
     }
     final Saved taken = saved.get(instance);
     require(
-        taken != null && Arrays.equals(taken.snapshot, snapshot),
+        taken != null && isSame(taken.snapshot, snapshot),
         "a snapshot file holds a state that no node saved: node=" + node + " instance=" + instance);
     final byte[] first = files.putIfAbsent(instance, file);
     require(
-        first == null || hasMixedReleases || Arrays.equals(first, file),
+        first == null || hasMixedReleases || isSame(first, file),
         "files of one snapshot differ: node=" + node + " instance=" + instance);
   }
 
@@ -83,7 +85,7 @@ public final class SnapshotCheck {
     }
     final Saved taken = saved.get(instance);
     require(
-        taken != null && Arrays.equals(taken.snapshot, snapshot),
+        taken != null && isSame(taken.snapshot, snapshot),
         "restored a state that no node saved: node=" + node + " instance=" + instance);
     onReloaded(node, instance, state);
   }
@@ -98,6 +100,10 @@ public final class SnapshotCheck {
       throw new SimulationFailure(
           "loading a snapshot gives a different state: node=" + node + " instance=" + instance);
     }
+  }
+
+  private boolean isSame(final byte[] one, final byte[] other) {
+    return !comparesBytes || Arrays.equals(one, other);
   }
 
   private static void require(final boolean holds, final String violation) {

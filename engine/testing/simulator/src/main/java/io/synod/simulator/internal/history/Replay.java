@@ -6,6 +6,7 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -38,7 +39,7 @@ public final class Replay implements CommandContext, QueryContext {
     return call(() -> machine.onCommand(this, view, 0, command.command().length));
   }
 
-  /** Delivers a timer expiry, a session event or an activation. */
+  /** Delivers an event. */
   public void hear(final StateMachine machine, final AppliedEvent event) {
     applied =
         new AppliedCommand(event.instance(), event.position(), event.clusterTimeNs(), 0, 0, EMPTY);
@@ -81,6 +82,10 @@ public final class Replay implements CommandContext, QueryContext {
       case CLOSED -> machine.onSessionClosed(this, event.id(), SessionCloseReason.CLOSED);
       case EXPIRED -> machine.onSessionClosed(this, event.id(), SessionCloseReason.EXPIRED);
       case TERMINATED -> machine.onSessionClosed(this, event.id(), SessionCloseReason.TERMINATED);
+      case MESSAGE -> {
+        view.wrap(HexFormat.of().parseHex(event.message()));
+        machine.onLeaderMessage(this, view, 0, view.capacity());
+      }
       case ACTIVATED -> {
         version = (int) event.id();
         machine.onVersionActivated(this, version);

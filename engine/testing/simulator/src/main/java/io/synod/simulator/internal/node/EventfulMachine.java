@@ -2,6 +2,7 @@ package io.synod.simulator.internal.node;
 
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
+import io.synod.api.Lifecycle;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
@@ -11,13 +12,15 @@ import io.synod.simulator.internal.check.InjectedException;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.Optional;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Wraps a workload's state machine so that it also schedules and cancels timers, pushes messages
- * and publishes events, and in some runs closes sessions. These actions derive from a hash of all
- * calls so far. The hash is part of the state, so a missing or reordered call shows as divergence.
+ * and publishes events, and in some runs closes sessions and appends {@link NumberedMessages}.
+ * These actions derive from a hash of all calls so far. The hash is part of the state, so a missing
+ * or reordered call shows as divergence.
  *
  * <p>With {@link Fault#THROWING_CALLBACK}, some calls throw after these actions, so they are
  * applied in part. The workload does not see such a command.
@@ -33,12 +36,17 @@ public final class EventfulMachine implements StateMachine {
   private final UnsafeBuffer block = new UnsafeBuffer(new byte[MAX_MESSAGE_LENGTH]);
   private final boolean closesSessions;
   private final boolean isFaulty;
+  private final boolean appendsMessages;
+  private final NumberedMessages messages;
   private long callHash;
   private long lastSender;
+  private long lastMessage;
 
   public EventfulMachine(final StateMachine machine, final SimulationPlan plan) {
     closesSessions = plan.closesSessions();
     isFaulty = plan.has(Fault.THROWING_CALLBACK);
+    appendsMessages = plan.appendsMessages();
+    messages = new NumberedMessages(() -> lastMessage);
     this.machine = machine;
   }
 
@@ -47,6 +55,7 @@ public final class EventfulMachine implements StateMachine {
       final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
     onCall(context, 0, context.sessionId(), context.principal());
     lastSender = closesSessions ? context.sessionId() : 0;
+    messages.onCommand();
     if (throwsAt(0) && callHash < 0) {
       // The failure must replace this reply.
       context.reply(block, 0, Long.BYTES);
@@ -76,6 +85,19 @@ public final class EventfulMachine implements StateMachine {
   }
 
   @Override
+  public void onLeaderMessage(
+      final EventContext context, final DirectBuffer buffer, final int offset, final int length) {
+    lastMessage += messages.isNext(buffer, offset) ? 1 : 0;
+    onCall(context, 6, lastMessage, "");
+    maybeThrow(0);
+  }
+
+  @Override
+  public Optional<Lifecycle> lifecycle() {
+    return appendsMessages ? Optional.of(messages) : Optional.empty();
+  }
+
+  @Override
   public void onVersionActivated(final EventContext context, final int version) {
     machine.onVersionActivated(context, version);
   }
@@ -93,6 +115,9 @@ public final class EventfulMachine implements StateMachine {
     if (closesSessions) {
       output.writeLong(lastSender);
     }
+    if (appendsMessages) {
+      output.writeLong(lastMessage);
+    }
     machine.saveSnapshot(output);
   }
 
@@ -100,6 +125,7 @@ public final class EventfulMachine implements StateMachine {
   public void loadSnapshot(final SnapshotInput input) {
     callHash = input.readLong();
     lastSender = closesSessions ? input.readLong() : 0;
+    lastMessage = appendsMessages ? input.readLong() : 0;
     machine.loadSnapshot(input);
   }
 
@@ -120,7 +146,7 @@ public final class EventfulMachine implements StateMachine {
 
   @Override
   public long stateHash() {
-    return machine.stateHash() * 31 + callHash + lastSender;
+    return machine.stateHash() * 31 + callHash + lastSender + lastMessage;
   }
 
   private boolean throwsAt(final int salt) {

@@ -2,6 +2,7 @@ package io.synod.simulator.internal.node;
 
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
+import io.synod.api.Lifecycle;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
@@ -10,6 +11,7 @@ import io.synod.api.StateMachine;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.SeededRandom;
 import java.util.Arrays;
+import java.util.Optional;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -73,6 +75,18 @@ public final class VersionedMachine implements StateMachine {
       final EventContext context, final long sessionId, final SessionCloseReason reason) {
     require(context.applicationVersion(), "a session");
     machine.onSessionClosed(context, sessionId, reason);
+  }
+
+  @Override
+  public void onLeaderMessage(
+      final EventContext context, final DirectBuffer buffer, final int offset, final int length) {
+    require(context.applicationVersion(), "a message");
+    machine.onLeaderMessage(context, buffer, offset, length);
+  }
+
+  @Override
+  public Optional<Lifecycle> lifecycle() {
+    return machine.lifecycle();
   }
 
   @Override

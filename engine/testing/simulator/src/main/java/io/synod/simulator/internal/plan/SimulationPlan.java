@@ -521,6 +521,11 @@ public record SimulationPlan(
     return oneIn(3, "closed sessions");
   }
 
+  /** Whether an eventful state machine appends messages as the leader, in one run of three. */
+  public boolean appendsMessages() {
+    return oneIn(3, "leader messages");
+  }
+
   /** Whether the nodes apply some calls twice to check determinism, in one run of eight. */
   public boolean checksDeterminism() {
     return oneIn(8, "determinism check");

@@ -57,6 +57,7 @@ final class LastCalls {
           case CLOSED -> session(event.id(), principals) + " closed";
           case EXPIRED -> session(event.id(), principals) + " expired";
           case TERMINATED -> session(event.id(), principals) + " closed by the state machine";
+          case MESSAGE -> "the leader's message " + event.message();
           case ACTIVATED -> "version " + event.id() + " activated";
         };
     return "instance " + event.instance() + ": " + text;

@@ -18,10 +18,10 @@ class AppliedLogTest {
             new AppliedCommand(2, 1, 0, 8, 1, new byte[] {2}));
     final List<AppliedEvent> events =
         List.of(
-            new AppliedEvent(1, 0, 0, Kind.OPENED, 8, ""),
-            new AppliedEvent(2, 0, 0, Kind.OPENED, 7, "alice"),
-            new AppliedEvent(2, 1, 0, Kind.EXPIRED, 7, ""),
-            new AppliedEvent(3, 0, 0, Kind.TIMER, 42, ""));
+            new AppliedEvent(1, 0, 0, Kind.OPENED, 8, "", ""),
+            new AppliedEvent(2, 0, 0, Kind.OPENED, 7, "alice", ""),
+            new AppliedEvent(2, 1, 0, Kind.EXPIRED, 7, "", ""),
+            new AppliedEvent(3, 0, 0, Kind.TIMER, 42, "", ""));
     assertEquals(
         List.of(
             "instance 2: session 7 (alice) opened",

@@ -76,7 +76,7 @@ public final class BatchFuzzTarget implements FuzzTarget {
     }
     final SystemState loaded = new SystemState();
     SnapshotBytes.load(loaded::load, SnapshotBytes.save(applier.systemState()::save));
-    assertEquals(applier.systemState().hash(), loaded.hash());
+    assertEquals(applier.systemState().hash(true), loaded.hash(true));
     return applier.commands() > 0;
   }
 
@@ -115,7 +115,7 @@ public final class BatchFuzzTarget implements FuzzTarget {
       }
       final SystemState again = new SystemState();
       SnapshotBytes.load(again::load, SnapshotBytes.save(systemState::save));
-      assertEquals(systemState.hash(), again.hash());
+      assertEquals(systemState.hash(true), again.hash(true));
       return true;
     }
 

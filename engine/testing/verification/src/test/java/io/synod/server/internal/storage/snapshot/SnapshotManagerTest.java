@@ -528,11 +528,12 @@ class SnapshotManagerTest {
             instance,
             instance,
             instance,
-            CommandApplier.stateHash(state.stateHash(), systemState.hash()),
+            CommandApplier.stateHash(state.stateHash(), systemState.hash(true)),
             1,
             "",
             1,
-            1),
+            1,
+            false),
         state::saveSnapshot,
         systemState::save);
   }

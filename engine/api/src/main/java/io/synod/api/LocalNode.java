@@ -1,0 +1,26 @@
+package io.synod.api;
+
+import org.agrona.DirectBuffer;
+
+/** The node that hosts a state machine, as its {@link Lifecycle} sees it. */
+public interface LocalNode {
+  /** Returns the setting {@code node.id}. */
+  int nodeId();
+
+  /**
+   * Appends a message to the log, if this node is the leader. Every node then passes it to {@link
+   * StateMachine#onLeaderMessage}.
+   *
+   * <p>While the node stays the leader, its messages are applied once and in order. Those that are
+   * in flight when it is deposed may be lost, or be applied after later ones of another leader.
+   * Number the messages if that matters.
+   *
+   * @param buffer the message, which is copied before the call returns.
+   * @param length the message's length in bytes, at most {@code max.command.length} or 256,
+   *     whichever is larger.
+   * @return false if this node does not lead or is back-pressured. Try again in a later cycle.
+   * @throws IllegalArgumentException if the message is too long.
+   * @throws IllegalStateException if the caller is not {@link Lifecycle#doWork}.
+   */
+  boolean append(DirectBuffer buffer, int offset, int length);
+}

@@ -1,0 +1,175 @@
+package io.synod.server.internal.replica.rsm;
+
+import io.synod.api.Lifecycle;
+import io.synod.api.LocalNode;
+import io.synod.api.StateMachine;
+import io.synod.api.StateMachineException;
+import java.util.function.IntSupplier;
+import org.agrona.DirectBuffer;
+
+/**
+ * Calls the {@link Lifecycle} of a state machine, if it has one. The role may change while another
+ * thread owns the state machine, so this class records the change and reports it later.
+ */
+public final class LifecycleInvoker implements LocalNode {
+  /** Appends the messages of the leader. */
+  @FunctionalInterface
+  public interface Log {
+    /** Copies a message, or returns false on back pressure. */
+    boolean append(DirectBuffer buffer, int offset, int length);
+  }
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final StateMachine machine;
+  private final Lifecycle lifecycle;
+  private final int nodeId;
+  private final CallbackGate gate;
+  private final IntSupplier maxCommandLength;
+  private final Log log;
+
+  /** This node leads, and has applied its predecessors' log when it has applied this instance. */
+  private long leadsAfter = NEVER;
+
+  private boolean isStarted;
+  private boolean isToldToLead;
+
+  /** Whether the leadership of which the state machine was last told has ended. */
+  private boolean isDeposed;
+
+  private boolean isWorking;
+
+  /** Creates the invoker. If the node is not a learner, it makes no calls. */
+  public LifecycleInvoker(
+      final StateMachine machine,
+      final int nodeId,
+      final boolean isLearner,
+      final CallbackGate gate,
+      final IntSupplier maxCommandLength,
+      final Log log) {
+    this.machine = machine;
+    this.nodeId = nodeId;
+    this.gate = gate;
+    this.maxCommandLength = maxCommandLength;
+    this.log = log;
+    lifecycle = isLearner ? machine.lifecycle().orElse(null) : null;
+  }
+
+  /** Notes that this node leads, and that its own proposals follow an instance. */
+  public void onLeading(final long recoveredThrough) {
+    leadsAfter = recoveredThrough;
+  }
+
+  /** Notes that this node does not lead. */
+  public void onFollowing() {
+    leadsAfter = NEVER;
+    isDeposed = isToldToLead;
+  }
+
+  /** Reports the start and any change of the role. Call this before an instance is applied. */
+  public void update(final long appliedThrough) {
+    if (lifecycle == null) {
+      return;
+    }
+    if (!isStarted) {
+      start();
+    }
+    if (isDeposed) {
+      isDeposed = false;
+      reportRole(false);
+    }
+    if (!isToldToLead && appliedThrough >= leadsAfter) {
+      reportRole(true);
+    }
+  }
+
+  /** Does an {@link #update} and the background work, and returns the amount of work done. */
+  public int doWork(final long appliedThrough, final long nowNs) {
+    if (lifecycle == null) {
+      return 0;
+    }
+    update(appliedThrough);
+    isWorking = true;
+    gate.enter(Callback.LIFECYCLE, "");
+    try {
+      return Math.max(0, lifecycle.doWork(nowNs));
+    } catch (final Throwable e) {
+      onThrown("doWork", e);
+      return 0;
+    } finally {
+      isWorking = false;
+      gate.exit();
+    }
+  }
+
+  /** Reports the end, if the start was reported. No other thread may use the state machine. */
+  public void stop() {
+    if (isStarted) {
+      isStarted = false;
+      lifecycle.onStop();
+    }
+  }
+
+  @Override
+  public int nodeId() {
+    return nodeId;
+  }
+
+  @Override
+  public boolean append(final DirectBuffer buffer, final int offset, final int length) {
+    // Other callbacks run inside the replica, which must not be entered again.
+    if (!isWorking) {
+      throw new IllegalStateException(
+          "append is valid only in Lifecycle.doWork: keep the message until then");
+    }
+    gate.reclaim();
+    try {
+      checkLength(length);
+      buffer.boundsCheck(offset, length);
+      return isToldToLead && !isDeposed && log.append(buffer, offset, length);
+    } finally {
+      gate.release();
+    }
+  }
+
+  private void checkLength(final int length) {
+    final int limit = Math.max(maxCommandLength.getAsInt(), BatchBuilder.MAX_TEXT_LENGTH);
+    if (length < 0 || length > limit) {
+      throw new IllegalArgumentException(
+          "a message of the leader must have from 0 to "
+              + limit
+              + " bytes, but has "
+              + length
+              + ": raise max.command.length");
+    }
+  }
+
+  private void start() {
+    gate.enter(Callback.LIFECYCLE, "");
+    try {
+      lifecycle.onStart(this);
+      isStarted = true;
+    } catch (final Throwable e) {
+      throw new StateMachineException(gate.describe("method=onStart"), e);
+    } finally {
+      gate.exit();
+    }
+  }
+
+  private void reportRole(final boolean isLeader) {
+    isToldToLead = isLeader;
+    gate.enter(Callback.LIFECYCLE, "");
+    try {
+      lifecycle.onRoleChange(isLeader);
+    } catch (final Throwable e) {
+      onThrown("onRoleChange", e);
+    } finally {
+      gate.exit();
+    }
+  }
+
+  private void onThrown(final String method, final Throwable thrown) {
+    gate.reclaim();
+    gate.onThrown(machine, "method=" + method, thrown);
+  }
+}
