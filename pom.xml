@@ -143,6 +143,11 @@
       </dependency>
       <dependency>
         <groupId>io.synod</groupId>
+        <artifactId>synod-aeron-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.synod</groupId>
         <artifactId>synod-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -20,6 +20,7 @@
     <module>server</module>
     <module>testing/testkit</module>
     <module>testing/simulator</module>
+    <module>aeron-cluster</module>
     <module>examples/exchange</module>
     <module>examples/counter</module>
     <module>testing/verification</module>

@@ -37,6 +37,10 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.synod</groupId>
+      <artifactId>synod-aeron-cluster</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.aeron</groupId>
       <artifactId>aeron-all</artifactId>
     </dependency>

@@ -9,6 +9,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.ElectionState;
 import io.aeron.cluster.service.ClusterCounters;
 import io.aeron.cluster.service.ClusterMarkFile;
+import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
@@ -39,8 +40,7 @@ import org.agrona.concurrent.status.CountersReader;
 
 /**
  * One member of the Aeron Cluster that Synod is compared with. It consists of a media driver, an
- * archive, a consensus module and a service. That is an echo, unless {@link
- * OrderMap#CAPACITY_PROPERTY} is set.
+ * archive, a consensus module and a service.
  */
 public final class AeronClusterNode implements AutoCloseable {
   /** The largest IPC MTU that fits the short terms of the archive's control channel. */
@@ -62,12 +62,27 @@ public final class AeronClusterNode implements AutoCloseable {
   private final Deque<AutoCloseable> components = new ArrayDeque<>();
 
   /**
-   * Starts a member. The other members may start later.
+   * Starts a member. The other members may start later. The service is an echo, unless {@link
+   * OrderMap#CAPACITY_PROPERTY} is set.
    *
    * @param id the member id, starting at 0.
    * @param directory the directory for the archive and the cluster's files.
    */
   public AeronClusterNode(final AeronClusterSettings settings, final int id, final Path directory) {
+    this(
+        settings,
+        id,
+        directory,
+        System.getProperty(OrderMap.CAPACITY_PROPERTY) == null
+            ? new EchoService()
+            : new OrderMapService());
+  }
+
+  AeronClusterNode(
+      final AeronClusterSettings settings,
+      final int id,
+      final Path directory,
+      final ClusteredService service) {
     this.settings = settings;
     this.id = id;
     this.directory = directory;
@@ -77,7 +92,7 @@ public final class AeronClusterNode implements AutoCloseable {
     driverContext = driverContext();
     archiveContext = archiveContext();
     consensusContext = consensusContext();
-    serviceContext = serviceContext();
+    serviceContext = serviceContext().clusteredService(service);
     try {
       launch();
     } catch (final RuntimeException e) {
@@ -256,10 +271,6 @@ public final class AeronClusterNode implements AutoCloseable {
     return new ClusteredServiceContainer.Context()
         .aeronDirectoryName(buffers.path().toString())
         .clusterDir(directory.resolve("cluster").toFile())
-        .clusteredService(
-            System.getProperty(OrderMap.CAPACITY_PROPERTY) == null
-                ? new EchoService()
-                : new OrderMapService())
         .idleStrategySupplier(settings.transport().idle()::strategy)
         .errorHandler(errorHandler);
   }

@@ -15,7 +15,7 @@ import org.agrona.concurrent.IdleStrategy;
  * An Aeron Cluster service that replies with the command, as {@link
  * io.synod.examples.echo.EchoMachine} does for Synod.
  */
-class EchoService implements ClusteredService {
+public class EchoService implements ClusteredService {
   IdleStrategy idle;
 
   @Override

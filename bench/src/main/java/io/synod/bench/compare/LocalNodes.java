@@ -2,6 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
+import io.synod.bench.aeroncluster.EchoService;
 import io.synod.bench.baseline.BaselineSettings;
 import io.synod.bench.orders.OrderMap;
 import io.synod.cli.Json;
@@ -112,9 +113,11 @@ final class LocalNodes implements Nodes {
     if (deployment.setup().stateMb() > 0) {
       return OrderMap.class.getName();
     }
-    return deployment.system() == SystemUnderTest.ORDER_BOOK
-        ? new ExchangeApplication().name()
-        : new EchoApplication().name();
+    return switch (deployment.system()) {
+      case ORDER_BOOK -> new ExchangeApplication().name();
+      case SYNOD_ADAPTER -> EchoService.class.getName();
+      default -> new EchoApplication().name();
+    };
   }
 
   private ProcessCluster prepareSynod(final List<Integer> ids) {

@@ -109,7 +109,7 @@ final class RunningSystem implements AutoCloseable {
 
   private Connection connect(final Path directory, final int window) {
     return switch (deployment.system()) {
-      case SYNOD, SYNOD_TLS, ORDER_BOOK -> {
+      case SYNOD, SYNOD_TLS, SYNOD_ADAPTER, ORDER_BOOK -> {
         final ClientContext client = deployment.client(directory);
         yield new SynodConnection(
             client.maxInFlightCommands(

@@ -16,6 +16,8 @@ enum SystemUnderTest {
 
   /** {@link #SYNOD} with TLS and encrypted datagrams. It runs only on loopback. */
   SYNOD_TLS("Synod with TLS"),
+  /** Synod with the service of {@link #AERON_CLUSTER}, unchanged. */
+  SYNOD_ADAPTER("Synod, ClusteredService"),
   /**
    * The messages of a commit over plain Aeron, without a protocol. It has no log, except that at
    * DURABLE each node syncs every message to a file.
@@ -45,7 +47,7 @@ enum SystemUnderTest {
 
   /** Returns true if the nodes are those of Synod. */
   boolean isSynod() {
-    return this == SYNOD || this == SYNOD_TLS || this == ORDER_BOOK;
+    return this == SYNOD || this == SYNOD_TLS || this == SYNOD_ADAPTER || this == ORDER_BOOK;
   }
 
   /** Returns a new source of commands for this system. */

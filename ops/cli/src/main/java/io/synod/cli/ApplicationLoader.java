@@ -1,5 +1,7 @@
 package io.synod.cli;
 
+import io.aeron.cluster.service.ClusteredService;
+import io.synod.aeron.ClusteredServiceMachine;
 import io.synod.api.Application;
 import io.synod.api.ApplicationFormatter;
 import io.synod.api.StateMachine;
@@ -8,6 +10,7 @@ import io.synod.server.NodeApplication;
 import io.synod.server.internal.node.config.NodeConfig;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 
 /**
@@ -35,11 +39,11 @@ public final class ApplicationLoader implements AutoCloseable {
   private final URLClassLoader loader;
   private final String selector;
 
-  /** An application of which the user has given only the state machine's class. */
-  private record Bare(String name, Class<?> type) implements Application {
+  /** An application of which the user has given only the class of the state machine or service. */
+  private record Bare(String name, Supplier<StateMachine> machines) implements Application {
     @Override
     public StateMachine createStateMachine() {
-      return (StateMachine) instantiate(type);
+      return machines.get();
     }
   }
 
@@ -198,11 +202,20 @@ public final class ApplicationLoader implements AutoCloseable {
       final Application application = (Application) instantiate(type);
       return name.isEmpty() ? application : new Renamed(name, application);
     }
+    if (ClusteredService.class.isAssignableFrom(type)) {
+      final Constructor<?> factory = serviceConstructor(type);
+      return new Bare(
+          name.isEmpty() ? NodeConfig.applicationNameOf(type) : name,
+          () -> ClusteredServiceMachine.of(() -> (ClusteredService) instantiate(type, factory)));
+    }
     if (!StateMachine.class.isAssignableFrom(type)) {
       throw new UserException(
-          type.getName() + " implements neither io.synod.api.Application nor StateMachine");
+          type.getName()
+              + " implements none of io.synod.api.Application, StateMachine and Aeron's ClusteredService");
     }
-    return new Bare(name.isEmpty() ? NodeConfig.applicationNameOf(type) : name, type);
+    return new Bare(
+        name.isEmpty() ? NodeConfig.applicationNameOf(type) : name,
+        () -> (StateMachine) instantiate(type));
   }
 
   private Application provider(final String name) {
@@ -246,9 +259,35 @@ public final class ApplicationLoader implements AutoCloseable {
     }
   }
 
-  private static Object instantiate(final Class<?> type) {
+  /** A service is often not public, because a main class in its package creates it. */
+  private static Constructor<?> serviceConstructor(final Class<?> type) {
     try {
-      return type.getConstructor().newInstance();
+      final Constructor<?> constructor = type.getDeclaredConstructor();
+      constructor.setAccessible(true);
+      return constructor;
+    } catch (final NoSuchMethodException e) {
+      throw new UserException(
+          type.getName()
+              + " has no constructor without arguments: name an"
+              + " io.synod.api.Application whose createStateMachine() returns"
+              + " ClusteredServiceMachine.of(() -> new "
+              + type.getSimpleName()
+              + "(...))",
+          e);
+    } catch (final LinkageError e) {
+      throw new UserException(
+          type.getName() + " cannot be loaded: " + e + "; check --class-path", e);
+    }
+  }
+
+  private static Object instantiate(final Class<?> type) {
+    return instantiate(type, null);
+  }
+
+  /** Calls a constructor without arguments, or if that is null the public one. */
+  private static Object instantiate(final Class<?> type, final Constructor<?> constructor) {
+    try {
+      return (constructor == null ? type.getConstructor() : constructor).newInstance();
     } catch (final InvocationTargetException e) {
       throw new UserException(
           "the constructor of " + type.getName() + " failed: " + e.getCause(), e);

@@ -16,7 +16,7 @@ public final class ApplicationOptions {
       paramLabel = "NAME|CLASS",
       description =
           "The name of an io.synod.api.Application that ServiceLoader finds, or a class that"
-              + " implements Application or StateMachine. NAME=CLASS gives the class another name.")
+              + " implements Application, StateMachine or Aeron's ClusteredService. NAME=CLASS gives the class another name.")
   private String application;
 
   /**
@@ -25,6 +25,11 @@ public final class ApplicationOptions {
    */
   public ApplicationLoader open() {
     return open(classPath.isEmpty() ? SettingsSources.installedClassPath() : classPath);
+  }
+
+  /** Returns true if the user has given {@code --application}. */
+  public boolean isSelected() {
+    return application != null;
   }
 
   /** Like {@link #open()}, without a default. */

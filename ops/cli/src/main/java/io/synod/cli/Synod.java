@@ -17,6 +17,7 @@ import io.synod.cli.members.VersionCommand;
 import io.synod.cli.node.BootstrapCommand;
 import io.synod.cli.node.NodeCommand;
 import io.synod.cli.recover.UnsafeRecoverCommand;
+import io.synod.cli.restore.ImportCommand;
 import io.synod.cli.restore.RestoreCommand;
 import io.synod.cli.snapshot.SnapshotCommand;
 import io.synod.cli.status.StatusCommand;
@@ -67,6 +68,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ArchiveCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
+      ImportCommand.class,
       JournalCommand.class,
       DoctorCommand.class,
       FlagsCommand.class,

@@ -145,6 +145,21 @@ class UserApplicationTest {
     assertContains(status.out(), "\"application.name\": \"ledger\"");
   }
 
+  /** The sample is not public. */
+  @Test
+  void shouldTryAClusteredServiceWithoutSettings() throws Exception {
+    final Node node = new Node("--application=io.aeron.samples.cluster.EchoService");
+    final CommandRun run;
+    try (SynodClient client =
+        SynodClient.connect(new ClientContext().clusterId(1).ingressEndpoints("127.0.0.1:20000"))) {
+      assertEquals(
+          7, client.call(SumMachine.command(7), 0, Long.BYTES, Duration.ofSeconds(60)).getLong(0));
+    } finally {
+      run = node.stop();
+    }
+    assertContains(run.err(), "this is a trial");
+  }
+
   @Test
   void shouldFormatEventsIfTheClustersApplicationIsAvailable() {
     assertContains(formattedFeed.out(), "\"event\":\"Changed\",\"balance\":6,\"currency\":\"EUR\"");
@@ -257,7 +272,7 @@ class UserApplicationTest {
         settings,
         jar,
         "--application=nope");
-    assertFails("implements neither", "node", settings, "--application=java.lang.String");
+    assertFails("implements none", "node", settings, "--application=java.lang.String");
     assertFails("public constructor", "node", settings, "--application=io.synod.api.StateMachine");
     assertFails("--class-path: missing.jar cannot be read", "node", settings, "-cp", "missing.jar");
     assertFails(

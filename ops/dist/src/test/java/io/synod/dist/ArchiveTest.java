@@ -40,7 +40,17 @@ class ArchiveTest {
     final String index = Files.readString(HOME.resolve("licenses/README.md"));
     final Set<String> expected = matches("`([\\w-]+)`", index.substring(index.indexOf("| jars")));
     Stream.of(
-            "admin", "api", "archive", "bench", "cli", "client", "codec", "net", "paxos", "server")
+            "admin",
+            "aeron-cluster",
+            "api",
+            "archive",
+            "bench",
+            "cli",
+            "client",
+            "codec",
+            "net",
+            "paxos",
+            "server")
         .forEach(module -> expected.add("synod-" + module));
 
     assertEquals(expected, shipped, "update ops/dist/src/licenses");

@@ -14,6 +14,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import io.synod.cli.ApplicationLoader;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
 import io.synod.verification.MainCode;
@@ -53,6 +54,7 @@ class ArchitectureTest {
   private static final int MAX_CYCLE_SIZE = 5;
 
   private static final String[] LIBRARIES = {
+    "io.synod.aeron..",
     "io.synod.api..",
     "io.synod.codec..",
     "io.synod.paxos..",
@@ -239,10 +241,12 @@ class ArchitectureTest {
   }
 
   @Test
-  void shouldUseAeronClusterOnlyInTheBenchmarks() {
+  void shouldUseAeronClusterOnlyInItsAdapterAndTheBenchmarks() {
     noClasses()
         .that()
-        .resideOutsideOfPackage("io.synod.bench..")
+        .resideOutsideOfPackages("io.synod.aeron..", "io.synod.bench..")
+        .and()
+        .doNotBelongToAnyOf(ApplicationLoader.class)
         .should()
         .dependOnClassesThat(resideInAnyPackage("io.aeron.cluster..", "io.aeron.archive.."))
         .check(CLASSES);
@@ -311,7 +315,8 @@ class ArchitectureTest {
 
   /**
    * Other modules reach a node's internals through NodeInternals. The transport uses reflection
-   * only on Aeron's driver. The verification module is not published.
+   * only on Aeron's driver, the adapter on one of Aeron's constructors, and the command on that of
+   * a user's service. The verification module is not published.
    */
   @Test
   void shouldNotReachIntoTheServerByReflection() {
@@ -319,6 +324,8 @@ class ArchitectureTest {
         .that()
         .resideOutsideOfPackages(
             "io.synod.server.internal.peers.transport", "io.synod.verification..")
+        .and()
+        .haveNameNotMatching(".*[.](SnapshotChannel|ApplicationLoader)")
         .should()
         .callMethodWhere(
             DescribedPredicate.describe(

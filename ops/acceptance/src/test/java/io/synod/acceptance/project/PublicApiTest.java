@@ -29,12 +29,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The public API consists of the packages of six libraries that have no "internal" in their names.
+ * The public API consists of the packages of seven libraries that have no "internal" in their
+ * names.
  */
 class PublicApiTest {
   private static final Path LISTING = MainCode.PROJECT.resolve("engine/docs/reference/api.txt");
   private static final Pattern LIBRARY =
-      Pattern.compile("io[.]synod[.](admin|api|client|server|simulator|testkit)([.].*)?");
+      Pattern.compile("io[.]synod[.](admin|aeron|api|client|server|simulator|testkit)([.].*)?");
 
   /** The journal's decoders are generated from a schema that any tailer may rely on. */
   private static final DescribedPredicate<JavaClass> NOT_PUBLIC =
@@ -42,7 +43,7 @@ class PublicApiTest {
               "io.synod..internal..", "io.synod.codec..", "io.synod.net..", "io.synod.paxos..")
           .and(resideOutsideOfPackage("io.synod.codec.journal"));
 
-  private static final int MAX_TOP_LEVEL_TYPES = 63;
+  private static final int MAX_TOP_LEVEL_TYPES = 67;
 
   private static final List<Class<?>> TYPES =
       MainCode.CLASSES.stream()
@@ -93,6 +94,16 @@ class PublicApiTest {
         .resideInAPackage("io.synod.examples..")
         .should()
         .dependOnClassesThat(NOT_PUBLIC)
+        .check(MainCode.CLASSES);
+  }
+
+  @Test
+  void shouldSufficeForTheAdapterOfAeronCluster() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.aeron..")
+        .should()
+        .dependOnClassesThat(NOT_PUBLIC.and(resideOutsideOfPackage("io.synod.aeron..")))
         .check(MainCode.CLASSES);
   }
 

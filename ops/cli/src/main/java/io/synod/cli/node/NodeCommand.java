@@ -16,9 +16,11 @@ import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.node.host.Standby;
 import io.synod.server.internal.node.runtime.NativeLibraries;
 import io.synod.server.internal.node.runtime.NodeEvent;
+import io.synod.server.internal.node.runtime.OwnedDirectory;
 import io.synod.server.internal.observe.health.Liveness;
 import io.synod.server.internal.peers.transport.TransportException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -40,12 +42,17 @@ import picocli.CommandLine.Spec;
       "Runs one node until SIGTERM or Ctrl-C, or until the cluster has removed it.",
       "A new node of a running cluster needs no CONFIG, but --join, --address and --data-dir."
           + " The same command line restarts it.",
+      "With --application and no CONFIG, it runs a trial: a cluster of one node on "
+          + NodeCommand.TRIAL_ADDRESS
+          + " with cluster.id=1, whose data is deleted when it stops.",
       "Without --application, it runs the application that application.name names, or"
           + " the only one on --class-path. A source checkout defaults to the exchange.",
       "conf/node.properties in the release archive (ops/node.properties in a checkout) describes"
           + " every setting."
     })
 public class NodeCommand implements Callable<Integer> {
+  static final String TRIAL_ADDRESS = "127.0.0.1:20000";
+
   private static final int FAILED = 1;
 
   @Spec private CommandSpec spec;
@@ -99,7 +106,32 @@ public class NodeCommand implements Callable<Integer> {
     options.put(NodeSettings.ADDRESS.name(), address);
     options.put(NodeSettings.DATA_DIR.name(), dataDirectory);
     options.values().removeIf(Objects::isNull);
-    final NodeConfig.Builder builder = settings.builder(options);
+    final boolean isTrial =
+        applications.isSelected() && options.isEmpty() && !isSupervised && settings.namesNoNode();
+    return Termination.guard(() -> isTrial ? startTrial() : start(settings.builder(options)));
+  }
+
+  private int startTrial() throws Exception {
+    final Path parent = Path.of(System.getProperty("java.io.tmpdir"));
+    try (OwnedDirectory directory = OwnedDirectory.temporary(parent, "trial")) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "synod: there is no CONFIG, so this is a trial: one node on "
+                  + TRIAL_ADDRESS
+                  + " with cluster.id=1. Its data is deleted when it stops.");
+      return start(
+          settings.builder(
+              Map.of(
+                  NodeSettings.CLUSTER_ID.name(), "1",
+                  NodeSettings.NODE_ID.name(), "1",
+                  NodeSettings.MEMBERS.name(), "1=" + TRIAL_ADDRESS,
+                  NodeSettings.BOOTSTRAP.name(), "true",
+                  NodeSettings.DATA_DIR.name(), directory.path().resolve("data").toString())));
+    }
+  }
+
+  private int start(final NodeConfig.Builder builder) throws Exception {
     try (ApplicationLoader loader = applications.openGiven()) {
       final Application application =
           application(loader, builder.get(NodeSettings.APPLICATION_NAME.name()));
@@ -119,8 +151,7 @@ public class NodeCommand implements Callable<Integer> {
       if (config.tls() != null) {
         SynodNode.installKeyUpdateLimit();
       }
-      return Termination.guard(
-          () -> run(isSupervised ? supervised.await(application) : config, application));
+      return run(isSupervised ? supervised.await(application) : config, application);
     }
   }
 

@@ -55,6 +55,14 @@ public final class SettingsOptions {
     return builder(file(), options);
   }
 
+  /** Returns true if no file, variable or override says where a node or its cluster is. */
+  boolean namesNoNode() {
+    return file() == null
+        && !SettingsSources.isClusterInEnvironment()
+        && overrides.stream()
+            .noneMatch(each -> each.matches("\\s*(members|join|address|data[.]dir)\\s*=.*"));
+  }
+
   private NodeConfig.Builder builder(final Path file, final Map<String, String> options) {
     if (file == null
         && options.isEmpty()
