@@ -8,16 +8,21 @@ public interface LocalNode {
   int nodeId();
 
   /**
+   * Returns the length in bytes of the longest message that {@link #append} takes now. It is {@code
+   * max.command.length}, but at least 256.
+   */
+  int maxMessageLength();
+
+  /**
    * Appends a message to the log, if this node is the leader. Every node then passes it to {@link
    * StateMachine#onLeaderMessage}.
    *
    * <p>While the node stays the leader, its messages are applied once and in order. Those that are
-   * in flight when it is deposed may be lost, or be applied after later ones of another leader.
-   * Number the messages if that matters.
+   * in flight when it is deposed may be lost, or be applied after later ones of another leader. If
+   * that matters, give each a number and the id of its leadership.
    *
    * @param buffer the message, which is copied before the call returns.
-   * @param length the message's length in bytes, at most {@code max.command.length} or 256,
-   *     whichever is larger.
+   * @param length the message's length in bytes, at most {@link #maxMessageLength()}.
    * @return false if this node does not lead or is back-pressured. Try again in a later cycle.
    * @throws IllegalArgumentException if the message is too long.
    * @throws IllegalStateException if the caller is not {@link Lifecycle#doWork}.

@@ -93,6 +93,11 @@ final class CallbackMutants {
                   "CommandApplier",
                   "advance(batchTimeNs); invoker.onLeaderMessage",
                   "invoker.onLeaderMessage"),
+          mutant("engine failure in an append ignored", "the first storage error ends voting")
+              .edit("LifecycleInvoker", "logFailure = e;", "")
+              .failsTest(
+                  "server.internal.replica.rsm.LifecycleInvokerTest",
+                  "shouldStopTheNodeIfTheEngineFailsInAnAppend"),
           mutant("unequal output hashed", "output that depends on the node is no divergence")
               .edit("CommandApplier", "stateMachine.hasEqualOutput()", "true")
               .failsTest(UNEQUAL_TEST, "shouldHashOutputAndSnapshotsOnlyIfTheyMustBeEqual"),

@@ -6,6 +6,7 @@ import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 
 /**
  * Calls the {@link Lifecycle} of a state machine, if it has one. The role may change while another
@@ -38,6 +39,11 @@ public final class LifecycleInvoker implements LocalNode {
   private boolean isDeposed;
 
   private boolean isWorking;
+
+  /**
+   * An exception of the engine during an append. It stops the node, even if the caller catches it.
+   */
+  private Throwable logFailure;
 
   /** Creates the invoker. If the node is not a learner, it makes no calls. */
   public LifecycleInvoker(
@@ -90,16 +96,18 @@ public final class LifecycleInvoker implements LocalNode {
     }
     update(appliedThrough);
     isWorking = true;
+    int work = 0;
     gate.enter(Callback.LIFECYCLE, "");
     try {
-      return Math.max(0, lifecycle.doWork(nowNs));
+      work = lifecycle.doWork(nowNs);
     } catch (final Throwable e) {
       onThrown("doWork", e);
-      return 0;
     } finally {
       isWorking = false;
       gate.exit();
     }
+    checkLog();
+    return Math.max(0, work);
   }
 
   /** Reports the end, if the start was reported. No other thread may use the state machine. */
@@ -116,24 +124,42 @@ public final class LifecycleInvoker implements LocalNode {
   }
 
   @Override
+  public int maxMessageLength() {
+    return Math.max(maxCommandLength.getAsInt(), BatchBuilder.MAX_TEXT_LENGTH);
+  }
+
+  @Override
   public boolean append(final DirectBuffer buffer, final int offset, final int length) {
     // Other callbacks run inside the replica, which must not be entered again.
     if (!isWorking) {
       throw new IllegalStateException(
           "append is valid only in Lifecycle.doWork: keep the message until then");
     }
+    checkLength(length);
+    buffer.boundsCheck(offset, length);
+    if (!isToldToLead || isDeposed) {
+      return false;
+    }
     gate.reclaim();
+    checkLog();
     try {
-      checkLength(length);
-      buffer.boundsCheck(offset, length);
-      return isToldToLead && !isDeposed && log.append(buffer, offset, length);
-    } finally {
+      final boolean isAppended = log.append(buffer, offset, length);
       gate.release();
+      return isAppended;
+    } catch (final RuntimeException | Error e) {
+      logFailure = e;
+      throw e;
+    }
+  }
+
+  private void checkLog() {
+    if (logFailure != null) {
+      LangUtil.rethrowUnchecked(logFailure);
     }
   }
 
   private void checkLength(final int length) {
-    final int limit = Math.max(maxCommandLength.getAsInt(), BatchBuilder.MAX_TEXT_LENGTH);
+    final int limit = maxMessageLength();
     if (length < 0 || length > limit) {
       throw new IllegalArgumentException(
           "a message of the leader must have from 0 to "
@@ -170,6 +196,7 @@ public final class LifecycleInvoker implements LocalNode {
 
   private void onThrown(final String method, final Throwable thrown) {
     gate.reclaim();
+    checkLog();
     gate.onThrown(machine, "method=" + method, thrown);
   }
 }
