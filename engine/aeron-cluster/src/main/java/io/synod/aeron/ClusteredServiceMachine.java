@@ -116,7 +116,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
 
   @Override
   public void onTimer(final EventContext context, final long timerId) {
-    container.onTimer(context, timerId);
+    container.onDeadline(timerId);
   }
 
   @Override
@@ -141,16 +141,18 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   @Override
   public void onLeaderMessage(
       final EventContext context, final DirectBuffer buffer, final int offset, final int length) {
-    if (!requests.accept(buffer, offset)) {
+    if (!requests.accept(buffer, offset, length)) {
       return;
     }
     final long id = ServiceRequests.id(buffer, offset);
     final long value = ServiceRequests.value(buffer, offset);
     final int skipped = ServiceRequests.HEADER_LENGTH;
     switch (ServiceRequests.kind(buffer, offset)) {
-      case NEW_TERM -> onNewTerm(context, (int) id, value);
+      case NEW_TERM ->
+          onNewTerm(context, ServiceRequests.leaderId(buffer, offset), (int) id, value);
       case SCHEDULE_TIMER -> schedule(context, id, value);
       case CANCEL_TIMER -> context.cancel(id);
+      case FIRE_TIMER -> container.onTimer(context, id);
       case CLOSE_SESSION -> context.closeSession(id);
       case EXPIRE_SESSION -> container.onSessionClose(context, id, CloseReason.TIMEOUT);
       case MESSAGE ->
@@ -221,16 +223,16 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     if (Long.bitCount(++mismatches) == 1) {
       LoggerFactory.getLogger(ClusteredServiceMachine.class)
           .warn(
-              "node {}: the service has sent other messages here than on the leader: logPosition={}"
+              "the service has sent other messages here than on the leader: logPosition={}"
                   + " occurrences={}; unless they depend on its role, it is not deterministic or its"
                   + " snapshot is incomplete, which a simulation finds",
-              nodeId(),
               logPosition,
               mismatches);
     }
   }
 
-  private void onNewTerm(final EventContext context, final int leaderId, final long timeUnitNs) {
+  private void onNewTerm(
+      final EventContext context, final int leaderId, final int maxLength, final long timeUnitNs) {
     if (timeUnitNs != state.timeUnit().toNanos(1)) {
       throw new AgentTerminationException(
           "cluster time is in "
@@ -239,11 +241,15 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
               + leaderId
               + ": give all nodes the same aeron.cluster.clock");
     }
-    container.onNewTerm(context, leaderId);
+    container.onNewTerm(context, leaderId, maxLength);
   }
 
   private void schedule(final EventContext context, final long id, final long deadline) {
-    if (!context.schedule(id, state.timeUnit().toNanos(deadline))) {
+    if (deadline < state.timeUnit().convert(context.clusterTimeNs(), TimeUnit.NANOSECONDS)) {
+      // The node would fire overdue timers in the order of their ids.
+      context.cancel(id);
+      container.onDeadline(id);
+    } else if (!context.schedule(id, state.timeUnit().toNanos(deadline))) {
       throw new IllegalStateException(
           "scheduleTimer has had no effect, because "
               + maxTimers()
@@ -291,7 +297,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     public void onRoleChange(final boolean leads) {
       isLeader = leads;
       if (leads) {
-        requests.onLeading(node.nodeId(), state.timeUnit().toNanos(1));
+        requests.onLeading(node, state.timeUnit().toNanos(1));
       }
       if (!isAlwaysLeader) {
         container.onRoleChange(leads ? Cluster.Role.LEADER : Cluster.Role.FOLLOWER);

@@ -29,8 +29,8 @@ import org.agrona.concurrent.IdleStrategy;
  *
  * <p>The listener receives the service's messages with the timestamp {@link Aeron#NULL_VALUE}. It
  * receives a session event with {@link EventCode#ERROR} if a command has failed or was rejected, or
- * if messages were lost. The session then continues. The correlation id of such an event is the
- * result of the offer, or {@link Aeron#NULL_VALUE}.
+ * if messages were or may have been lost. The session then continues. The correlation id of such an
+ * event is the result of the offer, or {@link Aeron#NULL_VALUE}.
  *
  * <p>The methods are synchronised, so one thread may offer while another one polls. The listener
  * runs under that lock.
@@ -47,7 +47,7 @@ public final class SynodCluster implements AutoCloseable {
   private boolean isClosed;
 
   private SynodCluster(final ClientContext context, final EgressListener listener) {
-    egress = new EgressQueue(listener, this::endpoints);
+    egress = new EgressQueue(listener, this::client);
     client =
         SynodClient.connect(
             context.replyListener(egress).pushListener(egress).connectionListener(egress));
@@ -208,7 +208,7 @@ public final class SynodCluster implements AutoCloseable {
     }
   }
 
-  private String endpoints() {
-    return String.join(",", client.endpoints());
+  private SynodClient client() {
+    return client;
   }
 }

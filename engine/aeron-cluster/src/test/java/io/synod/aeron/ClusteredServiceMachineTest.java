@@ -3,6 +3,7 @@ package io.synod.aeron;
 import static io.aeron.cluster.client.AeronCluster.SESSION_HEADER_LENGTH;
 import static io.synod.aeron.AuctionHouse.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -113,6 +114,14 @@ class ClusteredServiceMachineTest {
   }
 
   @Test
+  void shouldFireOverdueTimersInTheOrderOfTheirRequests() {
+    service.calls.clear();
+    run(sender -> List.of(3, 1, 2).forEach(id -> service.cluster.scheduleTimer(id, 0)));
+
+    assertEquals(List.of("timer 3", "timer 1", "timer 2"), service.calls);
+  }
+
+  @Test
   void shouldTellOnlyOfAClosedSessionThatItIsNotConnected() {
     final long other = harness.openSession("bob");
     final ClientSession closed = service.cluster.getClientSession(other);
@@ -137,15 +146,16 @@ class ClusteredServiceMachineTest {
   }
 
   @Test
-  void shouldReportAndSkipAnOwnMessageThatIsTooLongForTheLog() {
+  void shouldRefuseAnOwnMessageThatIsTooLongForTheLog() {
     final DirectBuffer large = new UnsafeBuffer(new byte[100_000]);
-    final Throwable thrown =
-        assertThrows(
-            StateMachineException.class,
-            () -> run(sender -> service.cluster.offer(large, 0, large.capacity())));
-    run(sender -> service.cluster.offer(text("next"), 0, 4));
+    run(
+        sender -> {
+          assertThrows(
+              IllegalArgumentException.class, () -> service.cluster.offer(large, 0, 65_489));
+          service.cluster.offer(large, 0, 65_488);
+          service.cluster.offer(text("next"), 0, 4);
+        });
 
-    assertTrue(thrown.getCause().getMessage().contains("max.command.length"), thrown.toString());
     assertEquals("own next", service.calls.get(service.calls.size() - 1));
   }
 
@@ -267,12 +277,16 @@ class ClusteredServiceMachineTest {
 
     assertSame(abort, thrown);
     assertThrows(IllegalStateException.class, () -> kept[0].offer(text("late")));
+    assertFalse(kept[0].isConnected());
   }
 
   @Test
   void shouldFailASnapshotThatWouldBeIncompleteOrNeverLoad() {
     service.onSave = publication -> publication.tryClaim(1, new BufferClaim());
     assertThrows(IllegalStateException.class, harness::snapshotRoundTrip);
+
+    service.onSave = Publication::close;
+    assertThrows(UnsupportedOperationException.class, harness::snapshotRoundTrip);
 
     service.onSave = publication -> {};
     service.onLoad =
@@ -353,7 +367,7 @@ class ClusteredServiceMachineTest {
   private static final class Loopback extends ForwardingContext implements LocalNode {
     static final int COMMANDS = 20_000;
 
-    final UnsafeBuffer appended = new UnsafeBuffer(new byte[40]);
+    final UnsafeBuffer appended = new UnsafeBuffer(new byte[48]);
     private final ClusteredServiceMachine<?> machine;
     int outputs;
     private boolean hasTerm;
@@ -375,6 +389,11 @@ class ClusteredServiceMachineTest {
     @Override
     public int nodeId() {
       return 1;
+    }
+
+    @Override
+    public int maxMessageLength() {
+      return 256;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.synod.api.SnapshotOutput;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** What a container keeps beside its service. It precedes the service's messages in a snapshot. */
@@ -13,10 +14,15 @@ public final class ContainerState {
   /** The letters "ACS1", of which the digit is the version of the format. */
   private static final int MAGIC = 0x31534341;
 
+  /** No value of {@code max.command.length} allows a longer message of the service to itself. */
+  static final int MAX_MESSAGE_LENGTH = (1 << 20) - ServiceRequests.HEADER_LENGTH;
+
   final ServiceRequests requests = new ServiceRequests();
 
   /** The encoded principals of the open sessions, by their ids. */
   final SortedMap<Long, byte[]> principals = new TreeMap<>();
+
+  final LongHashSet closingSessions = new LongHashSet();
 
   TimeUnit timeUnit;
   long time;
@@ -26,6 +32,9 @@ public final class ContainerState {
 
   long leadershipTermId = Aeron.NULL_VALUE;
   int leaderId = Aeron.NULL_VALUE;
+
+  /** The longest message that the service may offer to itself, as the leader has stated it. */
+  int maxMessageLength = MAX_MESSAGE_LENGTH;
 
   /** The number and the hash of the messages to clients in the current second of cluster time. */
   long sentCount;
@@ -59,6 +68,7 @@ public final class ContainerState {
     output.writeLong(logPosition);
     output.writeLong(leadershipTermId);
     output.writeInt(leaderId);
+    output.writeInt(maxMessageLength);
     output.writeLong(sentCount);
     output.writeLong(sentHash);
     output.writeInt(termLength);
@@ -67,6 +77,7 @@ public final class ContainerState {
     principals.forEach(
         (id, principal) -> {
           output.writeLong(id);
+          output.writeByte((byte) (closingSessions.contains(id) ? 1 : 0));
           output.writeInt(principal.length);
           output.write(new UnsafeBuffer(principal), 0, principal.length);
         });
@@ -83,13 +94,18 @@ public final class ContainerState {
     logPosition = input.readLong();
     leadershipTermId = input.readLong();
     leaderId = input.readInt();
+    maxMessageLength = input.readInt();
     sentCount = input.readLong();
     sentHash = input.readLong();
     termLength = Math.max(termLength, input.readInt());
     mtuLength = Math.max(mtuLength, input.readInt());
     principals.clear();
+    closingSessions.clear();
     for (int left = input.readInt(); left > 0; left--) {
       final long id = input.readLong();
+      if (input.readByte() != 0) {
+        closingSessions.add(id);
+      }
       final byte[] principal = new byte[input.readInt()];
       input.read(new UnsafeBuffer(principal), 0, principal.length);
       principals.put(id, principal);

@@ -8,6 +8,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.synod.client.ConnectionListener;
 import io.synod.client.PushListener;
 import io.synod.client.ReplyListener;
+import io.synod.client.SynodClient;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -20,7 +21,7 @@ public final class EgressQueue implements ReplyListener, PushListener, Connectio
   private record Event(long position, Runnable call) {}
 
   private final EgressListener listener;
-  private final Supplier<String> endpoints;
+  private final Supplier<SynodClient> client;
   private final MessageQueue messages = new MessageQueue();
   private final ArrayDeque<Event> events = new ArrayDeque<>();
   private final Header header =
@@ -30,9 +31,12 @@ public final class EgressQueue implements ReplyListener, PushListener, Connectio
   private int leaderId;
   private boolean isDelivering;
 
-  public EgressQueue(final EgressListener listener, final Supplier<String> endpoints) {
+  /** The commands before this sequence were offered to an earlier leader. */
+  private long resentBefore;
+
+  public EgressQueue(final EgressListener listener, final Supplier<SynodClient> client) {
     this.listener = listener;
-    this.endpoints = endpoints;
+    this.client = client;
   }
 
   /** Calls the listener for everything in the queue, unless the listener itself is the caller. */
@@ -87,6 +91,11 @@ public final class EgressQueue implements ReplyListener, PushListener, Connectio
       final int length) {
     if (length > 0) {
       onPush(instance, buffer, offset, length);
+    } else if (sequence < resentBefore) {
+      addEvent(
+          sequence,
+          EventCode.ERROR,
+          "the command was applied, but any answer that only the former leader had is lost");
     }
   }
 
@@ -131,7 +140,9 @@ public final class EgressQueue implements ReplyListener, PushListener, Connectio
   @Override
   public void onConnected(final int newLeaderId, final long newBallot) {
     if (ballot != 0 && newBallot != ballot) {
-      add(() -> listener.onNewLeader(sessionId, newBallot, newLeaderId, endpoints.get()));
+      final String endpoints = String.join(",", client.get().endpoints());
+      add(() -> listener.onNewLeader(sessionId, newBallot, newLeaderId, endpoints));
+      resentBefore = client.get().nextSequence();
     }
     ballot = newBallot;
     leaderId = newLeaderId;

@@ -27,6 +27,9 @@ import java.io.InputStream;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
@@ -47,7 +50,10 @@ public final class MemberSnapshot {
   private static final String SHUT_DOWN =
       "stop the clients, and stop the cluster with ClusterTool shutdown, which takes a snapshot";
 
+  private record Timer(long id, long deadline) {}
+
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+  private final List<Timer> timers = new ArrayList<>();
   private final ArchiveRecording service;
   private final ContainerState state;
 
@@ -55,7 +61,6 @@ public final class MemberSnapshot {
   private long serviceStart = -1;
 
   private long nextSessionId;
-  private int timers;
   private int messages;
 
   private MemberSnapshot(final ArchiveRecording service, final RecordingLog.Entry entry) {
@@ -126,7 +131,7 @@ public final class MemberSnapshot {
   }
 
   public int timerCount() {
-    return timers;
+    return timers.size();
   }
 
   /** Returns how many messages the service had offered to itself and not yet received. */
@@ -160,8 +165,11 @@ public final class MemberSnapshot {
     final ArchiveRecording consensus = complete(archive, module);
     consensus.read(consensus.start(), snapshot::onConsensusMessage);
     require(
-        snapshot.timers <= EventContext.MAX_TIMERS,
+        snapshot.timerCount() <= EventContext.MAX_TIMERS,
         "the snapshot has more than " + EventContext.MAX_TIMERS + " timers: cancel some first");
+    // Overdue timers fire in the order of their requests.
+    snapshot.timers.sort(Comparator.comparingLong(Timer::deadline));
+    snapshot.timers.forEach(each -> snapshot.request(Kind.SCHEDULE_TIMER, each.id, each.deadline));
     snapshot.state.principals.keySet().forEach(id -> snapshot.request(Kind.EXPIRE_SESSION, id, 0));
     return snapshot;
   }
@@ -256,10 +264,12 @@ public final class MemberSnapshot {
               new ConsensusModuleDecoder().wrapAndApplyHeader(buffer, 0, header).nextSessionId();
       case TimerDecoder.TEMPLATE_ID -> {
         final TimerDecoder timer = new TimerDecoder().wrapAndApplyHeader(buffer, 0, header);
-        request(Kind.SCHEDULE_TIMER, timer.correlationId(), timer.deadline());
-        timers++;
+        timers.add(new Timer(timer.correlationId(), timer.deadline()));
       }
       case SessionMessageHeaderDecoder.TEMPLATE_ID -> {
+        require(
+            length - SESSION_HEADER_LENGTH <= ContainerState.MAX_MESSAGE_LENGTH,
+            "the service has offered itself a message beyond 1 MiB: take another snapshot");
         state.requests.addMessage(
             state.logPosition, buffer, SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH);
         messages++;

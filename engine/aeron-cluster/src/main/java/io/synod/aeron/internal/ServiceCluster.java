@@ -58,6 +58,7 @@ final class ServiceCluster implements Cluster, AutoCloseable {
     session.isClosed = true;
     sessions.remove(session);
     state.principals.remove(id);
+    state.closingSessions.remove(id);
     return session;
   }
 
@@ -191,6 +192,7 @@ final class ServiceCluster implements Cluster, AutoCloseable {
     Session(final long id, final byte[] principal) {
       this.id = id;
       this.principal = principal;
+      isClosing = state.closingSessions.contains(id);
     }
 
     @Override
@@ -218,6 +220,7 @@ final class ServiceCluster implements Cluster, AutoCloseable {
     public void close() {
       if (!isClosing && !isClosed) {
         output.request(Kind.CLOSE_SESSION, id, 0);
+        state.closingSessions.add(id);
         isClosing = true;
       }
     }

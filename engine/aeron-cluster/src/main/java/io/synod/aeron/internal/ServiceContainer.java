@@ -12,6 +12,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.synod.aeron.internal.ServiceRequests.Kind;
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
@@ -106,6 +107,17 @@ public final class ServiceContainer<S extends ClusteredService> {
     }
   }
 
+  /**
+   * Asks the leader to fire a timer whose deadline has passed, unless the service has since
+   * cancelled or moved it. Only this node knows that, so the decision must go through the log.
+   */
+  public void onDeadline(final long correlationId) {
+    state.logPosition += FrameDescriptor.FRAME_ALIGNMENT;
+    if (!state.requests.isChanging(correlationId)) {
+      state.requests.add(state.logPosition, Kind.FIRE_TIMER, correlationId, 0);
+    }
+  }
+
   public void onTimer(final EventContext context, final long correlationId) {
     begin(context, null, 0);
     try {
@@ -133,10 +145,12 @@ public final class ServiceContainer<S extends ClusteredService> {
     }
   }
 
-  public void onNewTerm(final EventContext context, final int leaderId) {
+  /** Starts a term, in which the service may offer itself messages of up to a length in bytes. */
+  public void onNewTerm(final EventContext context, final int leaderId, final int maxLength) {
     final long termBasePosition = state.logPosition;
     begin(context, null, 0);
     state.leaderId = leaderId;
+    state.maxMessageLength = maxLength;
     try {
       service.onNewLeadershipTermEvent(
           ++state.leadershipTermId,
@@ -205,6 +219,7 @@ public final class ServiceContainer<S extends ClusteredService> {
     final AtomicCounter errorCount = new AtomicCounter(counter, 0);
     return new ClusteredServiceContainer.Context()
         .clusteredService(created)
+        .serviceName(ClusteredServiceContainer.Configuration.SERVICE_NAME_DEFAULT)
         .idleStrategySupplier(() -> cluster.idleStrategy())
         .epochClock(SystemEpochClock.INSTANCE)
         .nanoClock(SystemNanoClock.INSTANCE)

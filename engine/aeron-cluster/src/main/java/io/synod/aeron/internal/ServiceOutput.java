@@ -64,6 +64,7 @@ final class ServiceOutput {
   /** Sends a message, and returns a positive number. */
   long offer(final long target, final DirectBuffer buffer, final int offset, final int length) {
     checkCaller();
+    checkLength(target, length);
     buffer.boundsCheck(offset, length);
     claims.poll(router);
     route(target, buffer, offset, length);
@@ -78,6 +79,7 @@ final class ServiceOutput {
 
   long tryClaim(final long target, final int length, final BufferClaim claim) {
     checkCaller();
+    checkLength(target, length);
     claims.poll(router);
     claims.claim(target, length, claim);
     return state.logPosition;
@@ -126,13 +128,24 @@ final class ServiceOutput {
     return Long.rotateLeft(value * GOLDEN_RATIO, 29);
   }
 
+  private void checkLength(final long target, final int length) {
+    if (target == SELF && length > state.maxMessageLength) {
+      throw new IllegalArgumentException(
+          "Cluster.offer and Cluster.tryClaim take at most "
+              + state.maxMessageLength
+              + " bytes, but the message has "
+              + length
+              + ": raise max.command.length");
+    }
+  }
+
   @SuppressWarnings("ReferenceEquality")
   private void checkCaller() {
     if (thread != Thread.currentThread()) {
       throw new ClusterException(
-          "offer, tryClaim, scheduleTimer, cancelTimer and closing a session are allowed only on the"
-              + " thread of a message, timer, session or leadership term event: keep the work until"
-              + " the next such callback, such as a timer");
+          "offer, tryClaim, scheduleTimer, cancelTimer and closing a session are not allowed in"
+              + " onStart, onRoleChange, onTakeSnapshot, doBackgroundWork, onTerminate or another"
+              + " thread: use a message, a timer or onNewLeadershipTermEvent");
     }
   }
 }

@@ -29,6 +29,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicLongPosition;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects Aeron's {@link ExclusivePublication} and {@link Image} to Synod's snapshot streams.
@@ -93,6 +94,8 @@ final class SnapshotChannel implements AutoCloseable {
             "onTakeSnapshot has left a claim open: commit or abort every claim");
       }
       writeEnd(output);
+    } catch (final NullPointerException e) {
+      throw explain(e);
     }
   }
 
@@ -103,6 +106,7 @@ final class SnapshotChannel implements AutoCloseable {
       channel.reader = input;
       service.accept(channel.image);
       channel.checkUsable();
+      channel.warnIfUnread();
       while (!channel.isAtEnd) {
         channel.readMessage();
       }
@@ -132,6 +136,27 @@ final class SnapshotChannel implements AutoCloseable {
         new IllegalStateException(
             "a snapshot's publication or image is valid only during onTakeSnapshot or onStart");
     log.close();
+    // A publication that the service has kept still reads this, even without bounds checks.
+    log.metaDataBuffer().wrap(new byte[LOG_META_DATA_LENGTH]);
+  }
+
+  /** Calls such as {@code close()} go to Aeron's client conductor, and there is none. */
+  private static RuntimeException explain(final NullPointerException thrown) {
+    final StackTraceElement[] stack = thrown.getStackTrace();
+    return stack.length == 0 || !stack[0].getClassName().equals(Publication.class.getName())
+        ? thrown
+        : new UnsupportedOperationException(
+            "the snapshot's publication does not support "
+                + stack[0].getMethodName()
+                + "(): remove the call, because the node itself ends the snapshot",
+            thrown);
+  }
+
+  private void warnIfUnread() {
+    if (consumed.get() < publication.position()) {
+      LoggerFactory.getLogger(SnapshotChannel.class)
+          .warn("onStart has not read its whole snapshot: check that this service has written it");
+    }
   }
 
   private long window() {

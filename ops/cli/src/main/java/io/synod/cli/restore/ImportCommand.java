@@ -97,8 +97,7 @@ public final class ImportCommand implements Callable<Integer> {
       throws IOException {
     final StateMachine machine = application.createStateMachine();
     if (!(machine instanceof ClusteredServiceMachine)) {
-      throw new UserException(
-          application.name() + " is not a ClusteredService: name its class with --application");
+      throw new UserException("name the class of your ClusteredService with --application");
     }
     final Path parent = Files.createDirectories(destination.toAbsolutePath().getParent());
     final Path scratch = Files.createTempDirectory(parent, ".import-");

@@ -1,0 +1,178 @@
+package io.synod.aeron;
+
+import static io.synod.aeron.AuctionHouse.text;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.aeron.cluster.service.ClientSession;
+import io.aeron.cluster.service.Cluster;
+import io.synod.api.Lifecycle;
+import io.synod.api.LocalNode;
+import io.synod.server.internal.replica.rsm.ForwardingContext;
+import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Writes the logs of rare failovers by hand, and applies them to three nodes. */
+class FailoverTest {
+  private static final long SESSION = 1;
+
+  private final Node a = new Node(1);
+  private final Node b = new Node(2);
+  private final Node c = new Node(3);
+  private final List<Node> nodes = List.of(a, b, c);
+
+  FailoverTest() {
+    apply(a.lead());
+    nodes.forEach(node -> node.machine.onSessionOpened(node, SESSION, ""));
+    nodes.forEach(node -> node.service.calls.clear());
+  }
+
+  /** The late request has the next number, because the new term has shifted the others by one. */
+  @Test
+  void shouldIgnoreALateRequestOfADeposedLeader() {
+    command((cluster, sender) -> Stream.of("1", "2", "3", "4").forEach(m -> offer(cluster, m)));
+    final List<DirectBuffer> ofA = a.appendAll();
+    apply(b.lead().subList(0, 3));
+    apply(ofA.subList(2, 4));
+    apply(c.lead());
+
+    assertEquals(List.of("own 1", "own 2", "own 3", "own 4"), c.calls("own"));
+  }
+
+  @Test
+  void shouldKeepACommonRequestBehindOneThatOnlyTheLeaderMakes() {
+    command(
+        (cluster, sender) -> {
+          offer(cluster, "first");
+          if (cluster.role() == Cluster.Role.LEADER) {
+            offer(cluster, "leader");
+          }
+          offer(cluster, "last");
+        });
+    apply(a.appendAll().subList(0, 2));
+    apply(b.lead());
+
+    assertEquals(List.of("own first", "own leader", "own last"), c.calls("own"));
+  }
+
+  @Test
+  void shouldNotRepeatARequestThatDiffersBetweenTheNodes() {
+    command((cluster, sender) -> offer(cluster, "from " + cluster.memberId()));
+    apply(a.appendAll());
+    apply(b.lead());
+
+    assertEquals(List.of("own from 1"), c.calls("own"));
+  }
+
+  @Test
+  void shouldFireOnlyTheUncancelledTimersAfterTheNewTerm() {
+    command((cluster, sender) -> Stream.of(1, 2).forEach(id -> cluster.scheduleTimer(id, 5)));
+    apply(a.appendAll());
+    command((cluster, sender) -> cluster.cancelTimer(1));
+    b.reload();
+    // The leader fails, and both deadlines pass during the election.
+    nodes.forEach(node -> Stream.of(1, 2).forEach(id -> node.machine.onTimer(node, id)));
+    apply(b.lead());
+
+    assertEquals(List.of("term 1 leader=2 MILLISECONDS", "timer 2"), c.service.calls);
+  }
+
+  @Test
+  void shouldRememberThatASessionIsClosing() {
+    command((cluster, sender) -> sender.close());
+    b.reload();
+
+    assertTrue(b.service.cluster.getClientSession(SESSION).isClosing());
+  }
+
+  private void command(final BiConsumer<Cluster, ClientSession> action) {
+    for (final Node node : nodes) {
+      node.service.onMessage = sender -> action.accept(node.service.cluster, sender);
+      node.machine.onCommand(node, text(""), 0, 0);
+    }
+  }
+
+  private void apply(final List<DirectBuffer> messages) {
+    for (final DirectBuffer message : messages) {
+      nodes.forEach(node -> node.machine.onLeaderMessage(node, message, 0, message.capacity()));
+    }
+  }
+
+  private static void offer(final Cluster cluster, final String message) {
+    cluster.offer(text(message), 0, message.length());
+  }
+
+  private static final class Node extends ForwardingContext implements LocalNode {
+    final ScriptedService service = new ScriptedService();
+    final ClusteredServiceMachine<ScriptedService> machine =
+        ClusteredServiceMachine.of(() -> service);
+    private final Lifecycle lifecycle = machine.lifecycle().orElseThrow();
+    private final int id;
+    private List<DirectBuffer> appended;
+
+    Node(final int id) {
+      this.id = id;
+      lifecycle.onStart(this);
+    }
+
+    List<DirectBuffer> lead() {
+      lifecycle.onRoleChange(true);
+      return appendAll();
+    }
+
+    List<DirectBuffer> appendAll() {
+      appended = new ArrayList<>();
+      lifecycle.doWork(0);
+      return appended;
+    }
+
+    void reload() {
+      SnapshotBytes.load(machine, 1, SnapshotBytes.save(machine, 1));
+    }
+
+    List<String> calls(final String prefix) {
+      return service.calls.stream().filter(call -> call.startsWith(prefix)).toList();
+    }
+
+    @Override
+    public boolean append(final DirectBuffer buffer, final int offset, final int length) {
+      final byte[] copy = new byte[length];
+      buffer.getBytes(offset, copy);
+      return appended.add(new UnsafeBuffer(copy));
+    }
+
+    @Override
+    public int nodeId() {
+      return id;
+    }
+
+    @Override
+    public int maxMessageLength() {
+      return 256;
+    }
+
+    @Override
+    public long sessionId() {
+      return SESSION;
+    }
+
+    @Override
+    public long clusterTimeNs() {
+      return 0;
+    }
+
+    @Override
+    public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {
+      return true;
+    }
+
+    @Override
+    public void cancel(final long timerId) {}
+  }
+}
