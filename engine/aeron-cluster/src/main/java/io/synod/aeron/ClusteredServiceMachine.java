@@ -11,6 +11,8 @@ import io.aeron.cluster.service.ClusterClock;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.synod.aeron.internal.ContainerState;
+import io.synod.aeron.internal.RequestAppender;
+import io.synod.aeron.internal.RequestList;
 import io.synod.aeron.internal.ServiceContainer;
 import io.synod.aeron.internal.ServiceRequests;
 import io.synod.api.CommandContext;
@@ -64,7 +66,10 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   private final boolean isAlwaysLeader;
   private final boolean hasEqualOutput;
   private LocalNode node;
-  private boolean isLeader;
+
+  /** Null unless this node leads. */
+  private RequestAppender appender;
+
   private MetricRegistry.Counter mismatchCounter = MetricRegistry.Counter.NONE;
   private long mismatches;
 
@@ -116,7 +121,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
 
   @Override
   public void onTimer(final EventContext context, final long timerId) {
-    container.onDeadline(timerId);
+    onDeadline(timerId);
   }
 
   @Override
@@ -141,25 +146,18 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   @Override
   public void onLeaderMessage(
       final EventContext context, final DirectBuffer buffer, final int offset, final int length) {
-    if (!requests.accept(buffer, offset, length)) {
-      return;
-    }
-    final long id = ServiceRequests.id(buffer, offset);
-    final long value = ServiceRequests.value(buffer, offset);
-    final int skipped = ServiceRequests.HEADER_LENGTH;
-    switch (ServiceRequests.kind(buffer, offset)) {
-      case NEW_TERM ->
-          onNewTerm(context, ServiceRequests.leaderId(buffer, offset), (int) id, value);
-      case SCHEDULE_TIMER -> schedule(context, id, value);
-      case CANCEL_TIMER -> context.cancel(id);
-      case FIRE_TIMER -> container.onTimer(context, id);
-      case CLOSE_SESSION -> context.closeSession(id);
-      case EXPIRE_SESSION -> container.onSessionClose(context, id, CloseReason.TIMEOUT);
-      case MESSAGE ->
-          container.onMessage(context, null, buffer, offset + skipped, length - skipped);
-      case DIGEST -> {
-        // Accepting it has compared it.
+    final RequestList group = requests.accept(buffer, offset, length);
+    RuntimeException failure = null;
+    for (; group != null && !group.isEmpty(); group.removeFirst()) {
+      try {
+        apply(context, group);
+      } catch (final RuntimeException e) {
+        // One failure must not lose the other requests.
+        failure = failure == null || stopsOn(e) ? e : failure;
       }
+    }
+    if (failure != null) {
+      throw failure;
     }
   }
 
@@ -217,6 +215,45 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     return node == null ? Aeron.NULL_VALUE : node.nodeId();
   }
 
+  private void apply(final EventContext context, final RequestList group) {
+    final long first = group.head();
+    final long id = group.id(first);
+    switch (group.kind(first)) {
+      case NEW_TERM -> onNewTerm(context, (int) id, group.value(first));
+      case SCHEDULE_TIMER -> schedule(context, id, group.value(first));
+      case CANCEL_TIMER -> cancel(context, id);
+      case FIRE_TIMER -> {
+        if (requests.removeDue(id)) {
+          container.onTimer(context, id);
+        }
+      }
+      case CLOSE_SESSION -> context.closeSession(id);
+      case EXPIRE_SESSION -> container.onSessionClose(context, id, CloseReason.TIMEOUT);
+      case MESSAGE ->
+          container.onMessage(
+              context,
+              null,
+              group.buffer(),
+              group.payloadOffset(first),
+              group.payloadLength(first));
+      case DIGEST -> {
+        // Accepting the group has compared it.
+      }
+    }
+  }
+
+  private void onDeadline(final long timerId) {
+    requests.addDue(timerId);
+    if (appender != null) {
+      appender.onDue(timerId);
+    }
+  }
+
+  private void cancel(final EventContext context, final long timerId) {
+    context.cancel(timerId);
+    requests.removeDue(timerId);
+  }
+
   /** This does not stop the node, because a service may put its role into its messages. */
   private void onMismatch(final long logPosition) {
     mismatchCounter.increment();
@@ -231,8 +268,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     }
   }
 
-  private void onNewTerm(
-      final EventContext context, final int leaderId, final int maxLength, final long timeUnitNs) {
+  private void onNewTerm(final EventContext context, final int leaderId, final long timeUnitNs) {
     if (timeUnitNs != state.timeUnit().toNanos(1)) {
       throw new AgentTerminationException(
           "cluster time is in "
@@ -241,14 +277,14 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
               + leaderId
               + ": give all nodes the same aeron.cluster.clock");
     }
-    container.onNewTerm(context, leaderId, maxLength);
+    container.onNewTerm(context, leaderId);
   }
 
   private void schedule(final EventContext context, final long id, final long deadline) {
-    if (deadline < state.timeUnit().convert(context.clusterTimeNs(), TimeUnit.NANOSECONDS)) {
-      // The node would fire overdue timers in the order of their ids.
-      context.cancel(id);
-      container.onDeadline(id);
+    cancel(context, id);
+    if (state.timeUnit().toNanos(deadline) <= context.clusterTimeNs()) {
+      // The node would fire overdue timers later, and in the order of their ids.
+      onDeadline(id);
     } else if (!context.schedule(id, state.timeUnit().toNanos(deadline))) {
       throw new IllegalStateException(
           "scheduleTimer has had no effect, because "
@@ -295,10 +331,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
 
     @Override
     public void onRoleChange(final boolean leads) {
-      isLeader = leads;
-      if (leads) {
-        requests.onLeading(node, state.timeUnit().toNanos(1));
-      }
+      appender = leads ? new RequestAppender(state, node) : null;
       if (!isAlwaysLeader) {
         container.onRoleChange(leads ? Cluster.Role.LEADER : Cluster.Role.FOLLOWER);
       }
@@ -306,7 +339,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
 
     @Override
     public int doWork(final long nowNs) {
-      return (isLeader ? requests.appendTo(node) : 0) + service().doBackgroundWork(nowNs);
+      return (appender == null ? 0 : appender.doWork()) + service().doBackgroundWork(nowNs);
     }
 
     @Override

@@ -109,7 +109,7 @@ class ClusteredServiceMachineTest {
         });
     harness.advanceTime(Duration.ofMillis(4999));
 
-    assertEquals(List.of("own x", "close SERVICE_ACTION", "own y", "timer 2"), service.calls);
+    assertEquals(List.of("own x", "own y", "close SERVICE_ACTION", "timer 2"), service.calls);
     assertEquals(1, harness.timerCount());
   }
 
@@ -146,17 +146,11 @@ class ClusteredServiceMachineTest {
   }
 
   @Test
-  void shouldRefuseAnOwnMessageThatIsTooLongForTheLog() {
-    final DirectBuffer large = new UnsafeBuffer(new byte[100_000]);
-    run(
-        sender -> {
-          assertThrows(
-              IllegalArgumentException.class, () -> service.cluster.offer(large, 0, 65_489));
-          service.cluster.offer(large, 0, 65_488);
-          service.cluster.offer(text("next"), 0, 4);
-        });
+  void shouldDeliverAnOwnMessageThatIsLongerThanACommand() {
+    final String large = "0123456789".repeat(20_000);
+    run(sender -> service.cluster.offer(text(large), 0, large.length()));
 
-    assertEquals("own next", service.calls.get(service.calls.size() - 1));
+    assertEquals("own " + large, service.calls.get(service.calls.size() - 1));
   }
 
   @Test
@@ -338,7 +332,7 @@ class ClusteredServiceMachineTest {
       for (int i = 0; i < Loopback.COMMANDS; i++) {
         machine.onCommand(node, message, 0, 64);
         lifecycle.doWork(0);
-        machine.onLeaderMessage(node, node.appended, 0, node.appended.capacity());
+        machine.onLeaderMessage(node, node.appended, 0, node.appendedLength);
       }
       allocated += threads.getCurrentThreadAllocatedBytes();
     }
@@ -367,8 +361,9 @@ class ClusteredServiceMachineTest {
   private static final class Loopback extends ForwardingContext implements LocalNode {
     static final int COMMANDS = 20_000;
 
-    final UnsafeBuffer appended = new UnsafeBuffer(new byte[48]);
+    final UnsafeBuffer appended = new UnsafeBuffer(new byte[256]);
     private final ClusteredServiceMachine<?> machine;
+    int appendedLength;
     int outputs;
     private boolean hasTerm;
 
@@ -379,6 +374,7 @@ class ClusteredServiceMachineTest {
     @Override
     public boolean append(final DirectBuffer buffer, final int offset, final int length) {
       appended.putBytes(0, buffer, offset, length);
+      appendedLength = length;
       if (!hasTerm) {
         hasTerm = true;
         machine.onLeaderMessage(this, appended, 0, length);
@@ -388,6 +384,11 @@ class ClusteredServiceMachineTest {
 
     @Override
     public int nodeId() {
+      return 1;
+    }
+
+    @Override
+    public long ballot() {
       return 1;
     }
 
@@ -415,6 +416,9 @@ class ClusteredServiceMachineTest {
     public void push(final long id, final DirectBuffer buffer, final int offset, final int length) {
       outputs++;
     }
+
+    @Override
+    public void cancel(final long id) {}
 
     @Override
     public boolean schedule(final long id, final long deadlineNs, final long intervalNs) {

@@ -2,6 +2,7 @@ package io.synod.aeron;
 
 import static io.synod.aeron.AuctionHouse.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.cluster.service.ClientSession;
@@ -33,32 +34,79 @@ class FailoverTest {
     nodes.forEach(node -> node.service.calls.clear());
   }
 
-  /** The late request has the next number, because the new term has shifted the others by one. */
+  /** The late part has the next number, because only the new term has been chosen. */
   @Test
-  void shouldIgnoreALateRequestOfADeposedLeader() {
-    command((cluster, sender) -> Stream.of("1", "2", "3", "4").forEach(m -> offer(cluster, m)));
-    final List<DirectBuffer> ofA = a.appendAll();
-    apply(b.lead().subList(0, 3));
-    apply(ofA.subList(2, 4));
+  void shouldIgnoreALatePartOfADeposedLeader() {
+    final List<DirectBuffer> ofA = new ArrayList<>();
+    for (final String message : List.of("1", "2", "3")) {
+      command((cluster, sender) -> offer(cluster, message));
+      ofA.addAll(a.appendAll());
+    }
+    apply(b.lead().subList(0, 1));
+    apply(ofA.subList(1, 3));
     apply(c.lead());
 
-    assertEquals(List.of("own 1", "own 2", "own 3", "own 4"), c.calls("own"));
+    assertEquals(List.of("own 1", "own 2", "own 3"), c.calls("own"));
   }
 
   @Test
-  void shouldKeepACommonRequestBehindOneThatOnlyTheLeaderMakes() {
+  void shouldNotMixThePartsOfTwoLeadershipsOfOneNode() {
+    command((cluster, sender) -> offer(cluster, "x".repeat(200)));
+    final List<DirectBuffer> first = b.lead();
+    command((cluster, sender) -> offer(cluster, "y".repeat(200)));
+    final List<DirectBuffer> second = b.lead();
+    apply(second.subList(0, 2));
+    apply(first.subList(2, 3));
+    apply(second.subList(2, second.size()));
+
+    assertEquals(List.of("own " + "x".repeat(200), "own " + "y".repeat(200)), c.calls("own"));
+  }
+
+  @Test
+  void shouldDiscardAGroupThatIsOnlyPartlyChosen() {
     command(
         (cluster, sender) -> {
-          offer(cluster, "first");
           if (cluster.role() == Cluster.Role.LEADER) {
             offer(cluster, "leader");
           }
-          offer(cluster, "last");
+          offer(cluster, "first");
+          offer(cluster, "x".repeat(500));
         });
     apply(a.appendAll().subList(0, 2));
+    c.reload();
     apply(b.lead());
 
-    assertEquals(List.of("own first", "own leader", "own last"), c.calls("own"));
+    assertEquals(List.of("own first"), c.calls("own f"));
+    assertEquals(2, c.calls("own").size());
+  }
+
+  @Test
+  void shouldFireATimerThatEveryCommandSchedulesAgain() {
+    List<DirectBuffer> inFlight = List.of();
+    for (int i = 0; i < 5; i++) {
+      command((cluster, sender) -> cluster.scheduleTimer(1, 0));
+      apply(inFlight);
+      inFlight = a.appendAll();
+    }
+
+    assertFalse(c.calls("timer").isEmpty());
+  }
+
+  @Test
+  void shouldNotFireATimerThatOnlyTheFormerLeaderHasCancelled() {
+    command((cluster, sender) -> cluster.scheduleTimer(1, 5));
+    apply(a.appendAll());
+    command(
+        (cluster, sender) -> {
+          if (cluster.role() == Cluster.Role.LEADER) {
+            cluster.cancelTimer(1);
+          }
+        });
+    nodes.forEach(node -> node.machine.onTimer(node, 1));
+    apply(a.appendAll());
+    apply(b.lead());
+
+    assertEquals(List.of(), c.calls("timer"));
   }
 
   @Test
@@ -75,20 +123,22 @@ class FailoverTest {
     command((cluster, sender) -> Stream.of(1, 2).forEach(id -> cluster.scheduleTimer(id, 5)));
     apply(a.appendAll());
     command((cluster, sender) -> cluster.cancelTimer(1));
-    b.reload();
     // The leader fails, and both deadlines pass during the election.
     nodes.forEach(node -> Stream.of(1, 2).forEach(id -> node.machine.onTimer(node, id)));
+    b.reload();
     apply(b.lead());
 
     assertEquals(List.of("term 1 leader=2 MILLISECONDS", "timer 2"), c.service.calls);
   }
 
   @Test
-  void shouldRememberThatASessionIsClosing() {
+  void shouldRememberThatASessionIsClosingUntilTheNextTerm() {
     command((cluster, sender) -> sender.close());
     b.reload();
 
     assertTrue(b.service.cluster.getClientSession(SESSION).isClosing());
+    apply(b.lead().subList(0, 1));
+    assertFalse(b.service.cluster.getClientSession(SESSION).isClosing());
   }
 
   private void command(final BiConsumer<Cluster, ClientSession> action) {
@@ -114,6 +164,7 @@ class FailoverTest {
         ClusteredServiceMachine.of(() -> service);
     private final Lifecycle lifecycle = machine.lifecycle().orElseThrow();
     private final int id;
+    private int leaderships;
     private List<DirectBuffer> appended;
 
     Node(final int id) {
@@ -122,6 +173,7 @@ class FailoverTest {
     }
 
     List<DirectBuffer> lead() {
+      leaderships++;
       lifecycle.onRoleChange(true);
       return appendAll();
     }
@@ -150,6 +202,11 @@ class FailoverTest {
     @Override
     public int nodeId() {
       return id;
+    }
+
+    @Override
+    public long ballot() {
+      return leaderships * 10L + id;
     }
 
     @Override

@@ -8,6 +8,12 @@ public interface LocalNode {
   int nodeId();
 
   /**
+   * Returns the ballot of the leadership that {@link Lifecycle#onRoleChange} has last reported, or
+   * 0 if it has reported none. No two leaderships of a cluster have the same ballot.
+   */
+  long ballot();
+
+  /**
    * Returns the length in bytes of the longest message that {@link #append} takes now. It is {@code
    * max.command.length}, but at least 256.
    */
@@ -19,7 +25,7 @@ public interface LocalNode {
    *
    * <p>While the node stays the leader, its messages are applied once and in order. Those that are
    * in flight when it is deposed may be lost, or be applied after later ones of another leader. If
-   * that matters, give each a number and the id of its leadership.
+   * that matters, give each a number and the {@link #ballot()}.
    *
    * @param buffer the message, which is copied before the call returns.
    * @param length the message's length in bytes, at most {@link #maxMessageLength()}.

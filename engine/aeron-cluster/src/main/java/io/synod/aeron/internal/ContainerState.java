@@ -14,9 +14,6 @@ public final class ContainerState {
   /** The letters "ACS1", of which the digit is the version of the format. */
   private static final int MAGIC = 0x31534341;
 
-  /** No value of {@code max.command.length} allows a longer message of the service to itself. */
-  static final int MAX_MESSAGE_LENGTH = (1 << 20) - ServiceRequests.HEADER_LENGTH;
-
   final ServiceRequests requests = new ServiceRequests();
 
   /** The encoded principals of the open sessions, by their ids. */
@@ -32,9 +29,6 @@ public final class ContainerState {
 
   long leadershipTermId = Aeron.NULL_VALUE;
   int leaderId = Aeron.NULL_VALUE;
-
-  /** The longest message that the service may offer to itself, as the leader has stated it. */
-  int maxMessageLength = MAX_MESSAGE_LENGTH;
 
   /** The number and the hash of the messages to clients in the current second of cluster time. */
   long sentCount;
@@ -68,7 +62,6 @@ public final class ContainerState {
     output.writeLong(logPosition);
     output.writeLong(leadershipTermId);
     output.writeInt(leaderId);
-    output.writeInt(maxMessageLength);
     output.writeLong(sentCount);
     output.writeLong(sentHash);
     output.writeInt(termLength);
@@ -94,7 +87,6 @@ public final class ContainerState {
     logPosition = input.readLong();
     leadershipTermId = input.readLong();
     leaderId = input.readInt();
-    maxMessageLength = input.readInt();
     sentCount = input.readLong();
     sentHash = input.readLong();
     termLength = Math.max(termLength, input.readInt());

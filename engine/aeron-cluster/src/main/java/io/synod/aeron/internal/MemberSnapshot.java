@@ -19,7 +19,7 @@ import io.aeron.cluster.codecs.TimerEventDecoder;
 import io.aeron.cluster.codecs.mark.MarkFileHeaderDecoder;
 import io.aeron.cluster.service.ClusterClock;
 import io.aeron.cluster.service.ClusterMarkFile;
-import io.synod.aeron.internal.ServiceRequests.Kind;
+import io.synod.aeron.internal.RequestList.Kind;
 import io.synod.api.EventContext;
 import io.synod.api.SnapshotOutput;
 import java.io.IOException;
@@ -267,10 +267,7 @@ public final class MemberSnapshot {
         timers.add(new Timer(timer.correlationId(), timer.deadline()));
       }
       case SessionMessageHeaderDecoder.TEMPLATE_ID -> {
-        require(
-            length - SESSION_HEADER_LENGTH <= ContainerState.MAX_MESSAGE_LENGTH,
-            "the service has offered itself a message beyond 1 MiB: take another snapshot");
-        state.requests.addMessage(
+        state.requests.pending.addMessage(
             state.logPosition, buffer, SESSION_HEADER_LENGTH, length - SESSION_HEADER_LENGTH);
         messages++;
       }
@@ -281,7 +278,7 @@ public final class MemberSnapshot {
   }
 
   private void request(final Kind kind, final long id, final long value) {
-    state.requests.add(state.logPosition, kind, id, value);
+    state.requests.pending.add(state.logPosition, kind, id, value);
   }
 
   private static void require(final boolean condition, final String problem) {

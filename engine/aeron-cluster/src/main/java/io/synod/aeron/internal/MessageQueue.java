@@ -2,7 +2,9 @@ package io.synod.aeron.internal;
 
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
+import java.nio.ByteOrder;
 import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -11,7 +13,7 @@ import org.agrona.MutableDirectBuffer;
  * position, which is the number of bytes that were ever added before it. Its offset in the buffer
  * changes only in {@link #removeFirst}, so a reader may add messages while it reads one.
  */
-public final class MessageQueue {
+public class MessageQueue {
   private static final int HEADER_LENGTH = Long.BYTES;
 
   private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -26,9 +28,24 @@ public final class MessageQueue {
   public int add(final int length) {
     final int index = Math.toIntExact(tail - base);
     buffer.checkLimit(Math.addExact(index, sizeOf(length)));
-    buffer.putInt(index, length);
+    buffer.putLong(index, length, ByteOrder.LITTLE_ENDIAN);
     tail += sizeOf(length);
     return index + HEADER_LENGTH;
+  }
+
+  /** Adds bytes of another queue, which may end in the middle of a message. */
+  void addBytes(final DirectBuffer source, final int offset, final int length) {
+    buffer.putBytes(Math.toIntExact(tail - base), source, offset, length);
+    tail += length;
+  }
+
+  void clear() {
+    head = tail;
+    base = tail;
+  }
+
+  public boolean isEmpty() {
+    return head == tail;
   }
 
   /** Removes the message at the head. */
@@ -57,12 +74,17 @@ public final class MessageQueue {
 
   /** Returns the offset in the buffer of the message at a position. */
   public int offset(final long position) {
-    return (int) (position - base) + HEADER_LENGTH;
+    return index(position) + HEADER_LENGTH;
   }
 
   /** Returns the length in bytes of the message at a position. */
   public int length(final long position) {
-    return buffer.getInt((int) (position - base));
+    return buffer.getInt(index(position), ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /** Returns the index in the buffer of the byte at a position. */
+  int index(final long position) {
+    return (int) (position - base);
   }
 
   long next(final long position) {
@@ -71,22 +93,18 @@ public final class MessageQueue {
 
   void save(final SnapshotOutput output) {
     output.writeLong(head);
-    output.writeLong(tail);
-    for (long position = head; position < tail; position = next(position)) {
-      output.writeInt(length(position));
-      output.write(buffer, offset(position), length(position));
-    }
+    output.writeInt((int) (tail - head));
+    output.write(buffer, index(head), (int) (tail - head));
   }
 
   /** Replaces the messages with those that were saved, at their former positions. */
   void load(final SnapshotInput input) {
     head = input.readLong();
     base = head;
-    tail = head;
-    for (final long end = input.readLong(); tail < end; ) {
-      final int length = input.readInt();
-      input.read(buffer, add(length), length);
-    }
+    final int length = input.readInt();
+    tail = head + length;
+    buffer.checkLimit(length);
+    input.read(buffer, 0, length);
   }
 
   private static int sizeOf(final int length) {

@@ -9,7 +9,7 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.BufferClaim;
-import io.synod.aeron.internal.ServiceRequests.Kind;
+import io.synod.aeron.internal.RequestList.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -58,7 +58,7 @@ final class ServiceCluster implements Cluster, AutoCloseable {
     session.isClosed = true;
     sessions.remove(session);
     state.principals.remove(id);
-    state.closingSessions.remove(id);
+    session.wasClosing = state.closingSessions.remove(id);
     return session;
   }
 
@@ -186,13 +186,12 @@ final class ServiceCluster implements Cluster, AutoCloseable {
   private final class Session implements ClientSession {
     private final long id;
     private final byte[] principal;
-    private boolean isClosing;
+    private boolean wasClosing;
     private boolean isClosed;
 
     Session(final long id, final byte[] principal) {
       this.id = id;
       this.principal = principal;
-      isClosing = state.closingSessions.contains(id);
     }
 
     @Override
@@ -218,16 +217,15 @@ final class ServiceCluster implements Cluster, AutoCloseable {
 
     @Override
     public void close() {
-      if (!isClosing && !isClosed) {
+      if (!isClosing() && !isClosed) {
         output.request(Kind.CLOSE_SESSION, id, 0);
         state.closingSessions.add(id);
-        isClosing = true;
       }
     }
 
     @Override
     public boolean isClosing() {
-      return isClosing;
+      return wasClosing || state.closingSessions.contains(id);
     }
 
     @Override
@@ -251,7 +249,7 @@ final class ServiceCluster implements Cluster, AutoCloseable {
 
     @Override
     public String toString() {
-      return "ClientSession{id=" + id + ", isClosing=" + isClosing + "}";
+      return "ClientSession{id=" + id + ", isClosing=" + isClosing() + "}";
     }
 
     /** As in Aeron Cluster, every offer of a follower succeeds. */

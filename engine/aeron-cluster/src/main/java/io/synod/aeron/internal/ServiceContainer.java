@@ -12,7 +12,6 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.aeron.protocol.DataHeaderFlyweight;
-import io.synod.aeron.internal.ServiceRequests.Kind;
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
@@ -107,17 +106,6 @@ public final class ServiceContainer<S extends ClusteredService> {
     }
   }
 
-  /**
-   * Asks the leader to fire a timer whose deadline has passed, unless the service has since
-   * cancelled or moved it. Only this node knows that, so the decision must go through the log.
-   */
-  public void onDeadline(final long correlationId) {
-    state.logPosition += FrameDescriptor.FRAME_ALIGNMENT;
-    if (!state.requests.isChanging(correlationId)) {
-      state.requests.add(state.logPosition, Kind.FIRE_TIMER, correlationId, 0);
-    }
-  }
-
   public void onTimer(final EventContext context, final long correlationId) {
     begin(context, null, 0);
     try {
@@ -145,12 +133,12 @@ public final class ServiceContainer<S extends ClusteredService> {
     }
   }
 
-  /** Starts a term, in which the service may offer itself messages of up to a length in bytes. */
-  public void onNewTerm(final EventContext context, final int leaderId, final int maxLength) {
+  /** Starts a term. A request to close a session may be lost, so the service may repeat it. */
+  public void onNewTerm(final EventContext context, final int leaderId) {
+    state.closingSessions.clear();
     final long termBasePosition = state.logPosition;
     begin(context, null, 0);
     state.leaderId = leaderId;
-    state.maxMessageLength = maxLength;
     try {
       service.onNewLeadershipTermEvent(
           ++state.leadershipTermId,

@@ -3,7 +3,7 @@ package io.synod.aeron.internal;
 import io.aeron.DirectBufferVector;
 import io.aeron.cluster.client.ClusterException;
 import io.aeron.logbuffer.BufferClaim;
-import io.synod.aeron.internal.ServiceRequests.Kind;
+import io.synod.aeron.internal.RequestList.Kind;
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
 import java.nio.ByteOrder;
@@ -56,7 +56,7 @@ final class ServiceOutput {
 
   /** Queues the digest of the messages since the last one, for comparison with the leader's. */
   void addDigest() {
-    state.requests.add(state.logPosition, Kind.DIGEST, state.sentCount, state.sentHash);
+    state.requests.pending.add(state.logPosition, Kind.DIGEST, state.sentCount, state.sentHash);
     state.sentCount = 0;
     state.sentHash = 0;
   }
@@ -64,7 +64,6 @@ final class ServiceOutput {
   /** Sends a message, and returns a positive number. */
   long offer(final long target, final DirectBuffer buffer, final int offset, final int length) {
     checkCaller();
-    checkLength(target, length);
     buffer.boundsCheck(offset, length);
     claims.poll(router);
     route(target, buffer, offset, length);
@@ -79,7 +78,6 @@ final class ServiceOutput {
 
   long tryClaim(final long target, final int length, final BufferClaim claim) {
     checkCaller();
-    checkLength(target, length);
     claims.poll(router);
     claims.claim(target, length, claim);
     return state.logPosition;
@@ -89,13 +87,13 @@ final class ServiceOutput {
   void request(final Kind kind, final long id, final long value) {
     checkCaller();
     claims.poll(router);
-    state.requests.add(state.logPosition, kind, id, value);
+    state.requests.pending.add(state.logPosition, kind, id, value);
   }
 
   private boolean route(
       final long target, final DirectBuffer buffer, final int offset, final int length) {
     if (target == SELF) {
-      state.requests.addMessage(state.logPosition, buffer, offset, length);
+      state.requests.pending.addMessage(state.logPosition, buffer, offset, length);
       return true;
     }
     addToDigest(target, buffer, offset, length);
@@ -126,17 +124,6 @@ final class ServiceOutput {
 
   private static long mix(final long value) {
     return Long.rotateLeft(value * GOLDEN_RATIO, 29);
-  }
-
-  private void checkLength(final long target, final int length) {
-    if (target == SELF && length > state.maxMessageLength) {
-      throw new IllegalArgumentException(
-          "Cluster.offer and Cluster.tryClaim take at most "
-              + state.maxMessageLength
-              + " bytes, but the message has "
-              + length
-              + ": raise max.command.length");
-    }
   }
 
   @SuppressWarnings("ReferenceEquality")

@@ -529,7 +529,7 @@ public final class StateMachineHarness<M extends StateMachine> {
             applier.gate(),
             () -> maxCommandLength,
             batch::appendLeaderMessage);
-    lifecycle.onLeading(instance);
+    lifecycle.onLeading(instance + 1, instance);
   }
 
   private void onFailure(final Callback callback, final String call, final Throwable cause) {

@@ -735,7 +735,7 @@ public final class ReplicaGroup implements AutoCloseable {
     public void onLeading(final long ballot) {
       tracer.onRole(true);
       window.reset();
-      lifecycle.onLeading(replica.status().proposedThrough());
+      lifecycle.onLeading(ballot, replica.status().proposedThrough());
       frontend.onLeading(ballot);
       roles.onLeading(ballot);
     }

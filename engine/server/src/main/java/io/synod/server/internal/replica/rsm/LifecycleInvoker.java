@@ -32,6 +32,8 @@ public final class LifecycleInvoker implements LocalNode {
   /** This node leads, and has applied its predecessors' log when it has applied this instance. */
   private long leadsAfter = NEVER;
 
+  private long latestBallot;
+  private long reportedBallot;
   private boolean isStarted;
   private boolean isToldToLead;
 
@@ -61,8 +63,9 @@ public final class LifecycleInvoker implements LocalNode {
     lifecycle = isLearner ? machine.lifecycle().orElse(null) : null;
   }
 
-  /** Notes that this node leads, and that its own proposals follow an instance. */
-  public void onLeading(final long recoveredThrough) {
+  /** Notes that this node leads in a ballot, and that its own proposals follow an instance. */
+  public void onLeading(final long ballot, final long recoveredThrough) {
+    latestBallot = ballot;
     leadsAfter = recoveredThrough;
   }
 
@@ -85,6 +88,7 @@ public final class LifecycleInvoker implements LocalNode {
       reportRole(false);
     }
     if (!isToldToLead && appliedThrough >= leadsAfter) {
+      reportedBallot = latestBallot;
       reportRole(true);
     }
   }
@@ -121,6 +125,11 @@ public final class LifecycleInvoker implements LocalNode {
   @Override
   public int nodeId() {
     return nodeId;
+  }
+
+  @Override
+  public long ballot() {
+    return reportedBallot;
   }
 
   @Override

@@ -34,20 +34,20 @@ class LifecycleInvokerTest {
 
   @Test
   void shouldReportEachLeadershipAfterItsRecoveredInstances() {
-    invoker.onLeading(5);
+    invoker.onLeading(1, 5);
     invoker.update(4);
     assertEquals(List.of(), machine.roles);
 
     invoker.update(5);
     invoker.onFollowing();
-    invoker.onLeading(5);
+    invoker.onLeading(1, 5);
     invoker.update(5);
     assertEquals(List.of(true, false, true), machine.roles);
   }
 
   @Test
   void shouldStopTheNodeIfTheEngineFailsInAnAppend() {
-    invoker.onLeading(0);
+    invoker.onLeading(1, 0);
     machine.work = () -> invoker.append(MESSAGE, 0, 1);
 
     assertSame(diskFailure, assertThrows(RuntimeException.class, () -> invoker.doWork(0, 0)));
@@ -55,7 +55,7 @@ class LifecycleInvokerTest {
 
   @Test
   void shouldStopTheNodeEvenIfTheStateMachineCatchesThatFailure() {
-    invoker.onLeading(0);
+    invoker.onLeading(1, 0);
     machine.work = () -> assertThrows(RuntimeException.class, () -> invoker.append(MESSAGE, 0, 1));
 
     assertSame(diskFailure, assertThrows(RuntimeException.class, () -> invoker.doWork(0, 0)));

@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class NumberedMessages implements Lifecycle {
   private static final int NUMBER_OFFSET = 0;
-  private static final int LEADERSHIP_OFFSET = 8;
+  private static final int BALLOT_OFFSET = 8;
   private static final int LENGTH = 16;
   private static final int MAX_WANTED = 4;
 
@@ -22,11 +22,6 @@ final class NumberedMessages implements Lifecycle {
   private final LongSupplier lastNumber;
   private LocalNode node;
   private boolean isLeader;
-
-  /**
-   * Identifies this leadership among all nodes and incarnations, or is 0 before its first cycle.
-   */
-  private long leadership;
 
   private long appendedThrough;
   private int wanted;
@@ -44,7 +39,7 @@ final class NumberedMessages implements Lifecycle {
   /** Returns true if a message has the next number. */
   boolean isNext(final DirectBuffer buffer, final int offset) {
     final boolean isNext = buffer.getLong(offset + NUMBER_OFFSET) == lastNumber.getAsLong() + 1;
-    final boolean isOwn = isLeader && buffer.getLong(offset + LEADERSHIP_OFFSET) == leadership;
+    final boolean isOwn = isLeader && buffer.getLong(offset + BALLOT_OFFSET) == node.ballot();
     require(isNext || !isOwn, "a message of the current leader is out of turn");
     return isNext;
   }
@@ -59,7 +54,6 @@ final class NumberedMessages implements Lifecycle {
   public void onRoleChange(final boolean leads) {
     require(leads != isLeader, "a role was reported twice");
     isLeader = leads;
-    leadership = 0;
     appendedThrough = lastNumber.getAsLong();
     wanted = MAX_WANTED;
   }
@@ -69,9 +63,8 @@ final class NumberedMessages implements Lifecycle {
     if (wanted == 0) {
       return 0;
     }
-    leadership = leadership == 0 ? nowNs * 31 + node.nodeId() : leadership;
     message.putLong(NUMBER_OFFSET, appendedThrough + 1);
-    message.putLong(LEADERSHIP_OFFSET, leadership);
+    message.putLong(BALLOT_OFFSET, node.ballot());
     if (!node.append(message, 0, LENGTH)) {
       return 0;
     }
