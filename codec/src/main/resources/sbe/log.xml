@@ -12,7 +12,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.log"
                    id="7003"
-                   version="5"
+                   version="4"
                    semanticVersion="0.1"
                    description="Values of the replicated log"
                    byteOrder="littleEndian">
@@ -40,7 +40,7 @@
       <validValue name="SESSION_KEEP_ALIVE" description="The client is alive or has reconnected, with a SessionEvent">7</validValue>
       <validValue name="SESSION_EXPIRE" description="Ends a session if it has been silent for its timeout, with a SessionEvent">8</validValue>
       <validValue name="REJECTED_COMMAND" description="A command that is unauthorised or exceeds a lowered limit, with its Origin. It consumes its sequence number but is not applied. The payload is the reason as text">9</validValue>
-      <validValue name="LEADER_MESSAGE" sinceVersion="5" description="A message that the leader's state machine has appended. It is the payload">10</validValue>
+      <validValue name="LEADER_MESSAGE" description="A message that the leader's state machine has appended. It is the payload">10</validValue>
     </enum>
   </types>
 
