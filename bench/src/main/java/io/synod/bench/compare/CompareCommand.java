@@ -123,6 +123,7 @@ public final class CompareCommand implements Callable<Integer> {
       defaultValue = "aeron-cluster,synod,synod-tls,baseline,order-book,round-trip",
       description =
           "Systems under test (default: ${DEFAULT-VALUE}). synod-tls does not run on --hosts. baseline is plain Aeron. order-book runs in the first setup only."
+              + " synod-adapter runs Aeron Cluster's echo service on Synod."
               + " round-trip is one echo over plain Aeron; latencies are also given in multiples of it.")
   private List<SystemUnderTest> systems;
 
