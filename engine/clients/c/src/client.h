@@ -46,7 +46,7 @@ struct synod_client {
     int64_t first_sequence, next_sequence, confirmed_through;
     int64_t first_unapplied; /* When this client took over the session. */
     int64_t pushed_through;
-    int64_t push_offset; /* Added to the leader's numbers, so that those of the application ascend. */
+    int64_t push_offset; /* Added to the leader's numbers, so that the application's ascend. */
     int64_t granted_window;
     size_t max_length; /* Of a request. It is the lower of our limit and the cluster's. */
 
