@@ -49,7 +49,7 @@ class ExchangeSimulationTest {
     System.out.println("cancels and replaces=" + amendments + " of open orders=" + ofOpenOrders);
     assertTrue(2 * ofOpenOrders > amendments, "most cancels and replaces miss their orders");
     assertTrue(holders.size() >= 4, "too few accounts have traded: " + holders);
-    assertTrue(isAtOrderLimit && isAtPositionLimit, "the runs do not reach the limits");
+    assertTrue(isAtOrderLimit, "the runs do not reach the limit of open orders");
     final Set<Reason> controls =
         Set.of(
             Reason.ORDER_QUANTITY_LIMIT,
@@ -82,7 +82,9 @@ class ExchangeSimulationTest {
       harness.advanceTime(Duration.ofMillis(random.nextInt(10)));
       final RiskAudit audit = harness.stateMachine().audit();
       assertTrue(audit.broken.isEmpty(), () -> "broke the control " + audit.broken);
+      observe(harness.stateMachine().exchange(), audit);
     }
+    assertTrue(isAtPositionLimit, "no position has been exactly at its limit");
     final long trades = harness.stateMachine().exchange().tradeCount();
     assertTrue(trades > 2_000, "trades=" + trades);
   }
