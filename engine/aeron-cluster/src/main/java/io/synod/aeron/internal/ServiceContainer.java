@@ -3,6 +3,7 @@ package io.synod.aeron.internal;
 import static io.aeron.cluster.client.AeronCluster.SESSION_HEADER_LENGTH;
 import static io.aeron.protocol.DataHeaderFlyweight.HEADER_LENGTH;
 
+import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
@@ -53,6 +54,7 @@ public final class ServiceContainer<S extends ClusteredService> {
   private final Header header = new Header(0, TERM_BITS).buffer(frame);
   private final ExpandableDirectByteBuffer copy = new ExpandableDirectByteBuffer();
   private final UnsafeBuffer message = new UnsafeBuffer(0, 0);
+  private long clusterTimeNs = Aeron.NULL_VALUE;
   private Cluster.Role role;
   private S service;
   private ServiceCluster cluster;
@@ -169,6 +171,7 @@ public final class ServiceContainer<S extends ClusteredService> {
 
   public void load(final SnapshotInput snapshot) {
     terminate();
+    clusterTimeNs = Aeron.NULL_VALUE;
     state.load(snapshot);
     SnapshotChannel.load(state, snapshot, this::start);
   }
@@ -225,12 +228,20 @@ public final class ServiceContainer<S extends ClusteredService> {
         .termOffset((int) state.logPosition & ((1 << TERM_BITS) - 1))
         .frameLength(frameLength);
     state.logPosition += BitUtil.align(frameLength, FrameDescriptor.FRAME_ALIGNMENT);
+    if (context.clusterTimeNs() != clusterTimeNs) {
+      advanceTo(context.clusterTimeNs());
+    }
+    output.begin(context, command);
+  }
+
+  /** The commands of a batch share their time, which saves these divisions. */
+  private void advanceTo(final long timeNs) {
     final long previousSecond = state.timeUnit.toSeconds(state.time);
-    state.time = state.timeUnit.convert(context.clusterTimeNs(), TimeUnit.NANOSECONDS);
+    clusterTimeNs = timeNs;
+    state.time = state.timeUnit.convert(timeNs, TimeUnit.NANOSECONDS);
     if (state.timeUnit.toSeconds(state.time) != previousSecond) {
       output.addDigest();
     }
-    output.begin(context, command);
   }
 
   private void end() {
