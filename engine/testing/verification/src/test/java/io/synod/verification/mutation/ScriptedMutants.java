@@ -50,8 +50,11 @@ final class ScriptedMutants {
                   "server.internal.storage.snapshot.SnapshotTransferTest",
                   "shouldFinishATransferAlthoughNewerSnapshotsDeleteTheFile"),
           mutant("admitted by an inherited entry", "a leader admits a client by its own entry")
-              .edit("SessionAdmission", "|| applier.instance() <= inheritedThrough", "")
+              .edit("SessionAdmission", "|| isInherited()", "")
               .failsTest(ADMISSION, "shouldNotAdmitAClientByItsEntryFromAnEarlierLeadership"),
+          mutant("admitted by an inherited open", "a leader admits a client by its own entry")
+              .edit("SessionAdmission", "if (isInherited())", "if (false)")
+              .failsTest(ADMISSION, "shouldNotAdmitAClientByASessionOpenFromAnEarlierLeadership"),
           mutant("last inherited entry admits", "a leader admits a client by its own entry")
               .edit("SessionAdmission", "<= inheritedThrough", "< inheritedThrough")
               .failsTest(ADMISSION, "shouldNotAdmitAClientByItsEntryFromAnEarlierLeadership"),

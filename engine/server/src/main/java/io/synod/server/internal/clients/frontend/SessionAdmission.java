@@ -139,6 +139,9 @@ final class SessionAdmission implements SessionListener {
    */
   @Override
   public void onSessionOpened(final ClientSession session) {
+    if (isInherited()) {
+      return;
+    }
     opening.remove(ClientId.of(session));
     for (final ClientConnection connection : findProposed(session.clientId(), session.nonce(), 0)) {
       admit(connection, session);
@@ -157,8 +160,7 @@ final class SessionAdmission implements SessionListener {
     if (admitted != null && admitted.request.epoch() < session.epoch()) {
       control.fence(admitted, session.epoch());
     }
-    // A client keeps its epoch, so an inherited entry may precede commands that were answered.
-    if (epoch == 0 || applier.instance() <= inheritedThrough) {
+    if (epoch == 0 || isInherited()) {
       return;
     }
     for (final ClientConnection connection :
@@ -182,6 +184,14 @@ final class SessionAdmission implements SessionListener {
             each -> each.state == State.PROPOSED && each.request.sessionId() == sessionId)) {
       control.reject(connection, RejectCode.SESSION_ENDED, SESSION_ENDED);
     }
+  }
+
+  /**
+   * An entry from an earlier leadership admits nobody. The client may already have the replies and
+   * the pushes of later instances, and would get those pushes again.
+   */
+  private boolean isInherited() {
+    return applier.instance() <= inheritedThrough;
   }
 
   private void admitReadOnly(final ClientConnection connection) {

@@ -66,6 +66,24 @@ class SessionAdmissionTest {
     assertEquals(List.of("connected"), client.take());
   }
 
+  /** The client counts pushes from a new leader's number, so it would accept repeated ones. */
+  @Test
+  void shouldNotAdmitAClientByASessionOpenFromAnEarlierLeadership() {
+    final Client client = node.client(null).connect(CLIENT, 0, 1);
+    final long inherited = node.replica.status().tail();
+    node.replica.stepDown();
+    node.run();
+    node.lead();
+    client.take();
+    client.connect(CLIENT, 0, 1);
+    node.replica.inbox().onAccepted(2, 1, node.replica.status().ballot(), inherited, 0, 0);
+    node.run();
+    assertEquals(inherited, node.replica.status().appliedThrough());
+    assertEquals(List.of(), client.take());
+    node.choose();
+    assertEquals(List.of("connected"), client.take());
+  }
+
   /** Such a leader's log may end after its new proposals begin, because it has no votes there. */
   @Test
   void shouldAdmitAClientIfTheLeaderIsNotAnAcceptor() {
