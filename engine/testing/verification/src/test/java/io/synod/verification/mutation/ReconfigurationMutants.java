@@ -169,6 +169,11 @@ final class ReconfigurationMutants {
               .edit("Introductions", "if (signer != null", "if (false")
               .needs(Fault.ABSENT_MEMBER)
               .caughtBy("no progress"),
+          mutant("signed with a former address", "only a listed address introduces another")
+              .edit("Introductions", "own.isPresent() &&", "false &&")
+              .failsTest(
+                  "server.internal.replica.membership.IntroductionsTest",
+                  "shouldNotSignWithTheCertificateOfAFormerAddress"),
           mutant("stranger introduces itself", "only a trusted member introduces an address")
               .edit("Introductions", ".filter(trusted::contains)", "")
               .caughtBy("trusts the stranger"),

@@ -47,7 +47,8 @@ public final class Introductions {
    * Returns the introductions for a change, including those of its new addresses. The oldest are
    * dropped if the change would be too long, but never its own.
    *
-   * @throws io.synod.server.common.MembershipChangeException if the change is too long even so.
+   * @throws io.synod.server.common.MembershipChangeException if the change is too long even so, or
+   *     if the current configuration does not list the address in this node's certificate.
    */
   public List<Introduction> sign(final Configuration current, final Configuration next) {
     final List<Introduction> kept = new ArrayList<>(next.introductions());
@@ -55,9 +56,7 @@ public final class Introductions {
       final String address = member.address();
       if (signer != null
           && current.members().stream().noneMatch(each -> each.address().equals(address))) {
-        kept.add(
-            new Introduction(
-                next.number(), address, signer.sign(statement(next.number(), address))));
+        kept.add(introduce(current, next.number(), address));
       }
     }
     final int maxLength = Math.min(Configuration.MAX_LENGTH, current.agreed().maxValueLength());
@@ -82,11 +81,7 @@ public final class Introductions {
    */
   boolean isTrusted(
       final MembershipWatch.View view, final String address, final List<Introduction> offered) {
-    final Set<String> trusted = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    for (final Member member : view.listed()) {
-      trusted.add(member.address());
-      trusted.add(locator.apply(member).address());
-    }
+    final Set<String> trusted = addressesOf(view.listed());
     for (final Introduction each : offered) {
       // An earlier introduction is void, because the node knows what has become of its address.
       if (!trusted.contains(address)
@@ -96,6 +91,30 @@ public final class Introductions {
       }
     }
     return trusted.contains(address);
+  }
+
+  /** A node that misses the change would not trust a leader that has not followed its own move. */
+  private Introduction introduce(
+      final Configuration current, final int number, final String address) {
+    final Introduction introduction =
+        new Introduction(number, address, signer.sign(statement(number, address)));
+    final Optional<String> own = signerOf(introduction);
+    if (own.isPresent() && !addressesOf(current.members()).contains(own.get())) {
+      throw Rejections.notReady(
+          "the leader still runs as %s, which is no longer its address: restart it at its new"
+              + " address, or list the present one in its address.overrides",
+          own.get());
+    }
+    return introduction;
+  }
+
+  private Set<String> addressesOf(final List<Member> members) {
+    final Set<String> addresses = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    for (final Member member : members) {
+      addresses.add(member.address());
+      addresses.add(locator.apply(member).address());
+    }
+    return addresses;
   }
 
   private Optional<String> signerOf(final Introduction introduction) {

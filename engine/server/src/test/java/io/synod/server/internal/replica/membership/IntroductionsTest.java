@@ -72,6 +72,22 @@ class IntroductionsTest {
     }
   }
 
+  /** A node that knows the second configuration would trust neither the signer nor port 3. */
+  @Test
+  void shouldNotSignWithTheCertificateOfAFormerAddress() {
+    final Configuration second = move(FIRST, 2);
+    final Configuration third = second.next(9, at(3), second.quorums(), second.agreed(), 0);
+
+    assertTrue(
+        assertThrows(
+                MembershipChangeException.class, () -> introductionsOf(FIRST).sign(second, third))
+            .getMessage()
+            .contains("still runs as host:1"));
+    final Introductions overridden =
+        new Introductions(signer(authority, 1, HISTORY), member -> member.withAddress(address(1)));
+    assertEquals(2, overridden.sign(second, third).size());
+  }
+
   @Test
   void shouldDropOnlyEarlierIntroductionsForLackOfRoom() {
     final int length = ConfigurationCodec.encode(move(FIRST, 2)).length;

@@ -5,6 +5,7 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Replica;
 import io.synod.server.common.Membership;
+import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.replica.membership.Edit;
 import io.synod.server.internal.replica.membership.Introductions;
@@ -217,8 +218,16 @@ public final class Operator {
     final Introductions introductions =
         new Introductions(
             plan.membersUseTls() ? new SimulatedSigner(leader::address) : null, member -> member);
-    final Configuration next =
-        drafted.withIntroductions(introductions.sign(replica.status().configuration(), drafted));
+    final Configuration next;
+    try {
+      next =
+          drafted.withIntroductions(introductions.sign(replica.status().configuration(), drafted));
+    } catch (final MembershipChangeException e) {
+      if (e.reason() != MembershipChangeException.Reason.NOT_READY) {
+        throw e;
+      }
+      return false;
+    }
     final int successor = SimulationPlan.draw(next, Member::isProposer, random);
     budget.onRequested(next);
     clients.supply(COMMANDS_PER_CHANGE);
