@@ -49,6 +49,14 @@ final class ScriptedMutants {
               .failsTest(
                   "server.internal.storage.snapshot.SnapshotTransferTest",
                   "shouldFinishATransferAlthoughNewerSnapshotsDeleteTheFile"),
+          mutant("turn before the change", "a leader with a follower takes no snapshot")
+              .edit(
+                  "SnapshotManager",
+                  "if (applier.configuration().number() != scheduled.number())",
+                  "if (!isOwnTurn && applier.configuration().number() != scheduled.number())")
+              .failsTest(
+                  "server.internal.storage.snapshot.SnapshotManagerTest",
+                  "shouldNotPauseALeaderInTheInstanceThatGivesItAFollower"),
           mutant("admitted by an inherited entry", "a leader admits a client by its own entry")
               .edit("SessionAdmission", "|| isInherited()", "")
               .failsTest(ADMISSION, "shouldNotAdmitAClientByItsEntryFromAnEarlierLeadership"),

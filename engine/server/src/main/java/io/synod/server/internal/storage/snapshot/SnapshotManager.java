@@ -238,11 +238,12 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** Advances the schedule after a value of {@code length} bytes has been applied. */
   public void onApplied(final long instance, final int length) {
-    if (schedule.onApplied(length, applier.clusterTimeNs())) {
-      onTurn(instance);
-    }
+    final boolean isOwnTurn = schedule.onApplied(length, applier.clusterTimeNs());
     if (applier.configuration().number() != scheduled.number()) {
       reschedule(schedule.logBytes());
+    }
+    if (isOwnTurn) {
+      onTurn(instance);
     }
   }
 

@@ -204,6 +204,30 @@ class SnapshotManagerTest {
     }
   }
 
+  @Test
+  void shouldNotPauseALeaderInTheInstanceThatGivesItAFollower() {
+    final Configuration origin = Configuration.servers(1);
+    final Configuration joined =
+        origin.next(2, CONFIGURATION.members(), Quorums.majority(3), origin.agreed(), 0);
+    final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
+    final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
+    final Replica replica = replica(origin, new SimulatedStore(false));
+    try (SnapshotManager snapshots = started(origin, 1, applier, replica)) {
+      replica.campaign();
+      for (int i = 0; i < 10; i++) {
+        replica.doWork(nowNs);
+      }
+      replica.propose(new UnsafeBuffer(new byte[1]), 0, 1);
+      replica.doWork(nowNs);
+      assertTrue(replica.status().isLeader() && replica.status().appliedThrough() > 0);
+
+      applier.apply(2, change, 0, change.capacity());
+      snapshots.onApplied(2, change.capacity());
+
+      assertFalse(snapshots.isSnapshotInProgress());
+    }
+  }
+
   /** Node 1 is blank and has not been added before instance 7, so it has no turn until then. */
   @Test
   void shouldTakeTurnsByTheAppliedConfigurationAndRecordIt() {
