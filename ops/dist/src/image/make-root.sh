@@ -1,6 +1,6 @@
 #!/bin/sh
 # Assembles the root file system of the container image: the release archive, a Java runtime, and
-# this host's /bin/sh and C library. The Maven profile "image" runs this script and then Jib.
+# this host's /bin/sh, C library and OpenSSL. The Maven profile "image" runs this script and then Jib.
 #
 #   sh make-root.sh JDK UNPACKED_ARCHIVE OUTPUT
 set -eu
@@ -31,6 +31,10 @@ libc=$(printf '%s\n' "$libraries" | grep '/libc\.so' | tr -d '[:space:]') || :
 for name in dl.so.2 pthread.so.0 rt.so.1 resolv.so.2 nss_dns.so.2 nss_files.so.2; do
   [ ! -e "${libc%/*}/lib$name" ] || libraries="$libraries ${libc%/*}/lib$name"
 done
+# A node encrypts with OpenSSL.
+openssl=${libc%/*}/libssl.so.3
+[ -e "$openssl" ] || { echo "the image needs $openssl: install OpenSSL 3" >&2; exit 1; }
+libraries="$libraries $openssl $(ldd "$openssl" | grep -o '[[:space:]]/[^ ]*')"
 for library in $libraries; do
   mkdir -p "$root${library%/*}"
   cp -L "$library" "$root$library"

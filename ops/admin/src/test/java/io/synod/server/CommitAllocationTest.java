@@ -12,6 +12,7 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.SynodClient;
+import io.synod.net.tls.TlsContext;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
@@ -90,6 +91,7 @@ class CommitAllocationTest {
   private long replied;
   private long pushed;
   private long feedBytes;
+  private boolean hasTls;
   private DriverMode driverMode = DriverMode.DEDICATED;
   private FutureTask<Void> scraper;
   private volatile boolean isScraping;
@@ -113,6 +115,21 @@ class CommitAllocationTest {
       @TempDir final Path directory) {
     driverMode = DriverMode.INVOKER;
     checkAllocation(directory, () -> client.offer(command, 0, command.capacity()));
+  }
+
+  /** These are the settings of {@code synod init}, and a client that has chosen OpenSSL. */
+  @Test
+  @Timeout(240)
+  @Tag("essential")
+  void shouldAllocateNoMoreWithTls(@TempDir final Path directory) {
+    driverMode = DriverMode.INVOKER;
+    hasTls = true;
+    System.setProperty(TlsContext.OPENSSL_PROPERTY, "true");
+    try {
+      checkAllocation(directory, () -> client.offer(command, 0, command.capacity()));
+    } finally {
+      System.clearProperty(TlsContext.OPENSSL_PROPERTY);
+    }
   }
 
   @Test
@@ -227,6 +244,9 @@ class CommitAllocationTest {
     cluster =
         new InProcessCluster(
             Mode.CALLER_THREAD, 70, directory, PORT, 10, List.of("server", "server", "server"));
+    if (hasTls) {
+      cluster.useTls();
+    }
     for (int id = 1; id <= 3; id++) {
       final NodeContext context =
           new NodeContext()

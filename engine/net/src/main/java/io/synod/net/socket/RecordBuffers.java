@@ -1,8 +1,10 @@
 package io.synod.net.socket;
 
+import io.synod.net.tls.TlsEngine;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -10,7 +12,7 @@ import java.util.stream.Stream;
  * Bytes that are left at the end of a call are kept in a pooled buffer of about their size, so an
  * idle stream holds nothing and a peer can pin little more memory than it has sent.
  *
- * <p>The buffers are on the heap, because the JDK's AES-GCM copies direct buffers to new arrays.
+ * <p>OpenSSL needs direct scratch buffers, whereas the JDK would copy those to new arrays.
  */
 final class RecordBuffers {
   /** The space that the JDK wants for one record, with its header, padding and tag. */
@@ -19,18 +21,27 @@ final class RecordBuffers {
   private static final int SCRATCH_LENGTH = 2 * MAX_RECORD_LENGTH;
   private static final int SIZE_CLASSES = 7;
   private static final int MAX_POOLED = 64;
-  private static final ThreadLocal<RecordBuffers> OWN = ThreadLocal.withInitial(RecordBuffers::new);
+  private static final ThreadLocal<RecordBuffers> ON_HEAP =
+      ThreadLocal.withInitial(() -> new RecordBuffers(ByteBuffer::allocate));
+  private static final ThreadLocal<RecordBuffers> DIRECT =
+      ThreadLocal.withInitial(() -> new RecordBuffers(ByteBuffer::allocateDirect));
 
-  final ByteBuffer received = ByteBuffer.allocate(SCRATCH_LENGTH);
-  final ByteBuffer decrypted = ByteBuffer.allocate(SCRATCH_LENGTH);
-  final ByteBuffer encrypted = ByteBuffer.allocate(SCRATCH_LENGTH + MAX_RECORD_LENGTH);
+  final ByteBuffer received;
+  final ByteBuffer decrypted;
+  final ByteBuffer encrypted;
 
   /** Pool i holds buffers of the largest length divided by 2 to the power of i. */
   private final List<ArrayDeque<ByteBuffer>> pools =
       Stream.generate(() -> new ArrayDeque<ByteBuffer>(MAX_POOLED)).limit(SIZE_CLASSES).toList();
 
-  static RecordBuffers ofThread() {
-    return OWN.get();
+  private RecordBuffers(final IntFunction<ByteBuffer> allocator) {
+    received = allocator.apply(SCRATCH_LENGTH);
+    decrypted = allocator.apply(SCRATCH_LENGTH);
+    encrypted = allocator.apply(SCRATCH_LENGTH + MAX_RECORD_LENGTH);
+  }
+
+  static RecordBuffers ofThread(final TlsEngine engine) {
+    return (engine.isNative() ? DIRECT : ON_HEAP).get();
   }
 
   /** Returns a pooled copy of the remaining bytes of a scratch buffer, or null if none remain. */

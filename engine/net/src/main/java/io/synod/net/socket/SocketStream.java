@@ -14,15 +14,13 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLParameters;
 import org.agrona.CloseHelper;
 
 /**
  * A TCP connection to or from a node, with or without TLS. It begins with the {@link Greeting}.
- * Without TLS, reading and writing a direct buffer allocates nothing.
+ * Unless it uses the JDK's TLS, reading and writing allocate nothing.
  *
  * <p>A stream has no timeouts, and it keeps its descriptor until {@link #close}, even after it has
  * ended. A caller that waits in a selector must also check {@link #hasBufferedInput}.
@@ -260,7 +258,10 @@ public final class SocketStream implements ByteStream {
     }
     end("the connection was closed by this side", false);
     state = State.CLOSED;
-    tls = null;
+    if (tls != null) {
+      tls.engine().close();
+      tls = null;
+    }
     if (channel != null) {
       owner.onClosed();
       CloseHelper.quietClose(channel);
@@ -360,24 +361,16 @@ public final class SocketStream implements ByteStream {
 
   private void handshake() throws IOException {
     if (tls == null) {
-      final SSLEngine engine =
-          hello == null ? tlsContext.newServerEngine() : tlsContext.newClientEngine();
-      final SSLParameters parameters = engine.getSSLParameters();
-      parameters.setApplicationProtocols(new String[] {applicationProtocol});
-      engine.setSSLParameters(parameters);
-      tls = new TlsChannel(channel, engine);
+      tls = new TlsChannel(channel, tlsContext.newEngine(hello != null, applicationProtocol));
     }
     if (tls.handshake()) {
-      if (!applicationProtocol.equals(tls.engine().getApplicationProtocol())) {
-        throw new SSLHandshakeException("no application protocol was agreed");
-      }
-      peer = TlsContext.peer(tls.engine());
+      peer = tls.engine().peer();
       open();
     }
   }
 
   private void onFault(final Exception cause) {
-    if (cause instanceof SSLException fault) {
+    if (tls != null && cause instanceof SSLException fault) {
       if (tls.isAbused()) {
         tlsContext.revocations().ban(peer);
         owner.onBanned(peer);

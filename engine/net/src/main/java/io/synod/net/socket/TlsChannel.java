@@ -1,17 +1,12 @@
 package io.synod.net.socket;
 
-import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_TASK;
-import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_UNWRAP;
-import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_WRAP;
-
+import io.synod.net.tls.TlsEngine;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.BadPaddingException;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
 
 /** TLS 1.3 on a non-blocking channel. Every call does a bounded amount of work. */
@@ -33,18 +28,16 @@ final class TlsChannel {
   private static final int CONTROL_BURST = 16;
 
   /**
-   * A node expects one key update in a record, with a little padding. The JDK parses all that a
-   * record holds before {@link KeyUpdateLimit} can stop it, so a peer must not repeat a long one.
+   * OpenSSL refuses a record that holds more than one key update. The JDK performs them all, which
+   * takes long, so a peer must not repeat such a record.
    */
   private static final int MAX_CONTROL_LENGTH = 512;
 
   /** A longer record without data may hold many key updates, so it ends the connection. */
   private static final int MAX_TOLERATED_CONTROL_LENGTH = 64;
 
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-
   private final ByteChannel channel;
-  private final SSLEngine engine;
+  private final TlsEngine engine;
 
   // Each of these three buffers is null while it would be empty.
   private ByteBuffer undecrypted;
@@ -52,15 +45,15 @@ final class TlsChannel {
   private ByteBuffer unsent;
 
   private boolean isAbused;
+  private boolean isInboundDone;
   private long controlDueNs = System.nanoTime();
 
-  TlsChannel(final ByteChannel channel, final SSLEngine engine) throws SSLException {
+  TlsChannel(final ByteChannel channel, final TlsEngine engine) {
     this.channel = channel;
     this.engine = engine;
-    engine.beginHandshake();
   }
 
-  SSLEngine engine() {
+  TlsEngine engine() {
     return engine;
   }
 
@@ -71,26 +64,22 @@ final class TlsChannel {
 
   /** Advances the handshake, and returns true if it is complete. */
   boolean handshake() throws IOException {
-    final RecordBuffers buffers = RecordBuffers.ofThread();
+    final RecordBuffers buffers = RecordBuffers.ofThread(engine);
     respond(buffers);
-    if (engine.getHandshakeStatus() == NEED_UNWRAP) {
+    if (engine.isHandshaking()) {
       final ByteBuffer in = receive(buffers, RecordBuffers.MAX_RECORD_LENGTH);
-      for (int i = 0;
-          i < MAX_RECORDS_PER_READ && hasRecord(in) && engine.getHandshakeStatus() == NEED_UNWRAP;
-          i++) {
-        unwrap(in, buffers.decrypted.clear());
+      for (int i = 0; i < MAX_RECORDS_PER_READ && hasRecord(in) && engine.isHandshaking(); i++) {
+        // An engine rejects a record that is too long from its header.
+        engine.decrypt(in, Math.min(recordLength(in), in.remaining()), buffers.decrypted.clear());
         respond(buffers);
       }
       undecrypted = buffers.keep(in);
     }
-    if (engine.isInboundDone()) {
-      throw new EOFException();
-    }
-    return flush() && engine.getHandshakeStatus() != NEED_UNWRAP;
+    return flush() && !engine.isHandshaking();
   }
 
   int read(final ByteBuffer target) throws IOException {
-    final RecordBuffers buffers = RecordBuffers.ofThread();
+    final RecordBuffers buffers = RecordBuffers.ofThread(engine);
     final int start = target.position();
     if (unread != null) {
       transfer(unread, target);
@@ -111,13 +100,11 @@ final class TlsChannel {
     if (!flush()) {
       return 0;
     }
-    final RecordBuffers buffers = RecordBuffers.ofThread();
+    final RecordBuffers buffers = RecordBuffers.ofThread(engine);
     final ByteBuffer out = buffers.encrypted.clear();
     final int start = source.position();
     for (int i = 0; i < 2 && source.hasRemaining(); i++) {
-      if (engine.wrap(source, out).getStatus() == SSLEngineResult.Status.CLOSED) {
-        throw new EOFException();
-      }
+      engine.encrypt(source, out);
     }
     send(buffers, out);
     return source.position() - start;
@@ -126,15 +113,13 @@ final class TlsChannel {
   boolean flush() throws IOException {
     if (unsent != null) {
       channel.write(unsent);
-      unsent = RecordBuffers.ofThread().releaseIfEmpty(unsent);
+      unsent = RecordBuffers.ofThread(engine).releaseIfEmpty(unsent);
     }
     return unsent == null;
   }
 
   boolean hasBufferedInput() {
-    return unread != null
-        || engine.isInboundDone()
-        || (undecrypted != null && hasRecord(undecrypted));
+    return unread != null || isInboundDone || (undecrypted != null && hasRecord(undecrypted));
   }
 
   boolean hasBufferedOutput() {
@@ -145,7 +130,7 @@ final class TlsChannel {
   void sendAlert() {
     try {
       engine.closeOutbound();
-      respond(RecordBuffers.ofThread());
+      respond(RecordBuffers.ofThread(engine));
     } catch (final IOException ignored) {
       // The peer sees the end of the connection instead.
     }
@@ -161,10 +146,14 @@ final class TlsChannel {
         || in.getInt(in.position()) >>> Byte.SIZE != ENCRYPTED_PREFIX) {
       throw new SSLException("a record has an invalid header");
     }
-    final boolean mustHoldData = length > MAX_CONTROL_LENGTH && !engine.getUseClientMode();
+    final boolean mustHoldData = length > MAX_CONTROL_LENGTH && !engine.isClient() && !engine.isNative();
     final int produced;
     try {
-      produced = unwrap(in, fits ? target : buffers.decrypted.clear());
+      produced = engine.decrypt(in, length, fits ? target : buffers.decrypted.clear());
+    } catch (final EOFException e) {
+      // The data of the earlier records must be delivered first.
+      isInboundDone = true;
+      return false;
     } catch (final SSLException e) {
       // Anybody on the path can cause a wrong tag, so that is not held against the peer.
       isAbused = mustHoldData && !(e.getCause() instanceof BadPaddingException);
@@ -172,7 +161,7 @@ final class TlsChannel {
     }
     if (produced == 0) {
       isAbused = mustHoldData;
-      limitControlRecords(length > MAX_TOLERATED_CONTROL_LENGTH && !engine.getUseClientMode());
+      limitControlRecords(length > MAX_TOLERATED_CONTROL_LENGTH && !engine.isClient());
       respond(buffers);
       return false;
     }
@@ -181,14 +170,6 @@ final class TlsChannel {
       unread = buffers.keep(buffers.decrypted);
     }
     return true;
-  }
-
-  private int unwrap(final ByteBuffer in, final ByteBuffer target) throws SSLException {
-    final SSLEngineResult result = KeyUpdateLimit.unwrap(engine, in, target);
-    if (result.bytesConsumed() == 0 && result.getHandshakeStatus() != NEED_WRAP) {
-      throw new SSLException("cannot read a record: " + result.getStatus());
-    }
-    return result.bytesProduced();
   }
 
   private void limitControlRecords(final boolean isTooLong) throws SSLException {
@@ -201,24 +182,13 @@ final class TlsChannel {
 
   /** Runs the engine's tasks and sends its own messages. They queue behind unsent records. */
   private void respond(final RecordBuffers buffers) throws IOException {
-    SSLEngineResult.HandshakeStatus status = engine.getHandshakeStatus();
-    if (status != NEED_TASK && status != NEED_WRAP) {
-      return;
-    }
     final ByteBuffer out = buffers.encrypted.clear();
     if (unsent != null) {
       out.put(unsent);
       unsent = buffers.releaseIfEmpty(unsent);
     }
     try {
-      for (; status == NEED_TASK || status == NEED_WRAP; status = engine.getHandshakeStatus()) {
-        if (status == NEED_TASK) {
-          engine.getDelegatedTask().run();
-        } else if (engine.wrap(NOTHING, out).bytesProduced() == 0
-            && engine.getHandshakeStatus() == NEED_WRAP) {
-          throw new SSLException("the peer does not read the answers to its messages");
-        }
-      }
+      engine.respond(out);
     } finally {
       send(buffers, out);
     }
@@ -240,7 +210,7 @@ final class TlsChannel {
       undecrypted = buffers.releaseIfEmpty(undecrypted);
     }
     final int limit = Math.min(in.capacity(), Math.max(wanted, RecordBuffers.MAX_RECORD_LENGTH));
-    if (engine.isInboundDone() || (!hasRecord && channel.read(in.limit(limit)) < 0)) {
+    if (isInboundDone || (!hasRecord && channel.read(in.limit(limit)) < 0)) {
       throw new EOFException();
     }
     return in.flip();
@@ -259,7 +229,7 @@ final class TlsChannel {
 
   private static void transfer(final ByteBuffer from, final ByteBuffer to) {
     final int length = Math.min(from.remaining(), to.remaining());
-    to.put(from.array(), from.arrayOffset() + from.position(), length);
+    to.put(to.position(), from, from.position(), length).position(to.position() + length);
     from.position(from.position() + length);
   }
 }

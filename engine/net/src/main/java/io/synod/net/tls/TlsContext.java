@@ -22,8 +22,11 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One party's certificate, key and trusted authorities, for mutual TLS 1.3. It is thread-safe.
@@ -39,6 +42,21 @@ public final class TlsContext {
 
   public static final String KEY_FILE = "tls.key";
   public static final String AUTHORITIES_FILE = "ca.crt";
+
+  /**
+   * The system property that selects OpenSSL, or with {@code false} the JDK. By default, a node uses
+   * OpenSSL and a client the JDK.
+   */
+  public static final String OPENSSL_PROPERTY = "synod.openssl";
+
+  /** Both libraries prefer AES-256, which is slower and no stronger than the key exchange. */
+  static final List<String> CIPHER_SUITES =
+      List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+  private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
+
+  /** The JDK's limit for AES-GCM. */
+  private static final long BYTES_PER_KEY = 1L << 37;
 
   private static final long RELOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final char[] NO_PASSWORD = {};
@@ -56,6 +74,12 @@ public final class TlsContext {
   private volatile Loaded loaded;
   private volatile long loadedAtNs = System.nanoTime();
   private volatile String reloadProblem = "";
+  private boolean wantsOpenSsl = Boolean.getBoolean(OPENSSL_PROPERTY);
+
+  /** The files that were last offered to OpenSSL. Its context is null if that has failed. */
+  private Loaded offeredToOpenSsl;
+
+  private OpenSslContext openSsl;
 
   private record Loaded(
       Identity own,
@@ -164,38 +188,82 @@ public final class TlsContext {
     }
   }
 
-  /** Returns an engine that connects to a member of this cluster. */
+  /**
+   * Makes OpenSSL the default of {@link #newEngine}.
+   *
+   * @return the name of the library that is used.
+   */
+  public synchronized String preferOpenSsl() {
+    wantsOpenSsl = isOpenSslAllowed();
+    return openSsl() == null ? "the JDK" : openSsl.version();
+  }
+
+  /** Returns false if {@link #OPENSSL_PROPERTY} forbids OpenSSL. */
+  public static boolean isOpenSslAllowed() {
+    return !"false".equalsIgnoreCase(System.getProperty(OPENSSL_PROPERTY));
+  }
+
+  /**
+   * Returns an engine of the selected library, which the caller must close.
+   *
+   * @param protocol the name that both sides must agree on in the handshake (ALPN).
+   */
+  public TlsEngine newEngine(final boolean isClient, final String protocol) throws SSLException {
+    reloadIfDue();
+    final OpenSslContext context = openSsl();
+    return context == null
+        ? new JdkEngine(isClient ? newClientEngine() : newServerEngine(), protocol)
+        : context.newEngine(isClient, protocol, BYTES_PER_KEY);
+  }
+
+  /** Returns OpenSSL's context for the current files, or null if the JDK must be used. */
+  @SuppressWarnings("ReferenceEquality") // Each change of the files creates a new record.
+  synchronized OpenSslContext openSsl() {
+    final Loaded files = loaded;
+    if (wantsOpenSsl && files != offeredToOpenSsl) {
+      offeredToOpenSsl = files;
+      try {
+        openSsl = new OpenSslContext(files.key, files.chain, files.authorities, files.verifier);
+      } catch (final SSLException e) {
+        openSsl = null;
+        LOG.warn("TLS is slower and allocates without OpenSSL; {}", e.getMessage());
+      }
+    }
+    return openSsl;
+  }
+
+  /** Returns an engine of the JDK that connects to a member of this cluster. */
   public SSLEngine newClientEngine() {
-    final SSLEngine engine = newEngine();
+    final SSLEngine engine = newJdkEngine();
     engine.setUseClientMode(true);
     return engine;
   }
 
-  /** Returns an engine that accepts any party of this cluster. The caller checks the role. */
+  /** Returns an engine of the JDK that accepts any party of this cluster, whatever its role. */
   public SSLEngine newServerEngine() {
-    final SSLEngine engine = newEngine();
+    final SSLEngine engine = newJdkEngine();
     engine.setUseClientMode(false);
     engine.setNeedClientAuth(true);
     return engine;
   }
 
-  private SSLEngine newEngine() {
+  private SSLEngine newJdkEngine() {
     final SSLEngine engine = sslContext().createSSLEngine();
     engine.setEnabledProtocols(new String[] {"TLSv1.3"});
-    // The JDK prefers AES-256, which is slower and no stronger than the key exchange.
-    engine.setEnabledCipherSuites(
-        new String[] {
-          "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"
-        });
+    engine.setEnabledCipherSuites(CIPHER_SUITES.toArray(String[]::new));
     return engine;
   }
 
   /** Returns the JDK's context for the current files. It does not follow later reloads. */
   public SSLContext sslContext() {
+    reloadIfDue();
+    return loaded.context;
+  }
+
+  private void reloadIfDue() {
     if (System.nanoTime() - loadedAtNs >= RELOAD_INTERVAL_NS) {
       reload();
     }
-    return loaded.context;
   }
 
   /** Reads the files again, and returns true if new connections now use other certificates. */

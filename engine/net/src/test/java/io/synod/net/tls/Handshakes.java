@@ -1,7 +1,11 @@
 package io.synod.net.tls;
 
 import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NOT_HANDSHAKING;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -9,13 +13,95 @@ import javax.net.ssl.SSLException;
 /** Runs TLS handshakes in memory. */
 public final class Handshakes {
   private static final int BUFFER_LENGTH = 64 * 1024;
+  private static final int HEADER_LENGTH = 5;
   private static final int ROUNDS = 20;
 
   private Handshakes() {}
 
-  /** Returns why one party cannot connect to another, or an empty string if it can. */
+  /**
+   * Returns why one party cannot connect to another, or an empty string if it can. The answer must
+   * not depend on the library of either side.
+   */
   public static String failure(final TlsContext client, final TlsContext server) {
-    return failure(client.newClientEngine(), server.newServerEngine());
+    final String expected = failure(client.newClientEngine(), server.newServerEngine());
+    for (int libraries = 0; libraries < 4; libraries++) {
+      try {
+        final boolean isClientNative = libraries % 2 == 1;
+        final String actual =
+            failure(
+                engine(client, true, isClientNative, "test"),
+                engine(server, false, libraries / 2 == 1, "test"));
+        // Only the JDK withholds a certificate whose authority the node has not named.
+        if (expected.startsWith("Empty client certificate chain")) {
+          assertNotEquals("", actual);
+        } else {
+          assertEquals(expected, actual);
+        }
+      } catch (final SSLException e) {
+        throw new AssertionError(e);
+      }
+    }
+    return expected;
+  }
+
+  /** Returns an engine of the JDK, or of OpenSSL if that is wanted and installed. */
+  public static TlsEngine engine(
+      final TlsContext party, final boolean isClient, final boolean isNative, final String protocol)
+      throws SSLException {
+    if (!isNative) {
+      return new JdkEngine(isClient ? party.newClientEngine() : party.newServerEngine(), protocol);
+    }
+    party.preferOpenSsl();
+    return party.newEngine(isClient, protocol);
+  }
+
+  /** Makes a party use OpenSSL, or skips the test. */
+  public static void assumeOpenSsl(final TlsContext party) {
+    party.preferOpenSsl();
+    assumeTrue(party.openSsl() != null, "OpenSSL 3 is not installed");
+  }
+
+  /** Returns a server of OpenSSL that changes its key early. */
+  public static TlsEngine server(final TlsContext party, final long bytesPerKey)
+      throws SSLException {
+    assumeOpenSsl(party);
+    return party.openSsl().newEngine(false, "test", bytesPerKey);
+  }
+
+  /** Decrypts all records before the position of a buffer, and returns their number. */
+  public static int decryptAll(
+      final TlsEngine engine, final ByteBuffer records, final ByteBuffer data) throws IOException {
+    int count = 0;
+    for (records.flip(); records.hasRemaining(); count++) {
+      engine.decrypt(records, HEADER_LENGTH + records.getShort(records.position() + 3), data);
+    }
+    records.clear();
+    return count;
+  }
+
+  public static String failure(final TlsEngine client, final TlsEngine server) {
+    final ByteBuffer toServer = ByteBuffer.allocateDirect(BUFFER_LENGTH);
+    final ByteBuffer toClient = ByteBuffer.allocateDirect(BUFFER_LENGTH);
+    try {
+      for (int i = 0; i < ROUNDS; i++) {
+        step(client, toClient.flip(), toServer);
+        step(server, toServer.flip(), toClient);
+      }
+      return client.isHandshaking() || server.isHandshaking() ? "the handshake is stuck" : "";
+    } catch (final IOException e) {
+      return e.getMessage();
+    }
+  }
+
+  private static void step(final TlsEngine engine, final ByteBuffer input, final ByteBuffer output)
+      throws IOException {
+    engine.respond(output);
+    if (input.hasRemaining()) {
+      final int length = HEADER_LENGTH + input.getShort(input.position() + 3);
+      engine.decrypt(input, length, ByteBuffer.allocate(BUFFER_LENGTH));
+      engine.respond(output);
+    }
+    input.compact();
   }
 
   public static String failure(final SSLEngine client, final SSLEngine server) {

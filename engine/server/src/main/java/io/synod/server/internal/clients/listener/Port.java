@@ -6,6 +6,7 @@ import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.NodeEvent;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Set;
@@ -69,6 +70,9 @@ final class Port {
       final int adminPort,
       final ErrorLogger logger) {
     this.tls = tls;
+    if (tls != null) {
+      logger.onInfo(NodeEvent.Kind.START, "uses the TLS of {}", tls.preferOpenSsl());
+    }
     certificates = tls == null ? null : new CertificateWatch(tls, logger);
     this.limits = limits;
     this.adminPort = adminPort;

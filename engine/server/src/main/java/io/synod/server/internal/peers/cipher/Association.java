@@ -1,12 +1,10 @@
 package io.synod.server.internal.peers.cipher;
 
-import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
-import java.security.Provider;
 import java.util.function.BooleanSupplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One key for the datagrams in one direction between two members. This class is thread-safe.
@@ -39,7 +37,7 @@ final class Association {
   volatile boolean hasDecrypted;
 
   Association(
-      final Provider provider,
+      final CipherLibrary library,
       final int peerId,
       final KeyOffer receiver,
       final KeyOffer sender,
@@ -49,7 +47,7 @@ final class Association {
     id = receiver.associationId();
     final byte[] key = deriveKey(receiver, sender);
     for (int i = 0; i < lanes.length; i++) {
-      lanes[i] = new Lane(new AesGcm(provider, key));
+      lanes[i] = new Lane(library.ciphers.apply(key));
     }
   }
 
@@ -79,22 +77,21 @@ final class Association {
   }
 
   /** Encrypts a datagram under the next counter of a lane, and returns its new length. */
-  int encrypt(
-      final int laneId, final byte[] plain, final int length, final UnsafeBuffer encrypted) {
+  int encrypt(final int laneId, final ByteBuffer plain, final int length, final ByteBuffer encrypted) {
     final Lane lane = lanes[laneId];
     synchronized (lane) {
       final long counter = (long) laneId << LANE_SHIFT | ++lane.encrypted;
-      encrypted.putInt(0, id, ByteOrder.LITTLE_ENDIAN);
-      encrypted.putLong(COUNTER_OFFSET, counter, ByteOrder.LITTLE_ENDIAN);
-      return lane.gcm.encrypt(plain, length, encrypted.byteArray());
+      encrypted.putInt(0, id);
+      encrypted.putLong(COUNTER_OFFSET, counter);
+      return lane.gcm.encrypt(plain, length, encrypted);
     }
   }
 
   /**
    * Returns the length of the plain text, or a negative result of {@link DatagramCipher#decrypt}.
    */
-  int decrypt(final UnsafeBuffer encrypted, final int length, final byte[] plain) {
-    final long counter = encrypted.getLong(COUNTER_OFFSET, ByteOrder.LITTLE_ENDIAN);
+  int decrypt(final ByteBuffer encrypted, final int length, final ByteBuffer plain) {
+    final long counter = encrypted.getLong(COUNTER_OFFSET);
     if (counter >>> LANE_SHIFT >= lanes.length) {
       return DatagramCipher.FORGED;
     }
@@ -103,7 +100,7 @@ final class Association {
       if (!lane.window.isNew(counter)) {
         return DatagramCipher.REPLAYED;
       }
-      final int plainLength = lane.gcm.decrypt(encrypted.byteArray(), length, plain);
+      final int plainLength = lane.gcm.decrypt(encrypted, length, plain);
       if (plainLength == AesGcm.REJECTED) {
         return DatagramCipher.FORGED;
       }

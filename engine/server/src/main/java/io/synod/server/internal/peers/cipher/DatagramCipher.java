@@ -2,7 +2,6 @@ package io.synod.server.internal.peers.cipher;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Encrypts and decrypts the datagrams of one socket. One thread at a time may use an instance.
@@ -38,14 +37,13 @@ public final class DatagramCipher {
   private static final int MAX_LENGTH = 1 << 16;
 
   private final KeyRing keys;
-
-  // Providers are fastest with arrays, and sockets with direct buffers.
-  private final byte[] plain = new byte[MAX_LENGTH];
-  private final UnsafeBuffer encrypted = new UnsafeBuffer(new byte[MAX_LENGTH]);
-  private final ByteBuffer output = ByteBuffer.allocateDirect(MAX_LENGTH);
+  private final ByteBuffer plain;
+  private final ByteBuffer encrypted;
 
   public DatagramCipher(final KeyRing keys) {
     this.keys = keys;
+    plain = keys.library.buffers.apply(MAX_LENGTH);
+    encrypted = keys.library.buffers.apply(MAX_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
   }
 
   /**
@@ -58,9 +56,8 @@ public final class DatagramCipher {
     if (key == null) {
       return null;
     }
-    datagram.get(datagram.position(), plain, 0, datagram.remaining());
-    final int length = key.encrypt(lane, plain, datagram.remaining(), encrypted);
-    return output.clear().put(encrypted.byteArray(), 0, length).flip();
+    plain.put(0, datagram, datagram.position(), datagram.remaining());
+    return encrypted.limit(key.encrypt(lane, plain, datagram.remaining(), encrypted.clear()));
   }
 
   /**
@@ -76,8 +73,8 @@ public final class DatagramCipher {
     if (length < OVERHEAD) {
       return UNKNOWN_KEY;
     }
-    datagram.get(0, encrypted.byteArray(), 0, length);
-    final Association key = keys.inbound(encrypted.getInt(0, ByteOrder.LITTLE_ENDIAN));
+    encrypted.clear().put(0, datagram, 0, length);
+    final Association key = keys.inbound(encrypted.getInt(0));
     if (key == null) {
       return UNKNOWN_KEY;
     }
@@ -85,7 +82,7 @@ public final class DatagramCipher {
     if (plainLength < 0) {
       return plainLength;
     }
-    datagram.clear().put(plain, 0, plainLength);
+    datagram.clear().put(0, plain, 0, plainLength).position(plainLength);
     return key.peerId;
   }
 }

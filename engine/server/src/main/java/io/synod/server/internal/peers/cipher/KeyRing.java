@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.cipher;
 
-import java.security.Provider;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -113,8 +112,8 @@ public final class KeyRing {
     private Pair derive(final KeyOffer own, final KeyOffer other, final BooleanSupplier isTrusted) {
       final Pair pair =
           new Pair(
-              new Association(provider, peerId, own, other, isTrusted),
-              new Association(provider, peerId, other, own, isTrusted));
+              new Association(library, peerId, own, other, isTrusted),
+              new Association(library, peerId, other, own, isTrusted));
       final List<Association> keys = new ArrayList<>(List.of(inbound));
       if (keys.size() == MAX_INBOUND_KEYS) {
         // Answers that get lost must not displace the key that the peer still uses.
@@ -145,13 +144,13 @@ public final class KeyRing {
     }
   }
 
+  final CipherLibrary library;
+
   private final SecureRandom random = new SecureRandom();
-  private final Provider provider;
   private volatile Link[] links = {};
 
-  /** Creates an empty ring for a provider from {@link AesGcm#chooseProvider}. */
-  public KeyRing(final Provider provider) {
-    this.provider = provider;
+  public KeyRing(final CipherLibrary library) {
+    this.library = library;
   }
 
   /** Adds a peer that has no keys yet. */

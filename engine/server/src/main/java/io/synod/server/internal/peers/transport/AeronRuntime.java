@@ -16,12 +16,11 @@ import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.node.runtime.OwnedDirectory;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.peers.cipher.AesGcm;
+import io.synod.server.internal.peers.cipher.CipherLibrary;
 import io.synod.server.internal.peers.cipher.KeyRing;
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
-import java.security.Provider;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -325,12 +324,9 @@ public final class AeronRuntime implements AutoCloseable {
     if (!settings.isEncrypted()) {
       return null;
     }
-    final Provider provider = AesGcm.chooseProvider(listener::onWarning);
-    listener.onInfo(
-        NodeEvent.Kind.START,
-        "encrypts its datagrams with AES-GCM of the security provider {}",
-        provider.getName());
-    return new KeyRing(provider);
+    final CipherLibrary library = CipherLibrary.choose(listener::onWarning);
+    listener.onInfo(NodeEvent.Kind.START, "encrypts its datagrams with {}", library);
+    return new KeyRing(library);
   }
 
   private static ThreadingMode threadingMode(final DriverMode mode) {

@@ -15,17 +15,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
 import io.synod.net.socket.SocketStream;
+import io.synod.net.tls.Handshakes;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.SynodNode;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -34,8 +32,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.Provider;
-import java.security.Security;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -250,12 +246,14 @@ class ListenerTest {
   }
 
   @Test
-  void shouldInterruptAndBanACertificateThatPacksKeyUpdatesIntoOneRecord() throws Exception {
+  void shouldRefuseARecordThatIsPackedWithKeyUpdates() throws Exception {
+    listen(ROOMY);
+    Handshakes.assumeOpenSsl(client);
     runChild(InterruptedKeyUpdates.class);
   }
 
   @Test
-  void shouldBanThatCertificateWithoutInstallingASecurityProvider() throws Exception {
+  void shouldBanTheSenderOfSuchARecordWithoutOpenSsl() throws Exception {
     runChild(PackedKeyUpdates.class);
   }
 
@@ -282,6 +280,7 @@ class ListenerTest {
                 "sh",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--add-opens=java.base/sun.security.ssl=ALL-UNNAMED",
+                "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName(),
@@ -301,7 +300,6 @@ class ListenerTest {
     private InterruptedKeyUpdates() {}
 
     public static void main(final String[] arguments) throws Exception {
-      SynodNode.installKeyUpdateLimit();
       PackedKeyUpdates.attack(Path.of(arguments[0]), true);
     }
   }
@@ -311,9 +309,8 @@ class ListenerTest {
     private PackedKeyUpdates() {}
 
     public static void main(final String[] arguments) throws Exception {
-      final List<Provider> providers = List.of(Security.getProviders());
+      System.setProperty(TlsContext.OPENSSL_PROPERTY, "false");
       attack(Path.of(arguments[0]), false);
-      assertEquals(providers, List.of(Security.getProviders()));
     }
 
     static void attack(final Path directory, final boolean isInterrupted) throws Exception {
@@ -332,15 +329,14 @@ class ListenerTest {
           socket.startHandshake();
           final SocketStream served = port.take();
           send(socket, 3200, lastType);
-          final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-          final long before = threads.getCurrentThreadAllocatedBytes();
           final long startNs = System.nanoTime();
-          awaitFailure(served);
-          final long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+          final String failure = awaitFailure(served);
           System.out.println(
               "packed key updates took " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
-          // Allocation measures the work, whatever the load. Each update takes several kilobytes.
-          assertTrue(!isInterrupted || allocated < 3200 * 1024, allocated + " bytes");
+          if (isInterrupted) {
+            assertEquals("TLS failed: not on record boundary", failure);
+            return;
+          }
           port.awaitWarning("certificate of client attacker-" + lastType);
           assertTrue(awaitFailure(sibling).contains("banned"));
           final SocketStream again = port.connect(SESSION, 0, test.client);

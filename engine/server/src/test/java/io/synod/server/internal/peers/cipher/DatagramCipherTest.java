@@ -8,30 +8,29 @@ import static io.synod.server.internal.peers.cipher.DatagramCipher.UNKNOWN_KEY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.Provider;
-import java.security.Security;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Node 1 encrypts datagrams for node 2. */
 class DatagramCipherTest {
   private static final byte[] TEXT = "a datagram".getBytes(StandardCharsets.US_ASCII);
-  private static final Provider PROVIDER = AesGcm.chooseProvider(warning -> {});
 
-  private final KeyRing firstRing = new KeyRing(PROVIDER);
-  private final KeyRing secondRing = new KeyRing(PROVIDER);
+  /** This is OpenSSL if it is installed, so every test also shows that the libraries agree. */
+  private static final CipherLibrary LIBRARY = CipherLibrary.choose(warning -> {});
+
+  private final KeyRing firstRing = new KeyRing(CipherLibrary.jdk());
+  private final KeyRing secondRing = new KeyRing(LIBRARY);
   private final KeyRing.Link toSecond = firstRing.open(2, 1);
   private final KeyRing.Link toFirst = secondRing.open(1, 0);
   private final DatagramCipher first = new DatagramCipher(firstRing);
@@ -48,16 +47,19 @@ class DatagramCipherTest {
   void shouldMatchAPublishedVector() {
     final HexFormat hex = HexFormat.of();
     final AesGcm gcm =
-        new AesGcm(PROVIDER, hex.parseHex("feffe9928665731c6d6a8f9467308308".repeat(2)));
+        LIBRARY.ciphers.apply(hex.parseHex("feffe9928665731c6d6a8f9467308308".repeat(2)));
     final byte[] plain =
         hex.parseHex(
             "d9313225f88406e5a55909c5aff5269a86a7a9531534f7da2e4c303d8a318a72"
                 + "1c3c0c95956809532fcf0e2449a6b525b16aedf5aa0de657ba637b391aafd255");
     final String nonce = "cafebabefacedbaddecaf888";
-    final byte[] encrypted =
-        Arrays.copyOf(hex.parseHex(nonce), plain.length + DatagramCipher.OVERHEAD);
+    final byte[] encrypted = new byte[plain.length + DatagramCipher.OVERHEAD];
+    final ByteBuffer target = LIBRARY.buffers.apply(encrypted.length).put(0, hex.parseHex(nonce));
 
-    assertEquals(encrypted.length, gcm.encrypt(plain, plain.length, encrypted));
+    assertEquals(
+        encrypted.length,
+        gcm.encrypt(LIBRARY.buffers.apply(plain.length).put(plain), plain.length, target));
+    target.get(0, encrypted);
     assertEquals(
         nonce
             + "522dc1f099567d07f47f37a32a84427d643a8cdcbfe5c0c97598a2bd2555d1aa"
@@ -67,15 +69,24 @@ class DatagramCipherTest {
   }
 
   @Test
-  void shouldPassOverAProviderThatAcceptsADamagedTag() {
-    final List<String> warnings = new ArrayList<>();
-    Security.insertProviderAt(new CarelessProvider(), 1);
-    try {
-      assertSame(PROVIDER, AesGcm.chooseProvider(warnings::add));
-    } finally {
-      Security.removeProvider(CarelessProvider.NAME);
-    }
-    assertTrue(warnings.toString().contains(CarelessProvider.NAME), warnings::toString);
+  void shouldRefuseALibraryThatAcceptsADamagedTag() {
+    final Function<byte[], AesGcm> careless =
+        key ->
+            new AesGcm() {
+              @Override
+              public int encrypt(final ByteBuffer plain, final int length, final ByteBuffer to) {
+                return new JdkAesGcm(key).encrypt(plain, length, to);
+              }
+
+              @Override
+              public int decrypt(final ByteBuffer from, final int length, final ByteBuffer plain) {
+                return length - DatagramCipher.OVERHEAD;
+              }
+            };
+
+    assertThrows(
+        IllegalStateException.class,
+        () -> new CipherLibrary("careless", careless, ByteBuffer::allocate));
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.synod.server.internal.node.config.NetworkTap;
-import io.synod.server.internal.peers.cipher.AesGcm;
+import io.synod.server.internal.peers.cipher.CipherLibrary;
 import io.synod.server.internal.peers.cipher.DatagramCipher;
 import io.synod.server.internal.peers.cipher.KeyOffer;
 import io.synod.server.internal.peers.cipher.KeyRing;
@@ -28,8 +28,8 @@ public final class DatagramFuzzTarget implements FuzzTarget {
   private final DatagramFilter receiver;
 
   public DatagramFuzzTarget() {
-    final KeyRing first = new KeyRing(AesGcm.chooseProvider(warning -> {}));
-    final KeyRing second = new KeyRing(AesGcm.chooseProvider(warning -> {}));
+    final KeyRing first = new KeyRing(CipherLibrary.choose(warning -> {}));
+    final KeyRing second = new KeyRing(CipherLibrary.choose(warning -> {}));
     final KeyRing.Link link = first.open(2, 1);
     final KeyOffer call = link.offer();
     link.complete(call, second.open(1, 0).answer(call, () -> true), () -> true);

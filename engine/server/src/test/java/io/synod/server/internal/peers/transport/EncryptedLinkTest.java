@@ -16,7 +16,7 @@ import io.synod.paxos.Quorums;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
-import io.synod.server.internal.peers.cipher.AesGcm;
+import io.synod.server.internal.peers.cipher.CipherLibrary;
 import io.synod.server.internal.peers.cipher.DatagramCipher;
 import io.synod.server.internal.peers.cipher.KeyOffer;
 import io.synod.server.internal.peers.cipher.KeyRing;
@@ -325,7 +325,7 @@ class EncryptedLinkTest {
 
   /** Obtains a key. The supplier encrypts a datagram with it, and has node 2 decrypt that. */
   private IntSupplier senderOf(final TlsContext caller) throws IOException {
-    final KeyRing ring = new KeyRing(AesGcm.chooseProvider(warning -> {}));
+    final KeyRing ring = new KeyRing(CipherLibrary.choose(warning -> {}));
     ring.open(2, 1).complete(OFFER, askForKey(caller), () -> true);
     final DatagramCipher sender = new DatagramCipher(ring);
     final DatagramCipher receiver = new DatagramCipher(cluster.node(2).runtime().keys());

@@ -1,0 +1,96 @@
+package io.synod.net.tls;
+
+import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_TASK;
+import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_UNWRAP;
+import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_WRAP;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
+
+/** The JDK's TLS. It allocates about 1.6 KB for each record. */
+final class JdkEngine implements TlsEngine {
+  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
+  private final SSLEngine engine;
+  private final String applicationProtocol;
+  private Identity peer;
+
+  JdkEngine(final SSLEngine engine, final String applicationProtocol) throws SSLException {
+    this.engine = engine;
+    this.applicationProtocol = applicationProtocol;
+    final SSLParameters parameters = engine.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {applicationProtocol});
+    engine.setSSLParameters(parameters);
+    engine.beginHandshake();
+  }
+
+  @Override
+  public boolean isNative() {
+    return false;
+  }
+
+  @Override
+  public boolean isClient() {
+    return engine.getUseClientMode();
+  }
+
+  @Override
+  public boolean isHandshaking() {
+    return peer == null;
+  }
+
+  @Override
+  public Identity peer() {
+    return peer;
+  }
+
+  @Override
+  public int decrypt(final ByteBuffer records, final int length, final ByteBuffer target)
+      throws IOException {
+    final SSLEngineResult result = engine.unwrap(records, target);
+    if (engine.isInboundDone()) {
+      throw new EOFException();
+    }
+    if (result.bytesConsumed() == 0 && result.getHandshakeStatus() != NEED_WRAP) {
+      throw new SSLException("cannot read a record: " + result.getStatus());
+    }
+    return result.bytesProduced();
+  }
+
+  @Override
+  public void encrypt(final ByteBuffer source, final ByteBuffer records) throws IOException {
+    if (engine.wrap(source, records).getStatus() == SSLEngineResult.Status.CLOSED) {
+      throw new EOFException();
+    }
+  }
+
+  @Override
+  public void respond(final ByteBuffer records) throws IOException {
+    SSLEngineResult.HandshakeStatus status = engine.getHandshakeStatus();
+    for (; status == NEED_TASK || status == NEED_WRAP; status = engine.getHandshakeStatus()) {
+      if (status == NEED_TASK) {
+        engine.getDelegatedTask().run();
+      } else if (engine.wrap(NOTHING, records).bytesProduced() == 0
+          && engine.getHandshakeStatus() == NEED_WRAP) {
+        throw new SSLException("the peer does not read the answers to its messages");
+      }
+    }
+    if (peer == null && status != NEED_UNWRAP && !engine.isOutboundDone()) {
+      if (!applicationProtocol.equals(engine.getApplicationProtocol())) {
+        throw new SSLHandshakeException("no application protocol was agreed");
+      }
+      peer = TlsContext.peer(engine);
+    }
+  }
+
+  @Override
+  public void closeOutbound() {
+    engine.closeOutbound();
+  }
+}
