@@ -10,6 +10,7 @@ import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.observe.admin.AdminResponse;
 import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.observe.latency.ThreadProbe;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,6 +42,7 @@ final class NodeRoutes {
     routes.get("/metrics", Access.READ, new MetricsEndpoint());
     routes.get("/v1/status", Access.READ, NodeRoutes::status);
     routes.get("/v1/latency", Access.READ, NodeRoutes::latency);
+    routes.get("/v1/latency/tail", Access.READ, NodeRoutes::tail);
     routes.get("/v1/latency/recent", Access.READ, NodeRoutes::recentLatency);
     routes.get("/v1/members", Access.READ, NodeRoutes::listMembers);
     routes.post("/v1/members", NodeRoutes::changeMembers);
@@ -64,6 +66,16 @@ final class NodeRoutes {
   private static void latency(final AdminExchange exchange) {
     final long after = exchange.after();
     exchange.sendJson(OK_200, json -> StatusJson.latency(json, exchange.node(), after));
+  }
+
+  private static void tail(final AdminExchange exchange) {
+    final long after = exchange.after();
+    exchange.sendJson(
+        OK_200,
+        json -> {
+          put(json, "commits", exchange.node().slowCommits(after));
+          put(json, "threadCpuNs", ThreadProbe.cpuNsByName());
+        });
   }
 
   private static void recentLatency(final AdminExchange exchange) {

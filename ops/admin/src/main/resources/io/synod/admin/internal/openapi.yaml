@@ -133,6 +133,39 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /v1/latency/tail:
+    get:
+      operationId: getLatencyTail
+      summary: Returns the slowest recent commits, and the CPU time of the process's threads.
+      parameters:
+        - name: after
+          in: query
+          description: Omits the commits up to this `number`.
+          schema: {type: integer, format: int64, minimum: 0}
+      responses:
+        "200":
+          description: Up to 1,024 commits beyond the p90, the slowest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [commits, threadCpuNs]
+                properties:
+                  commits:
+                    type: array
+                    items:
+                      type: object
+                      description: All but `startUs`, which is since the Unix epoch, are times since the start.
+                      required: [number, startUs, sentNs, quorumNs, durationNs]
+                      additionalProperties: {type: integer, format: int64}
+                  threadCpuNs:
+                    type: object
+                    description: The total for each of Linux's thread names, without its digits.
+                    additionalProperties: {type: integer, format: int64}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /v1/latency/recent:
     get:
       operationId: getRecentLatency

@@ -127,6 +127,7 @@ class OpenApiTest {
     call(node, 200, "GET /v1/status", "");
     call(node, 200, "GET /v1/latency?after=0", "");
     call(node, 400, "GET /v1/latency?after=x", "");
+    call(node, 200, "GET /v1/latency/tail?after=0", "");
     call(node, 200, "GET /v1/state-hash", "");
     call(node, 200, "GET /v1/state-hash?full=true", "");
     call(node, 400, "GET /v1/state-hash?full=1", "");

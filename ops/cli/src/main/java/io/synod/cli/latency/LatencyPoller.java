@@ -1,5 +1,6 @@
 package io.synod.cli.latency;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.synod.cli.AdminClient;
@@ -17,6 +18,8 @@ import org.HdrHistogram.Histogram;
 
 /** Polls one node, and turns its cumulative histograms into intervals. */
 final class LatencyPoller {
+  private static final Gson GSON = new Gson();
+
   private final AdminClient client;
   private final Endpoint endpoint;
   private String problem = "";
@@ -25,6 +28,7 @@ final class LatencyPoller {
   private long readMs;
   private long missed;
   private long lastEvent;
+  private long lastCommit;
   private Map<Stage, Histogram> totals = Map.of();
 
   LatencyPoller(final AdminClient client, final Endpoint endpoint) {
@@ -44,7 +48,13 @@ final class LatencyPoller {
   /** Returns the interval since the last poll. The first poll only sets the baseline. */
   Optional<NodeInterval> read() throws InterruptedException {
     final JsonObject page;
+    final NodeInterval.Tail tail;
+    final long askedMs;
     try {
+      tail =
+          GSON.fromJson(
+              client.get(endpoint, "/v1/latency/tail?after=" + lastCommit), NodeInterval.Tail.class);
+      askedMs = System.currentTimeMillis();
       page = client.get(endpoint, "/v1/latency?after=" + lastEvent);
       problem = "";
     } catch (final IOException e) {
@@ -57,6 +67,10 @@ final class LatencyPoller {
       begin(page.get("startedMs").getAsLong());
       return read();
     }
+    final long nodeMs = page.get("nowMs").getAsLong();
+    // The clocks are taken to agree, unless the node's time lies outside the request.
+    final long leadMs =
+        Math.max(0, nodeMs - System.currentTimeMillis()) + Math.min(0, nodeMs - askedMs);
     final boolean isFirst = !isKnown;
     final Map<Stage, Histogram> now = histograms(page.getAsJsonObject("stages"));
     final List<LatencyEvent> latencyEvents = latencyEvents(page);
@@ -64,10 +78,13 @@ final class LatencyPoller {
         new NodeInterval(
             page.get("node").getAsInt(),
             readMs,
-            page.get("nowMs").getAsLong(),
+            nodeMs,
             page.get("missed").getAsLong() - missed,
             difference(now, totals),
-            latencyEvents);
+            latencyEvents,
+            tail,
+            1000 * leadMs);
+    tail.commits().forEach(each -> lastCommit = Math.max(lastCommit, each.number()));
     isKnown = true;
     startedMs = page.get("startedMs").getAsLong();
     readMs = interval.endMs();
@@ -84,6 +101,7 @@ final class LatencyPoller {
     readMs = newStartMs;
     missed = 0;
     lastEvent = 0;
+    lastCommit = 0;
     totals = Map.of();
   }
 

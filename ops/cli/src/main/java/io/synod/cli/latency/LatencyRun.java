@@ -12,14 +12,12 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /** The latencies and events of a cluster during one recording. The number of events is bounded. */
 final class LatencyRun {
   private static final int MAX_EVENTS = 10_000;
-  private static final double POLL_SKEW_SECONDS = 0.1;
 
   private final long startMs;
   private final Map<Integer, Map<Stage, Histogram>> byNode = new TreeMap<>();
@@ -28,6 +26,9 @@ final class LatencyRun {
   private final Map<Stage, Histogram> cluster = new EnumMap<>(Stage.class);
   private final List<Sample> samples = new ArrayList<>();
   private final List<NodeEvent> events = new ArrayList<>();
+  private final TailCauses causes = new TailCauses();
+  private final Map<Integer, NodeInterval> first = new TreeMap<>();
+  private final Map<Integer, NodeInterval> last = new TreeMap<>();
   private long endMs;
   private long forgotten;
 
@@ -81,6 +82,8 @@ final class LatencyRun {
         // The nodes that were polled after the leader may have answered slowly.
         intervalStartMs = Math.min(intervalStartMs, Math.max(startMs, interval.startMs()));
       }
+      first.putIfAbsent(interval.node(), interval);
+      last.put(interval.node(), interval);
       missed.merge(interval.node(), interval.missed(), Long::sum);
       interval.latencyEvents().forEach(i -> events.add(new NodeEvent(interval.node(), i)));
     }
@@ -88,6 +91,7 @@ final class LatencyRun {
       dropShortEvents();
     }
     add(merged, cluster);
+    causes.add(intervals, cluster.get(Stage.COMMIT));
     final Histogram commits = merged.get(Stage.COMMIT);
     if (commits != null) {
       samples.add(Sample.of(intervalStartMs, nowMs, startMs, commits));
@@ -141,31 +145,32 @@ final class LatencyRun {
     return roleMs.getOrDefault(new Role(node, side), 0L) / 1e3;
   }
 
-  /** The start of a sample in milliseconds since the epoch. */
-  long startMsOf(final Sample sample) {
-    return startMs + Math.round(1e3 * (sample.second() - sample.seconds() / 2));
-  }
-
   /** The start of an event in seconds since the start of the run; may be negative. */
   double secondOf(final LatencyEvent event) {
     return (event.startUs() - startMs * 1e3) / 1e6;
   }
 
-  /**
-   * Finds the likely cause of a sample's slowest commit: the overlapping event with the closest
-   * duration, if it took at least half as long.
-   */
-  Optional<NodeEvent> causeOf(final Sample sample) {
-    // The nodes are polled one after the other, so their intervals differ slightly.
-    final double begin = sample.second() - sample.seconds() / 2 - POLL_SKEW_SECONDS;
-    final double end = sample.second() + sample.seconds() / 2 + POLL_SKEW_SECONDS;
-    return events.stream()
-        .filter(each -> secondOf(each.event()) < end)
-        .filter(each -> secondOf(each.event()) + each.event().durationUs() / 1e6 > begin)
-        .filter(each -> each.event().durationUs() >= sample.maxUs() / 2)
-        .min(
-            Comparator.comparingDouble(
-                each -> Math.abs(each.event().durationUs() - sample.maxUs())));
+  /** The causes of the commits beyond the p99. */
+  List<TailCauses.Row> causes() {
+    final Histogram commits = cluster.get(Stage.COMMIT);
+    return commits == null ? List.of() : causes.beyondP99(commits);
+  }
+
+  /** The share of a core that a node's threads have used since the first interval, by name. */
+  Map<String, Double> cores(final int node) {
+    final NodeInterval from = first.get(node);
+    final NodeInterval to = last.get(node);
+    final Map<String, Double> cores = new TreeMap<>();
+    to.tail()
+        .threadCpuNs()
+        .forEach(
+            (name, cpuNs) -> {
+              final long usedNs = cpuNs - from.tail().threadCpuNs().getOrDefault(name, 0L);
+              if (usedNs > 0) {
+                cores.put(name, usedNs / 1e6 / Math.max(1, to.endMs() - from.endMs()));
+              }
+            });
+    return cores;
   }
 
   /** The histograms by node id. */

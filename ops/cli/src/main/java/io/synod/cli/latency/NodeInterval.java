@@ -1,6 +1,7 @@
 package io.synod.cli.latency;
 
 import io.synod.server.internal.observe.latency.LatencyEvent;
+import io.synod.server.internal.observe.latency.SlowCommit;
 import io.synod.server.internal.observe.latency.Stage;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.HdrHistogram.Histogram;
  * @param startMs milliseconds since the epoch, by the node's clock.
  * @param missed the number of commits and votes with an untimed stage.
  * @param stages durations in nanoseconds, without the stages that did not occur.
+ * @param clockLeadUs how far the node's clock is at least ahead of this host's; negative if behind.
  */
 record NodeInterval(
     int node,
@@ -19,4 +21,14 @@ record NodeInterval(
     long endMs,
     long missed,
     Map<Stage, Histogram> stages,
-    List<LatencyEvent> latencyEvents) {}
+    List<LatencyEvent> latencyEvents,
+    Tail tail,
+    long clockLeadUs) {
+
+  /**
+   * The answer to {@code /v1/latency/tail}.
+   *
+   * @param threadCpuNs the CPU time since the process started, by the name of the threads.
+   */
+  record Tail(List<SlowCommit> commits, Map<String, Long> threadCpuNs) {}
+}

@@ -20,12 +20,14 @@ final class StageResults {
               fields.put("node", node);
               fields.put("notTimed", run.missed(node));
               fields.put("stages", of(labelled(stages)));
+              fields.put("coresByThread", run.cores(node));
               nodes.add(fields);
             });
     final Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("seconds", run.seconds());
     fields.put("nodes", nodes);
     fields.put("cluster", of(labelled(run.cluster())));
+    fields.put("beyondP99", run.causes());
     fields.put("events", run.events().stream().map(h -> of(run, h)).toList());
     fields.put("eventsDropped", run.forgotten());
     return fields;

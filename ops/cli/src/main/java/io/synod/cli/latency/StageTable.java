@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
 /** Formats a run as one table per node, followed by the latency events. */
 final class StageTable {
   private static final int BAR = 20;
   private static final int MAX_OF_A_KIND = 4;
+  private static final double MIN_CORE_SHARE = 0.002;
   private static final String FULL = "█";
   private static final String FORMAT = "  %-20s%11s%11s%11s%11s%11s  %s%n";
   private static final DateTimeFormatter TIME =
@@ -37,46 +39,53 @@ final class StageTable {
                 }
               }
               if (text.length() > before && stages.containsKey(Stage.MACHINE_PAUSE)) {
-                text.append(rows(Stage.Side.MACHINE, stages));
+                text.append(rows(Stage.Side.MACHINE, stages)).append(threads(run.cores(node)));
               }
             });
     if (text.isEmpty()) {
       text.append(String.format("nothing was committed%n"));
     }
-    return text.append(slowest(run)).append(events(run)).toString();
+    return text.append(causes(run)).append(events(run)).toString();
   }
 
-  /** Lists the intervals with the slowest commits, and their likely causes. */
-  private static String slowest(final LatencyRun run) {
+  private static String causes(final LatencyRun run) {
+    final List<TailCauses.Row> rows = run.causes();
+    final long total = rows.stream().mapToLong(TailCauses.Row::commits).sum();
+    long explained = 0;
     final StringBuilder text = new StringBuilder();
-    run.samples().stream()
-        .sorted(Comparator.comparingDouble((LatencyRun.Sample each) -> -each.maxUs()))
-        .limit(MAX_OF_A_KIND)
-        .sorted(Comparator.comparingDouble(LatencyRun.Sample::second))
-        .forEach(
-            sample ->
-                text.append(
-                    String.format(
-                        Locale.ROOT,
-                        "  from %s%11s  %s%n",
-                        TIME.format(Instant.ofEpochMilli(run.startMsOf(sample))),
-                        Durations.format(sample.maxUs()),
-                        run.causeOf(sample)
-                            .map(StageTable::nameOf)
-                            .orElse("no event took half as long"))));
-    return text.isEmpty()
+    for (final TailCauses.Row row : rows) {
+      explained += row.cause().startsWith(TailCauses.UNEXPLAINED) ? 0 : row.commits();
+      text.append(
+          String.format(
+              Locale.ROOT,
+              "  %,9d%11s  %-26s%s%n",
+              row.commits(),
+              row.maxUs() == 0 ? "" : Durations.format(row.maxUs()),
+              bar((double) row.commits() / total),
+              row.cause()));
+    }
+    return total == 0
         ? ""
-        : String.format("intervals with the slowest commits (UTC), and the likely cause:%n") + text;
+        : String.format(
+            Locale.ROOT,
+            "events explain %d%% of the %,d commits beyond the p99 of %s:%n  %9s%11s%n%s",
+            100 * explained / total,
+            total,
+            percentile(run.cluster().get(Stage.COMMIT), 99),
+            "commits",
+            "max",
+            text);
   }
 
-  private static String nameOf(final LatencyRun.NodeEvent nodeEvent) {
-    final String description = nodeEvent.event().description();
-    return String.format(
-        "%s of node %d, %s%s",
-        nodeEvent.event().kind().label(),
-        nodeEvent.node(),
-        Durations.format((double) nodeEvent.event().durationUs()),
-        description.isEmpty() ? "" : ": " + description);
+  /** A machine pause is often the turn of one of these threads. */
+  private static String threads(final Map<String, Double> cores) {
+    final String shares =
+        cores.entrySet().stream()
+            .filter(each -> each.getValue() >= MIN_CORE_SHARE)
+            .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+            .map(each -> String.format(Locale.ROOT, "%s %.1f%%", each.getKey(), 100 * each.getValue()))
+            .collect(Collectors.joining(", "));
+    return shares.isEmpty() ? "" : String.format("  share of a core: %s%n", shares);
   }
 
   private static String head(

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.internal.observe.latency.LatencyEvent;
+import io.synod.server.internal.observe.latency.LatencyEvent.Kind;
+import io.synod.server.internal.observe.latency.SlowCommit;
 import io.synod.server.internal.observe.latency.Stage;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,8 @@ import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 class LatencyRunTest {
+  private static final NodeInterval.Tail NO_TAIL = new NodeInterval.Tail(List.of(), Map.of());
+
   /** Otherwise the latency spikes of a long run would lose their causes. */
   @Test
   void shouldKeepAnElectionWhenThousandsOfShortGapsFollow() {
@@ -24,7 +28,7 @@ class LatencyRunTest {
     for (int i = 0; i < latencyEvents.size(); i += 1000) {
       final List<LatencyEvent> some =
           latencyEvents.subList(i, Math.min(latencyEvents.size(), i + 1000));
-      run.add(List.of(new NodeInterval(1, 0, i, 0, Map.of(), some)), i);
+      run.add(List.of(new NodeInterval(1, 0, i, 0, Map.of(), some, NO_TAIL, 0)), i);
     }
     final var kept = run.events().stream().map(LatencyRun.NodeEvent::event).toList();
     assertEquals(latencyEvents.get(0), kept.get(0));
@@ -34,47 +38,66 @@ class LatencyRunTest {
   }
 
   @Test
-  void shouldGoByTheLeadersOwnIntervalWhenOthersWereSlowToAnswer() {
-    final Histogram commits = new Histogram(3);
-    commits.recordValue(180_000_000);
-    final List<LatencyEvent> collection =
-        List.of(
-            new LatencyEvent(
-                1, LatencyEvent.Kind.CALLBACK, 1_020_000, 170_000, 0, "a query (principal=bob)"));
-    final LatencyRun run = new LatencyRun(0);
-    run.add(List.of(), 1500);
-    run.add(
-        List.of(new NodeInterval(1, 1000, 2000, 0, Map.of(Stage.COMMIT, commits), collection)),
-        2000);
+  void shouldNameTheEventThatCoversMostOfASlowCommit() {
+    final LatencyEvent query = event(Kind.CALLBACK, 1000, 29, "a query (principal=bob)");
+    final LatencyRun run = runWithASlowCommit(query, event(Kind.HOST, 1029, 5, ""));
     run.add(List.of(), 9000);
 
     final String text = StageTable.of(run);
 
-    assertTrue(text.contains("slow callback of node 1"), text);
-    assertTrue(text.contains("ms: a query (principal=bob)"), text);
-    assertTrue(text.contains("node 1 leads: 1 instances in 1.0 s"), text);
+    assertTrue(text.contains("events explain 100% of the 1 commits beyond the p99"), text);
+    assertTrue(text.contains("slow callback of node 1: a query (principal=bob)"), text);
+    assertTrue(text.contains("node 1 leads: 201 instances in 1.0 s"), text);
   }
 
   @Test
-  void shouldNameTheCauseOfSlowCommits() {
-    final Histogram commits = new Histogram(3);
+  void shouldFindAPauseThatAFollowerWithAWrongClockReportsLater() {
+    final LatencyRun run = runWithASlowCommit();
+    run.add(List.of(follower(event(Kind.GC, 6001, 500, ""), 5000)), 3000);
+
+    assertEquals("garbage collection of node 2", causeOf(run));
+  }
+
+  @Test
+  void shouldNotBlameAnEventThatCannotHaveDelayedTheCommit() {
+    final String unexplained = "unexplained, mostly waiting for votes";
+    // Together, these two cover less than half.
+    assertEquals(
+        unexplained,
+        causeOf(runWithASlowCommit(event(Kind.HOST, 1000, 10, ""), event(Kind.GC, 1002, 10, ""))));
+    for (final LatencyEvent event :
+        List.of(event(Kind.SNAPSHOT, 900, 500, ""), event(Kind.HOST, 1010, 500, ""))) {
+      final LatencyRun run = runWithASlowCommit();
+      run.add(List.of(follower(event, 0)), 3000);
+      assertEquals(unexplained, causeOf(run));
+    }
+  }
+
+  /** Among fast commits of node 1, one begins at 1,000 ms, has its quorum after 20, and takes 30. */
+  private static LatencyRun runWithASlowCommit(final LatencyEvent... events) {
+    final Histogram commits = new Histogram(16, 60_000_000_000L, 2);
+    commits.recordValueWithCount(100_000, 200);
     commits.recordValue(30_000_000);
-    final List<LatencyEvent> latencyEvents =
-        List.of(
-            new LatencyEvent(1, LatencyEvent.Kind.SNAPSHOT, 100_000, 1_800_000, 0, ""),
-            new LatencyEvent(2, LatencyEvent.Kind.GC, 1_500_000, 29_000, 0, ""),
-            new LatencyEvent(3, LatencyEvent.Kind.HOST, 1_550_000, 16_000, 0, ""),
-            new LatencyEvent(4, LatencyEvent.Kind.UNSAMPLED, 1_600_000, 900, 0, ""));
+    final NodeInterval.Tail tail =
+        new NodeInterval.Tail(
+            List.of(new SlowCommit(1, 1_000_000, 10_000, 20_000_000, 30_000_000)), Map.of());
     final LatencyRun run = new LatencyRun(0);
-    run.add(List.of(), 1000);
-    run.add(
-        List.of(
-            new NodeInterval(2, 1000, 2000, 0, Map.of(Stage.COMMIT, commits), latencyEvents),
-            new NodeInterval(3, 1000, 2000, 0, Map.of(), List.of())),
-        2000);
+    final Map<Stage, Histogram> stages = Map.of(Stage.COMMIT, commits);
+    run.add(List.of(new NodeInterval(1, 1000, 2000, 0, stages, List.of(events), tail, 0)), 2000);
+    return run;
+  }
 
-    final String text = StageTable.of(run);
+  private static NodeInterval follower(final LatencyEvent event, final long clockLeadMs) {
+    return new NodeInterval(2, 2000, 3000, 0, Map.of(), List.of(event), NO_TAIL, 1000 * clockLeadMs);
+  }
 
-    assertTrue(text.contains("garbage collection of node 2, 29.00 ms"), text);
+  private static LatencyEvent event(
+      final Kind kind, final long startMs, final long durationMs, final String description) {
+    return new LatencyEvent(1, kind, 1000 * startMs, 1000 * durationMs, 0, description);
+  }
+
+  private static String causeOf(final LatencyRun run) {
+    assertEquals(1, run.causes().size());
+    return run.causes().get(0).cause();
   }
 }

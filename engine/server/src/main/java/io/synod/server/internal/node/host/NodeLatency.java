@@ -14,11 +14,13 @@ import io.synod.server.internal.observe.latency.LatencyEvent;
 import io.synod.server.internal.observe.latency.LatencyEventRing;
 import io.synod.server.internal.observe.latency.LatencyStats;
 import io.synod.server.internal.observe.latency.PauseSampler;
+import io.synod.server.internal.observe.latency.SlowCommit;
 import io.synod.server.internal.observe.latency.StageHistograms;
 import io.synod.server.internal.observe.latency.ThreadProbe;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.storage.journal.Journal;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
@@ -138,6 +140,10 @@ final class NodeLatency implements AutoCloseable {
         times.missed(),
         times.histograms().encode(),
         latencyEvents.after(afterEvent));
+  }
+
+  List<SlowCommit> slowCommits(final long after) {
+    return times.slowCommits(after);
   }
 
   /** Any thread may read the histograms. */

@@ -30,6 +30,7 @@ import io.synod.server.internal.observe.health.Liveness;
 import io.synod.server.internal.observe.health.NodeWarnings;
 import io.synod.server.internal.observe.latency.LatencyInterval;
 import io.synod.server.internal.observe.latency.LatencyStats;
+import io.synod.server.internal.observe.latency.SlowCommit;
 import io.synod.server.internal.observe.latency.Stage;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.peers.control.ControlServer;
@@ -399,6 +400,11 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   @Override
   public LatencyStats latency(final long afterEvent) {
     return agent.latency().stats(afterEvent);
+  }
+
+  @Override
+  public List<SlowCommit> slowCommits(final long after) {
+    return agent.latency().slowCommits(after);
   }
 
   @Override

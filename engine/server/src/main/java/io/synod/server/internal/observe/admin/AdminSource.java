@@ -6,6 +6,7 @@ import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.observe.latency.LatencyInterval;
 import io.synod.server.internal.observe.latency.LatencyStats;
+import io.synod.server.internal.observe.latency.SlowCommit;
 import io.synod.server.internal.observe.latency.Stage;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import java.util.List;
@@ -39,6 +40,11 @@ public interface AdminSource {
    */
   default LatencyStats latency(final long afterEvent) {
     return new LatencyStats(0, 0, 0, Map.of(), List.of());
+  }
+
+  /** Returns the slowest of the slow commits after the one with the given number. */
+  default List<SlowCommit> slowCommits(final long after) {
+    return List.of();
   }
 
   /**

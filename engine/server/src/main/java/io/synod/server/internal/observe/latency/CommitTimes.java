@@ -1,10 +1,11 @@
 package io.synod.server.internal.observe.latency;
 
+import java.util.List;
 import org.agrona.concurrent.NanoClock;
 
 /**
  * Times the stages of every commit, on the leader and on followers. Only the node's thread may use
- * it, except for {@link #histograms} and {@link #missed}.
+ * it, except for {@link #histograms}, {@link #slowCommits} and {@link #missed}.
  *
  * <p>It is cheap enough to stay on in production. All messages that a duty cycle polls share that
  * cycle's start time, which is already known, and results that are found together share one clock
@@ -35,6 +36,11 @@ public final class CommitTimes implements CommitTracer {
   /** Returns the recorded durations. Any thread may read them. */
   public StageHistograms histograms() {
     return histograms;
+  }
+
+  /** Returns the slowest of the slow commits after the one with the given number. */
+  public List<SlowCommit> slowCommits(final long after) {
+    return leader.slowCommits().after(after);
   }
 
   /** Returns the number of commits and votes that have an untimed stage because a ring was full. */

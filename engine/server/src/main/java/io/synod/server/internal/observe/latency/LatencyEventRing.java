@@ -2,6 +2,8 @@ package io.synod.server.internal.observe.latency;
 
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.observe.metrics.Metrics;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -93,10 +95,7 @@ public final class LatencyEventRing {
    * @param number the number of the last event that the caller has seen, or 0 for none.
    */
   public List<LatencyEvent> after(final long number) {
-    // The wall clock can be stepped, so its offset from the monotonic clock is computed on every
-    // call.
-    final long epochNs =
-        TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - System.nanoTime();
+    final long epochNs = epochNs();
     final long end = last.get();
     final List<LatencyEvent> latencyEvents = new ArrayList<>();
     for (long i = Math.max(number, end - CAPACITY) + 1; i <= end; i++) {
@@ -117,6 +116,11 @@ public final class LatencyEventRing {
       }
     }
     return latencyEvents;
+  }
+
+  /** Returns the wall clock's lead over {@link System#nanoTime}, which a step of it changes. */
+  static long epochNs() {
+    return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()) - System.nanoTime();
   }
 
   private static int at(final long number) {

@@ -40,6 +40,7 @@ final class LeaderTimes {
   private final NanoClock clock;
   private final StageHistograms histograms;
   private final CommitSampler sampler;
+  private final SlowCommitRing slowCommits = new SlowCommitRing();
   private final long[] slots;
   private final int capacity;
   private long pollNs;
@@ -70,6 +71,10 @@ final class LeaderTimes {
 
   long missed() {
     return missed.get();
+  }
+
+  SlowCommitRing slowCommits() {
+    return slowCommits;
   }
 
   void reset() {
@@ -217,6 +222,9 @@ final class LeaderTimes {
     final long lastNs = part(Stage.APPLIED, chosenNs, applied(at));
     part(Stage.REPLIED, lastNs, repliedNs);
     histograms.record(Stage.COMMIT, repliedNs - polledNs);
+    if (repliedNs - polledNs > histograms.slowNs()) {
+      slowCommits.add(polledNs, sentNs, quorumNs, repliedNs);
+    }
     if (slots[at + JOURNALED] != 0) {
       histograms.record(Stage.JOURNALED, slots[at + JOURNALED] - polledNs);
       slots[at + UNJOURNALED] = 0;

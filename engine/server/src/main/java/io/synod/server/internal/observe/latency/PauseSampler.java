@@ -20,6 +20,9 @@ import org.agrona.concurrent.NanoClock;
 public final class PauseSampler {
   /** The view that the JVM and the operating system have of the node's thread. */
   public interface Probe {
+    /** Returns the CPU time of the calling thread, which is the node's. */
+    long cpuNs();
+
     /** Returns the total length of the collector's pauses. */
     long collectorNs();
 
@@ -34,6 +37,7 @@ public final class PauseSampler {
   }
 
   private static final int CAPACITY = 1024;
+  private static final int CPU_READS_PER_PAUSE = 2;
   private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final Kind[] KINDS = Kind.values();
 
@@ -50,6 +54,9 @@ public final class PauseSampler {
   private final AtomicLong reported = new AtomicLong();
   private final long[] startsNs = new long[CAPACITY];
   private final long[] lengthsNs = new long[CAPACITY];
+  private final long[] onCoreNs = new long[CAPACITY];
+  private long cpuReadNs;
+  private long cpuNs;
 
   private final LostTime collector = new LostTime();
   private final LostTime runQueue = new LostTime();
@@ -95,17 +102,26 @@ public final class PauseSampler {
     collector.totalNs = probe.collectorNs();
     runQueue.totalNs = probe.runQueueNs();
     sampledNs = clock.nanoTime();
+    cpuReadNs = sampledNs;
+    cpuNs = probe.cpuNs();
     cycleStartNs.set(sampledNs);
   }
 
   /** Called by the node's thread at the start of each duty cycle. */
   public void onCycle(final long nowNs) {
     final long beforeNs = cycleStartNs.getPlain();
-    if (nowNs - beforeNs >= pauseNs) {
-      final int slot = (int) (reported.getPlain() % CAPACITY);
-      startsNs[slot] = beforeNs;
-      lengthsNs[slot] = nowNs - beforeNs;
-      reported.incrementAndGet();
+    // Reading the CPU time is a system call, so most cycles must do without it.
+    if (nowNs - cpuReadNs >= pauseNs / CPU_READS_PER_PAUSE) {
+      final long latestCpuNs = probe.cpuNs();
+      if (nowNs - beforeNs >= pauseNs) {
+        final int slot = (int) (reported.getPlain() % CAPACITY);
+        startsNs[slot] = beforeNs;
+        lengthsNs[slot] = nowNs - beforeNs;
+        onCoreNs[slot] = latestCpuNs - cpuNs - (beforeNs - cpuReadNs);
+        reported.incrementAndGet();
+      }
+      cpuReadNs = nowNs;
+      cpuNs = latestCpuNs;
     }
     cycleStartNs.setRelease(nowNs);
   }
@@ -123,7 +139,7 @@ public final class PauseSampler {
     final boolean isOnTime = measureLostTime();
     for (explained = Math.max(explained, end - CAPACITY / 2); explained < end; explained++) {
       final int slot = (int) (explained % CAPACITY);
-      divide(startsNs[slot], lengthsNs[slot]);
+      divide(startsNs[slot], lengthsNs[slot], Math.max(0, onCoreNs[slot]));
       recordShares(startsNs[slot], lengthsNs[slot]);
     }
     final long ageNs = sampledNs - cycleNs;
@@ -202,12 +218,15 @@ public final class PauseSampler {
     syncAgeNs = ageNs;
   }
 
-  private void divide(final long startNs, final long lengthNs) {
+  /** The host is not blamed for the time in which the thread was running. */
+  private void divide(final long startNs, final long lengthNs, final long runningNs) {
     selectCycle(startNs);
     final long collectorNs = collector.claim(lengthNs);
     // A collection also stops the sampling thread, and the two measures of the host can overlap.
     final long hostNs =
-        Math.max(stopped.claim(lengthNs) - collectorNs, runQueue.claim(lengthNs - collectorNs));
+        Math.max(
+            stopped.claim(lengthNs) - collectorNs,
+            runQueue.claim(Math.max(0, lengthNs - collectorNs - runningNs)));
     final long ownNs = lengthNs - collectorNs - hostNs;
     for (int i = 0; i < sharesNs.length; i++) {
       sharesNs[i] = ownNs / Math.max(1, sampleCount) * samples[i];

@@ -39,6 +39,7 @@ public final class StageHistograms {
   private Histogram[] inactive = histograms();
   private Histogram[] recording;
   private long phase;
+  private volatile long slowNs;
 
   /** Starts a group of records that readers see atomically. Call {@link #end} afterwards. */
   void begin() {
@@ -55,6 +56,11 @@ public final class StageHistograms {
     phaser.writerCriticalSectionExit(phase);
   }
 
+  /** Returns the p90 of the commits in the last interval, or 0 if it had none. */
+  long slowNs() {
+    return slowNs;
+  }
+
   /** Records a wake-up delay. Unlike {@link #record}, this may wait for a reader. */
   synchronized void recordPause(final long durationNs, final long expectedIntervalNs) {
     inactive[Stage.MACHINE_PAUSE.ordinal()].recordValueWithExpectedInterval(
@@ -65,6 +71,7 @@ public final class StageHistograms {
   synchronized void endInterval(final long nowMs) {
     collect();
     recent.add(nowMs, interval);
+    slowNs = interval[Stage.COMMIT.ordinal()].getValueAtPercentile(90);
     for (final Histogram histogram : interval) {
       if (histogram.getTotalCount() > 0) {
         histogram.reset();

@@ -1,9 +1,19 @@
 package io.synod.server.internal.observe.latency;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.synod.server.internal.node.runtime.SchedulerStats;
 import io.synod.server.internal.observe.latency.LatencyEvent.Kind;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.agrona.CloseHelper;
 
 /**
@@ -12,6 +22,9 @@ import org.agrona.CloseHelper;
  */
 public final class ThreadProbe implements PauseSampler.Probe, AutoCloseable {
   private static final String SELF = "/proc/thread-self";
+  private static final File TASKS = new File("/proc/self/task");
+  private static final Pattern NUMBERING = Pattern.compile("[-# 0-9]+$");
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
   private final HeapMeter heap;
   private final SchedulerStats scheduler = new SchedulerStats(SELF + "/schedstat");
@@ -25,6 +38,32 @@ public final class ThreadProbe implements PauseSampler.Probe, AutoCloseable {
     this.heap = heap;
     // The first read opens a file, which binds it to the reading thread.
     scheduler.read();
+  }
+
+  /**
+   * Returns the CPU time of this process's threads, including the JVM's own, by Linux's name for
+   * them without its digits. The result is empty on other systems.
+   */
+  public static Map<String, Long> cpuNsByName() {
+    final Map<String, Long> totals = new TreeMap<>();
+    for (final File task : Objects.requireNonNullElse(TASKS.listFiles(), new File[0])) {
+      try {
+        final String name = Files.readString(task.toPath().resolve("comm"), ISO_8859_1);
+        final String times = Files.readString(task.toPath().resolve("schedstat"));
+        totals.merge(
+            NUMBERING.matcher(name.strip()).replaceFirst(""),
+            Long.parseLong(times.substring(0, times.indexOf(' '))),
+            Long::sum);
+      } catch (final IOException ignored) {
+        // The thread has ended.
+      }
+    }
+    return totals;
+  }
+
+  @Override
+  public long cpuNs() {
+    return THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : 0;
   }
 
   @Override

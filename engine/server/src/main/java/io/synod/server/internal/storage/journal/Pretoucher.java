@@ -68,7 +68,7 @@ final class Pretoucher implements AutoCloseable {
     channel = FileChannel.open(file, StandardOpenOption.WRITE);
     // Otherwise the first touch of a page would trigger the disk's full read-ahead.
     libc.madvise(address, length, MADV_RANDOM);
-    worker = workers.create("synod-journal-space");
+    worker = workers.create("synod-pretouch");
     try {
       // This skips the first segment, so that opening a journal does not wait for pages that it may
       // never use.

@@ -37,7 +37,7 @@ final class ReadAhead implements AutoCloseable {
     if (segments.size() * (long) segmentLengthBytes < MIN_JOURNAL_LENGTH) {
       worker = null;
     } else {
-      worker = workers.create("synod-journal-read-ahead");
+      worker = workers.create("synod-read-ahead");
       worker.start(this::run);
     }
   }

@@ -55,7 +55,7 @@ public final class RedoFile implements AutoCloseable {
   void make() {
     if (!isReady && !isBeingCreated) {
       isBeingCreated = true;
-      worker = host.workers().create("synod-journal-redo-file");
+      worker = host.workers().create("synod-redo-file");
       worker.start(this::run);
     }
   }

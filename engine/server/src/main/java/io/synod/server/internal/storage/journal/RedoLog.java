@@ -85,7 +85,7 @@ final class RedoLog implements Syncer {
     this.incarnation = incarnation;
     this.segments = segments;
     file = new RedoFile(host, settings);
-    worker = host.workers().create("synod-journal-redo");
+    worker = host.workers().create("synod-redo");
     worker.start(this::run);
   }
 

@@ -62,7 +62,7 @@ final class SegmentPreallocator implements AutoCloseable {
             settings.directory(),
             lengths.allocated(),
             settings.quota().recycledSegments());
-    worker = host.workers().create("synod-journal-segments");
+    worker = host.workers().create("synod-segments");
   }
 
   /**

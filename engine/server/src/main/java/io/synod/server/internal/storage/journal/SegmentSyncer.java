@@ -58,7 +58,7 @@ final class SegmentSyncer implements Syncer {
     disk = host.disk();
     this.mark = mark;
     this.synced = synced;
-    worker = host.workers().create("synod-journal-sync");
+    worker = host.workers().create("synod-sync");
     worker.start(this::run);
   }
 

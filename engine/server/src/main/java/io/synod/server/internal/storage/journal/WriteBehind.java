@@ -41,7 +41,7 @@ final class WriteBehind implements AutoCloseable {
   WriteBehind(final PageCache pageCache, final int piece, final Worker.Factory workers) {
     this.piece = piece;
     this.pageCache = pageCache;
-    worker = workers.create("synod-journal-write-behind");
+    worker = workers.create("synod-writeback");
     worker.start(this::run);
   }
 

@@ -23,6 +23,7 @@ class PauseSamplerTest implements PauseSampler.Probe {
   private static final long INTERVAL_NS = 5 * MS;
 
   private long nowNs;
+  private long cpuNs;
   private long collectorNs;
   private long runQueueNs;
   private long samplerRunQueueNs;
@@ -73,6 +74,19 @@ class PauseSamplerTest implements PauseSampler.Probe {
     query("alice", 100);
     runQueueNs += 99 * MS;
     assertEvents("HOST 100");
+  }
+
+  /** On shared cores, the short cycles between two samples also wait for a core. */
+  @Test
+  void shouldNotBlameTheHostForAShortPauseInWhichTheThreadWasRunning() {
+    for (int i = 0; i < 30; i++) {
+      nowNs += MS / 10;
+      runQueueNs += MS / 10;
+      sampler.onCycle(nowNs);
+    }
+    nowNs += 2 * MS;
+    cpuNs += 2 * MS;
+    assertEvents("UNSAMPLED 2");
   }
 
   @Test
@@ -194,6 +208,11 @@ class PauseSamplerTest implements PauseSampler.Probe {
       }
       assertEquals(0, least);
     }
+  }
+
+  @Override
+  public long cpuNs() {
+    return cpuNs;
   }
 
   @Override

@@ -211,7 +211,7 @@ class RedoLogTest {
       sync(journal, WARM_UP);
       final long thread =
           Thread.getAllStackTraces().keySet().stream()
-              .filter(each -> each.getName().equals("synod-journal-redo"))
+              .filter(each -> each.getName().equals("synod-redo"))
               .findFirst()
               .orElseThrow()
               .getId();
