@@ -17,6 +17,7 @@ import io.synod.cli.process.LoopbackCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -44,11 +46,14 @@ import picocli.CommandLine.TypeConversionException;
       "The systems run interleaved, each in new JVMs, on loopback or on --hosts. Writes a page with tables, plots"
           + " and all settings. Separate multiple values of an option with commas. --quick"
           + " defaults to one short round of 64-byte commands at REPLICATED.",
-      "large-state defaults to --rate=5000, --duration=60s, and the MTU and idle strategy that each system ships with. It exits with 1 if Synod has an unplanned election."
+      "large-state defaults to --rate=5000, --duration=60s, and the idle strategy that each system ships with. It exits with 1 if Synod has an unplanned election."
     })
 public final class CompareCommand implements Callable<Integer> {
   /** The headers of Aeron and Aeron Cluster that precede each command. */
   private static final int HEADER_LENGTH = 64;
+
+  /** The value in {@link #loads} that stands for the open loops. */
+  private static final int OPEN = 0;
 
   private static final int MAX_STATE_MB = 100_000;
 
@@ -131,7 +136,7 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--payloads",
       paramLabel = "BYTES",
       split = ",",
-      description = "Command lengths, from 8 to 2048 (default: 64,288,1344).")
+      description = "Command lengths, from 8 to 2048 (default: 64,1344).")
   private List<Integer> payloads;
 
   @Option(
@@ -148,15 +153,16 @@ public final class CompareCommand implements Callable<Integer> {
       converter = LoadConverter.class,
       defaultValue = "1,256,open",
       description =
-          "Commands in flight in a closed loop, or an open loop (default: ${DEFAULT-VALUE}).")
+          "Commands in flight in a closed loop, or an open loop at each --rate (default: ${DEFAULT-VALUE}).")
   private List<Integer> loads;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
+      split = ",",
       description =
-          "Commands per second of the open loop (default: half of the first system's throughput under the preceding load).")
-  private Long rate;
+          "Commands per second of the open loop. A system stops at the first rate that it cannot keep up with (default: 12500, doubling up to 3200000; with --quick: 12500,50000).")
+  private List<Long> rates;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Repetitions (default: 3).")
   private Integer rounds;
@@ -174,7 +180,7 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--duration",
       paramLabel = "TIME",
       converter = DurationConverter.class,
-      description = "How long each load or period is measured (default: 5s).")
+      description = "How long each load or period is measured (default: 10s).")
   private Duration duration;
 
   @Option(
@@ -198,16 +204,16 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--idle-strategy",
       paramLabel = "auto|busy-spin|yield|back-off",
       description =
-          "Idle strategy of Synod, the baseline and the clients (default: yield; with --hosts:"
-              + " auto). busy-spin needs a core for each thread.")
-  private Idle idleStrategy;
+          "Idle strategy of Synod, the baseline and the clients (default: auto)."
+              + " busy-spin needs a core for each thread.")
+  private Idle idleStrategy = Idle.AUTO;
 
   @Option(
       names = "--mtu",
       paramLabel = "BYTES",
       description =
-          "MTU of every system, a multiple of 32 from 1408 to 65504 (default: 8192; with --hosts: 1408).")
-  private Integer mtu;
+          "MTU of every system, a multiple of 32 from 1408 to 65504 (default: 1408, as in synod init).")
+  private int mtu = Deployment.MIN_MTU;
 
   @Option(
       names = "--data",
@@ -231,7 +237,7 @@ public final class CompareCommand implements Callable<Integer> {
     public Integer convert(final String text) {
       try {
         return "open".equalsIgnoreCase(text)
-            ? Trial.OPEN
+            ? OPEN
             : Pacing.closed(Integer.parseInt(text)).window();
       } catch (final IllegalArgumentException e) {
         throw new TypeConversionException(
@@ -242,12 +248,8 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Arguments.check(
-        spec,
-        rate != null || loads.get(0) != Trial.OPEN,
-        "--loads=open needs a --rate, or a closed loop before it to derive the rate from");
     Arguments.checkRange(spec, "--rounds", orDefault(rounds, 1, 3), 1, 1000);
-    Arguments.checkRange(spec, "--rate", rate == null ? 1 : rate, 1, Pacing.MAX_RATE);
+    rates().forEach(rate -> Arguments.checkRange(spec, "--rate", rate, 1, Pacing.MAX_RATE));
     Arguments.checkRange(spec, "--port", port, Deployment.MIN_PORT, Deployment.MAX_PORT);
     Arguments.checkRange(spec, "--sessions", orDefault(sessions, 100, 1000), 20, 10_000);
     Arguments.check(
@@ -256,7 +258,7 @@ public final class CompareCommand implements Callable<Integer> {
       applyLargeStateDefaults();
       checkLargeState();
     }
-    applyHostDefaults();
+    checkHosts();
     Arguments.checkRange(spec, "--mtu", mtu, Deployment.MIN_MTU, Deployment.MAX_MTU);
     Arguments.check(spec, mtu % 32 == 0, "--mtu=" + mtu + " is not a multiple of 32");
     final Idle clusterIdle = idle == null ? defaultIdle() : idle;
@@ -275,11 +277,9 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   private void applyLargeStateDefaults() {
-    rate = Objects.requireNonNullElse(rate, 5_000L);
+    rates = Objects.requireNonNullElse(rates, List.of(5_000L));
     duration = orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(60));
-    mtu = Objects.requireNonNullElse(mtu, Deployment.MIN_MTU);
     idle = Objects.requireNonNullElse(idle, Idle.BACK_OFF);
-    idleStrategy = Objects.requireNonNullElse(idleStrategy, Idle.AUTO);
   }
 
   private void checkLargeState() throws IOException {
@@ -326,7 +326,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
   }
 
-  private void applyHostDefaults() {
+  private void checkHosts() {
     Arguments.check(
         spec, (hosts == null) == (tokenFile == null), "--hosts and --token must be given together");
     if (hosts != null) {
@@ -338,12 +338,6 @@ public final class CompareCommand implements Callable<Integer> {
           spec,
           situations.stream().allMatch(Situation.STEADY::equals),
           "only --situations=steady can run on several --hosts");
-    }
-    if (mtu == null) {
-      mtu = hosts == null ? LoopbackCluster.MTU : Deployment.MIN_MTU;
-    }
-    if (idleStrategy == null) {
-      idleStrategy = defaultIdle();
     }
   }
 
@@ -375,7 +369,7 @@ public final class CompareCommand implements Callable<Integer> {
     report.condition("orders", SystemUnderTest.ORDERS);
     report.condition("MTU", mtu);
     if (situations.contains(Situation.LARGE_STATE)) {
-      report.condition("commands/s", rate);
+      report.condition("commands/s", rates().get(0));
       statesMb().stream()
           .map(plan.setups().get(0)::withState)
           .forEach(
@@ -406,11 +400,11 @@ public final class CompareCommand implements Callable<Integer> {
         situations.stream().distinct().toList(),
         systems.stream().distinct().sorted().toList(),
         setups(),
-        loads,
+        pacings(),
         new TrialSizes(
             warmUp.toMillis(),
-            orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(5)).toMillis(),
-            rate == null ? 0 : rate,
+            orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(10)).toMillis(),
+            rates().get(0),
             orDefault(sessions, 100, 1000),
             lossPercent,
             statesMb()),
@@ -420,8 +414,23 @@ public final class CompareCommand implements Callable<Integer> {
         agents);
   }
 
+  private List<Long> rates() {
+    final List<Long> doubling = Stream.iterate(12_500L, rate -> 2 * rate).limit(9).toList();
+    return orDefault(rates, List.of(12_500L, 50_000L), doubling);
+  }
+
+  /** The open loops come last and in ascending order, because an overload ends a trial. */
+  private List<Pacing> pacings() {
+    return loads.stream()
+        .flatMap(
+            load -> load == OPEN ? rates().stream().map(Pacing::open) : Stream.of(Pacing.closed(load)))
+        .distinct()
+        .sorted(Comparator.comparingLong(Pacing::ratePerSecond))
+        .toList();
+  }
+
   private List<Setup> setups() {
-    final List<Integer> lengths = orDefault(payloads, List.of(64), List.of(64, 288, 1344));
+    final List<Integer> lengths = orDefault(payloads, List.of(64), List.of(64, 1344));
     for (final int length : lengths) {
       Arguments.checkRange(
           spec, "--payloads", length, Deployment.MIN_PAYLOAD, Deployment.MAX_PAYLOAD);

@@ -34,7 +34,7 @@ final class Comparison {
             part = trial.part();
             report.progress("%nround %d of %d, %s".formatted(round, plan.rounds(), part));
           }
-          measure(trial.withRates(setup -> rate(trial.system(), setup)));
+          measure(trial);
           progress.to(++done);
         }
         checkAnySuccess();
@@ -48,6 +48,9 @@ final class Comparison {
     if (!multiples.isEmpty()) {
       report.progress(System.lineSeparator() + RoundTrips.table(multiples));
     }
+    for (final Setup setup : results.setups()) {
+      new RateCurves(results, setup).sustained().ifPresent(table -> report.progress("%n%s".formatted(table)));
+    }
     results.sections().forEach(section -> section.print(report));
     return results;
   }
@@ -60,27 +63,7 @@ final class Comparison {
     }
   }
 
-  /**
-   * Returns the rate of a setup's open loop, which all systems share, or 0 if it is not known yet.
-   */
-  private long rate(final SystemUnderTest system, final Setup setup) {
-    if (plan.workload().ratePerSecond() > 0) {
-      return plan.workload().ratePerSecond();
-    }
-    for (final LoadResult result : results.all()) {
-      if (result.setup().equals(setup) && result.load() == Trial.OPEN) {
-        return result.ratePerSecond();
-      }
-    }
-    final List<LoadResult> preceding = results.of(system, setup, plan.loadBeforeOpen());
-    return preceding.isEmpty() ? 0 : Math.round(preceding.get(0).perSecond() / 2);
-  }
-
   private void measure(final Trial trial) throws IOException, InterruptedException {
-    if (trial.loads().get(0) == Trial.OPEN && trial.payloads().get(0).ratePerSecond() == 0) {
-      results.fail(trial, "the open loop takes its rate from the previous trial, which failed");
-      return;
-    }
     final Outcome outcome;
     try {
       outcome =
@@ -104,7 +87,7 @@ final class Comparison {
     }
     for (final LoadResult result : outcome.loads) {
       report.progress(
-          "  %-18s%,6d bytes, %-14s%,10.0f/s   p50 %9s   p99 %9s   CPU %5.1f µs   pauses: %s"
+          "  %-18s%,6d bytes, %-20s%,10.0f/s   p50 %9s   p99 %9s   CPU %5.1f µs   pauses: %s"
               .formatted(
                   result.system(),
                   result.setup().length(),

@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.load.Pacing;
 import io.synod.bench.report.PauseMeter;
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.PercentilePlot;
@@ -17,8 +18,8 @@ import org.HdrHistogram.Histogram;
 
 /** Writes the results of a comparison to a report. Every verdict is computed from the results. */
 final class ComparisonPage {
-  /** A system keeps up with an open loop if it answers this share of the due commands in time. */
-  private static final double KEPT_UP = 0.98;
+  private static final List<SystemUnderTest> CONTRASTED =
+      List.of(SystemUnderTest.SYNOD_TLS, SystemUnderTest.SYNOD);
 
   private static final String INTRODUCTION =
       """
@@ -45,14 +46,14 @@ final class ComparisonPage {
       has four polling threads (three if INVOKER) and the other systems have one, which explains \
       much of the difference if cores are scarce. In all systems the yielding idle strategy also \
       sleeps occasionally, and the JVMs have the flags \
-      of `synod node`. Unless it is given, the rate of the open loop is half of the throughput that the \
-      first system reached in the first round.""";
+      of `synod node`. An open loop measures latency from the intended send time. Its rate \
+      rises until the system no longer keeps up.""";
 
   private final Results results;
   private final Report report;
 
   /** The ratio of Synod to Aeron Cluster in one statistic. */
-  private record Contrast(Statistic statistic, Setup setup, int load, Spread ratio) {
+  private record Contrast(SystemUnderTest system, Statistic statistic, Setup setup, Pacing load, Spread ratio) {
     double timesWorse() {
       return statistic.timesWorse(ratio.median());
     }
@@ -97,29 +98,45 @@ final class ComparisonPage {
   }
 
   private void writeSteadyLoad() throws IOException {
+    if (results.all().stream().anyMatch(each -> each.load().isOpen())) {
+      report.markdown("## Latency by offered rate");
+      for (final Setup setup : results.setups()) {
+        new RateCurves(results, setup).write(report);
+      }
+    }
     writeLosses();
     writeRoundTrips();
     report.markdown("## " + Situation.STEADY.title);
     for (final Setup setup : results.setups()) {
       report.markdown("### " + setup);
-      for (final int load : results.loads(setup)) {
+      for (final Pacing load : results.loads(setup)) {
         writeResults(setup, load);
         writePlot(setup, load);
       }
     }
   }
 
-  private void writeLosses() {
+  private List<Contrast> contrasts(final SystemUnderTest system) {
     final List<Contrast> contrasts = new ArrayList<>();
     for (final Setup setup : results.setups()) {
-      for (final int load : results.loads(setup)) {
-        for (final Statistic statistic : Statistic.forLoad(load)) {
-          results
-              .ratio(statistic, SystemUnderTest.SYNOD, SystemUnderTest.AERON_CLUSTER, setup, load)
-              .ifPresent(ratio -> contrasts.add(new Contrast(statistic, setup, load, ratio)));
+      for (final Pacing load : results.loads(setup)) {
+        // The latency of an overloaded system depends only on the length of the measurement.
+        if (results.hasKeptUp(SystemUnderTest.AERON_CLUSTER, setup, load)) {
+          for (final Statistic statistic : Statistic.forLoad(load)) {
+            results
+                .ratio(statistic, system, SystemUnderTest.AERON_CLUSTER, setup, load)
+                .ifPresent(
+                    ratio -> contrasts.add(new Contrast(system, statistic, setup, load, ratio)));
+          }
         }
       }
     }
+    return contrasts;
+  }
+
+  private void writeLosses() {
+    final List<Contrast> contrasts =
+        CONTRASTED.stream().flatMap(system -> contrasts(system).stream()).toList();
     final List<Contrast> losses =
         contrasts.stream()
             .filter(each -> each.timesWorse() > 1)
@@ -133,13 +150,14 @@ final class ComparisonPage {
                 .formatted(losses.size(), contrasts.size()));
     final Table table =
         new Table(
-            "statistic", "load", "setup", "Synod", "Aeron Cluster", "ratio", "in every round");
+            "system", "statistic", "load", "setup", "Synod", "Aeron Cluster", "ratio", "in every round");
     for (final Contrast loss : losses) {
       table.row(
+          loss.system().toString(),
           loss.statistic().toString(),
           Trial.describeLoad(loss.load()),
           loss.setup().toString(),
-          median(loss, SystemUnderTest.SYNOD),
+          median(loss, loss.system()),
           median(loss, SystemUnderTest.AERON_CLUSTER),
           format(loss.ratio()),
           loss.isWorseInEveryRound() ? "yes" : "no");
@@ -164,7 +182,7 @@ final class ComparisonPage {
     }
   }
 
-  private void writeResults(final Setup setup, final int load) {
+  private void writeResults(final Setup setup, final Pacing load) {
     final List<Statistic> statistics = Statistic.forLoad(load);
     final List<SystemUnderTest> systems = results.systems(setup, load);
     final List<String> header = new ArrayList<>(List.of(""));
@@ -187,43 +205,35 @@ final class ComparisonPage {
       table.row(row);
     }
     for (final SystemUnderTest reference :
-        List.of(SystemUnderTest.AERON_CLUSTER, SystemUnderTest.BASELINE)) {
-      if (systems.contains(reference) && systems.contains(SystemUnderTest.SYNOD)) {
-        final List<String> row = new ArrayList<>(List.of("Synod / " + reference));
-        for (final Statistic statistic : statistics) {
-          row.add(
-              results
-                  .ratio(statistic, SystemUnderTest.SYNOD, reference, setup, load)
-                  .map(ComparisonPage::format)
-                  .orElse(""));
+        List.of(SystemUnderTest.AERON_CLUSTER, SystemUnderTest.SYNOD, SystemUnderTest.BASELINE)) {
+      for (final SystemUnderTest system : CONTRASTED) {
+        if (system != reference && systems.contains(reference) && systems.contains(system)) {
+          final List<String> row = new ArrayList<>(List.of(system + " / " + reference));
+          for (final Statistic statistic : statistics) {
+            row.add(
+                results
+                    .ratio(statistic, system, reference, setup, load)
+                    .map(ComparisonPage::format)
+                    .orElse(""));
+          }
+          table.row(row);
         }
-        table.row(row);
       }
     }
+    final String overloaded =
+        systems.stream()
+            .flatMap(system -> results.of(system, setup, load).stream())
+            .filter(each -> !each.hasKeptUp())
+            .map(each -> each.system() + " (round " + each.round() + ")")
+            .collect(Collectors.joining(", "));
     report.markdown(
-        "**" + Trial.describeLoad(load) + "**" + (load == Trial.OPEN ? describeRates(setup) : ""));
+        "**"
+            + Trial.describeLoad(load)
+            + (overloaded.isEmpty() ? "**" : "; did not keep up:** " + overloaded));
     report.markdown(table.toMarkdown());
   }
 
-  private String describeRates(final Setup setup) {
-    final List<LoadResult> loads =
-        results.all().stream()
-            .filter(each -> each.setup().equals(setup) && each.load() == Trial.OPEN)
-            .toList();
-    final String overloaded =
-        loads.stream()
-            .filter(each -> each.perSecond() < KEPT_UP * each.ratePerSecond())
-            .map(each -> each.system() + " (round " + each.round() + ")")
-            .collect(Collectors.joining(", "));
-    return loads.stream()
-            .map(each -> "%,d".formatted(each.ratePerSecond()))
-            .distinct()
-            .collect(Collectors.joining(" and ", ", ", " commands/s"))
-        + ", with latency measured from the intended send time"
-        + (overloaded.isEmpty() ? "" : "; **did not keep up**: " + overloaded);
-  }
-
-  private void writePlot(final Setup setup, final int load) throws IOException {
+  private void writePlot(final Setup setup, final Pacing load) throws IOException {
     final Map<String, Histogram> lines = new LinkedHashMap<>();
     for (final SystemUnderTest system : results.systems(setup, load)) {
       final Histogram sum = new Histogram(3);
@@ -232,7 +242,8 @@ final class ComparisonPage {
         lines.put(system.toString(), sum);
       }
     }
-    final String name = setup.fileName() + "-" + (load == Trial.OPEN ? "open" : load) + ".png";
+    final String name =
+        setup.fileName() + (load.isOpen() ? "-rate-" + load.ratePerSecond() : "-" + load.window()) + ".png";
     PercentilePlot.write(
         report.plot(name, "latency by percentile"),
         Trial.describeLoad(load),

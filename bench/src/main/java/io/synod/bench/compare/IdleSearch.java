@@ -1,6 +1,7 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.load.Idle;
+import io.synod.bench.load.Pacing;
 import io.synod.bench.report.Report;
 import io.synod.cli.Choice;
 import io.synod.cli.Durations;
@@ -17,6 +18,7 @@ import java.util.function.ToDoubleFunction;
 final class IdleSearch {
   private static final int WINDOW = 256;
   private static final int LENGTH = 64;
+  private static final int RATE = 50_000;
 
   private static final int THREADS_PER_NODE = 4;
 
@@ -39,7 +41,8 @@ final class IdleSearch {
     final String title = "Aeron Cluster's idle strategy";
     final List<Candidate> candidates = new ArrayList<>();
     report.progress("choosing " + title);
-    long rate = plan.workload().ratePerSecond();
+    final List<Pacing> rates = plan.loads().stream().filter(Pacing::isOpen).toList();
+    final Pacing open = rates.isEmpty() ? Pacing.open(RATE) : rates.get(rates.size() / 4);
     for (final Idle idle : EnumSet.complementOf(EnumSet.of(Idle.AUTO))) {
       if (idle == Idle.BUSY_SPIN && !canSpin(plan.agents())) {
         continue;
@@ -50,8 +53,8 @@ final class IdleSearch {
               Situation.STEADY,
               SystemUnderTest.AERON_CLUSTER,
               setup,
-              List.of(new Trial.Payload(LENGTH, rate)),
-              List.of(1, WINDOW, Trial.OPEN),
+              List.of(LENGTH),
+              List.of(Trial.SINGLE, Pacing.closed(WINDOW), open),
               plan.workload(),
               plan.port(),
               plan.tuning().withIdle(idle),
@@ -66,7 +69,6 @@ final class IdleSearch {
                 loads.get(1).perSecond(),
                 loads.get(2).percentileUs(99));
         candidates.add(candidate);
-        rate = loads.get(2).ratePerSecond();
         report.progress("  " + candidate);
       } catch (final UserException e) {
         report.progress("  " + Choice.word(idle) + " failed: " + e.getMessage());

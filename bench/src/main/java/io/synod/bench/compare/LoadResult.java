@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.load.Pacing;
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.server.internal.observe.latency.LatencyStats;
 import org.HdrHistogram.Histogram;
@@ -8,8 +9,6 @@ import org.HdrHistogram.Histogram;
  * The result of one load of one trial.
  *
  * @param round the round, starting at 1.
- * @param load the commands in flight, or {@link Trial#OPEN} for an open loop.
- * @param ratePerSecond the rate at which commands were due, or 0 for a closed loop.
  * @param perSecond the replies per second.
  * @param cpuUs the CPU time of all processes per reply, in microseconds.
  * @param stealShare the share of the time, from 0 to 1, in which the hypervisor ran other guests,
@@ -21,13 +20,18 @@ record LoadResult(
     int round,
     SystemUnderTest system,
     Setup setup,
-    int load,
-    long ratePerSecond,
+    Pacing load,
     double perSecond,
     double cpuUs,
     double stealShare,
     Pauses pauses,
     String latencies) {
+  /** A system keeps up with an open loop if it answers this share of the due commands in time. */
+  private static final double KEPT_UP = 0.98;
+
+  boolean hasKeptUp() {
+    return perSecond >= KEPT_UP * load.ratePerSecond();
+  }
 
   double percentileUs(final double percentile) {
     return histogram().getValueAtPercentile(percentile) / 1e3;

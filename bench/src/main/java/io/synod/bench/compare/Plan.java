@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.load.Pacing;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,7 +19,7 @@ record Plan(
     List<Situation> situations,
     List<SystemUnderTest> systems,
     List<Setup> setups,
-    List<Integer> loads,
+    List<Pacing> loads,
     TrialSizes workload,
     int port,
     Tuning tuning,
@@ -42,7 +43,7 @@ record Plan(
         Collections.rotate(order, 1 - round);
         for (final SystemUnderTest system : order) {
           for (final List<Setup> shared : shareNodes(system, group)) {
-            for (final List<Integer> run : runs(system, situation)) {
+            for (final List<Pacing> run : runs(system, situation)) {
               trials.add(trial(round, situation, system, shared, run));
             }
           }
@@ -52,11 +53,6 @@ record Plan(
     return trials;
   }
 
-  /** Returns the load from whose throughput the open loop takes its rate, if there is one. */
-  int loadBeforeOpen() {
-    return loads.get(Math.max(0, loads.indexOf(Trial.OPEN) - 1));
-  }
-
   long estimatedMs() {
     final long overheadMs = START_AND_STOP_MS + Math.min(workload.warmUpMs(), TYPICAL_WARM_UP_MS);
     return rounds * trials(1).stream().mapToLong(each -> overheadMs + measuringMs(each)).sum();
@@ -64,7 +60,7 @@ record Plan(
 
   private long measuringMs(final Trial trial) {
     return switch (trial.situation()) {
-      case STEADY -> workload.measuredMs() * trial.payloads().size() * trial.loads().size();
+      case STEADY -> workload.measuredMs() * trial.lengths().size() * trial.loads().size();
       case LARGE_STATE ->
           workload.measuredMs() + TYPICAL_RESTARTS_MS + TYPICAL_MS_PER_MB * trial.setup().stateMb();
       default -> TYPICAL_PERIODS * workload.measuredMs();
@@ -76,13 +72,12 @@ record Plan(
       final Situation situation,
       final SystemUnderTest system,
       final List<Setup> shared,
-      final List<Integer> run) {
+      final List<Pacing> run) {
     final Setup setup = shared.get(0);
-    final List<Trial.Payload> payloads =
-        shared.stream().map(each -> new Trial.Payload(each.length(), 0)).toList();
+    final List<Integer> lengths = shared.stream().map(Setup::length).toList();
     final Tuning chosen = tuning.withIdle(tuning.idleFor(run.get(0)));
     return new Trial(
-        round, situation, system, setup, payloads, run, workload, port, chosen, agents);
+        round, situation, system, setup, lengths, run, workload, port, chosen, agents);
   }
 
   /**
@@ -126,11 +121,11 @@ record Plan(
   }
 
   /** Groups the loads into trials. Aeron Cluster restarts if it needs another idle strategy. */
-  private List<List<Integer>> runs(final SystemUnderTest system, final Situation situation) {
+  private List<List<Pacing>> runs(final SystemUnderTest system, final Situation situation) {
     if (system == SystemUnderTest.ROUND_TRIP || situation != Situation.STEADY) {
-      return List.of(List.of(1));
+      return List.of(List.of(Trial.SINGLE));
     }
-    final List<List<Integer>> runs = new ArrayList<>();
+    final List<List<Pacing>> runs = new ArrayList<>();
     int first = 0;
     for (int i = 1; i < loads.size() && system == SystemUnderTest.AERON_CLUSTER; i++) {
       if (tuning.idleFor(loads.get(i)) != tuning.idleFor(loads.get(first))) {

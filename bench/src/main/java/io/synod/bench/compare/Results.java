@@ -1,9 +1,11 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.load.Pacing;
 import io.synod.bench.report.Spread;
 import io.synod.cli.Choice;
 import io.synod.cli.UserException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -96,30 +98,42 @@ final class Results {
     return all.stream().map(LoadResult::setup).distinct().toList();
   }
 
-  List<Integer> loads(final Setup setup) {
+  List<Pacing> loads(final Setup setup) {
     return all.stream()
         .filter(each -> each.setup().equals(setup))
         .map(LoadResult::load)
         .distinct()
+        .sorted(Comparator.comparingLong(Pacing::ratePerSecond))
         .toList();
   }
 
-  List<SystemUnderTest> systems(final Setup setup, final int load) {
+  List<SystemUnderTest> systems(final Setup setup, final Pacing load) {
     return Stream.of(SystemUnderTest.values())
         .filter(system -> !of(system, setup, load).isEmpty())
         .toList();
   }
 
   /** Returns one result for each round that succeeded. */
-  List<LoadResult> of(final SystemUnderTest system, final Setup setup, final int load) {
+  List<LoadResult> of(final SystemUnderTest system, final Setup setup, final Pacing load) {
     return all.stream()
         .filter(
-            each -> each.system() == system && each.setup().equals(setup) && each.load() == load)
+            each -> each.system() == system && each.setup().equals(setup) && each.load().equals(load))
         .toList();
   }
 
+  /** Returns true if a system has kept up with a load in most of its rounds. */
+  boolean hasKeptUp(final SystemUnderTest system, final Setup setup, final Pacing load) {
+    final long rounds =
+        all.stream()
+            .filter(each -> each.system() == system && each.setup().equals(setup))
+            .map(LoadResult::round)
+            .distinct()
+            .count();
+    return 2 * of(system, setup, load).stream().filter(LoadResult::hasKeptUp).count() > rounds;
+  }
+
   Spread spread(
-      final Statistic statistic, final SystemUnderTest system, final Setup setup, final int load) {
+      final Statistic statistic, final SystemUnderTest system, final Setup setup, final Pacing load) {
     return Spread.of(of(system, setup, load).stream().mapToDouble(statistic::of));
   }
 
@@ -132,7 +146,7 @@ final class Results {
       final SystemUnderTest system,
       final SystemUnderTest reference,
       final Setup setup,
-      final int load) {
+      final Pacing load) {
     return ratio(statistic, of(system, setup, load), statistic, of(reference, setup, load));
   }
 

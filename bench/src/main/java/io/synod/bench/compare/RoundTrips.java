@@ -1,11 +1,13 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.load.Pacing;
 import io.synod.bench.report.Spread;
 import io.synod.bench.report.Table;
 import io.synod.cli.Durations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Expresses the latencies of a comparison as multiples of the median bare round trip. */
 final class RoundTrips {
@@ -20,16 +22,17 @@ final class RoundTrips {
 
   /** The p50 and the p99 of one system and load, in round trips. */
   record Multiple(
-      Setup setup, int load, SystemUnderTest system, double roundTripUs, Spread p50, Spread p99) {}
+      Setup setup, Pacing load, SystemUnderTest system, double roundTripUs, Spread p50, Spread p99) {}
 
   private RoundTrips() {}
 
-  /** Omits closed loops with many commands in flight, whose latency is mostly queueing. */
+  /** Omits the loads that queue: all but one command in flight and the lowest rate. */
   static List<Multiple> of(final Results results) {
     final List<Multiple> multiples = new ArrayList<>();
     for (final Setup setup : results.setups()) {
-      final List<LoadResult> roundTrips = results.of(SystemUnderTest.ROUND_TRIP, setup, 1);
-      for (final int load : List.of(1, Trial.OPEN)) {
+      final List<LoadResult> roundTrips = results.of(SystemUnderTest.ROUND_TRIP, setup, Trial.SINGLE);
+      final Stream<Pacing> lowest = results.loads(setup).stream().filter(Pacing::isOpen).limit(1);
+      for (final Pacing load : Stream.concat(Stream.of(Trial.SINGLE), lowest).toList()) {
         for (final SystemUnderTest system : results.systems(setup, load)) {
           final List<LoadResult> measured = results.of(system, setup, load);
           final Optional<Spread> p50 =
@@ -40,7 +43,7 @@ final class RoundTrips {
                     setup,
                     load,
                     system,
-                    results.spread(Statistic.P50, SystemUnderTest.ROUND_TRIP, setup, 1).median(),
+                    results.spread(Statistic.P50, SystemUnderTest.ROUND_TRIP, setup, Trial.SINGLE).median(),
                     p50.get(),
                     Results.ratio(Statistic.P99, measured, Statistic.P50, roundTrips)
                         .orElseThrow()));

@@ -8,7 +8,6 @@ import io.synod.bench.run.Measurement;
 import io.synod.cli.UserException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -46,7 +45,7 @@ abstract class SituationTrial {
 
   /** Returns the most commands that the system's client will have in flight. */
   int window() {
-    return Collections.max(trial.loads());
+    return trial.loads().stream().mapToInt(load -> load.isOpen() ? 1 : load.window()).max().orElse(1);
   }
 
   static void progress(final String step) {

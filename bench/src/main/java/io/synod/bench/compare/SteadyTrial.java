@@ -8,7 +8,7 @@ import io.synod.server.internal.observe.latency.LatencyStats;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 
-/** Measures the loads of a trial in sequence, for each of its payloads. */
+/** Measures the loads of a trial in sequence, for each of its lengths. */
 final class SteadyTrial extends SituationTrial {
   private static final int WARM_UP_WINDOW = 256;
   private static final long SETTLE_MS = 3_000;
@@ -29,13 +29,12 @@ final class SteadyTrial extends SituationTrial {
       // The other systems start their leader on the first host.
       system.pollForLeader("a leader on the first host", id -> id == 1);
     }
-    for (final Trial.Payload payload : trial.payloads()) {
-      measureLoads(trial.setup().withLength(payload.length()), payload.ratePerSecond());
+    for (final int length : trial.lengths()) {
+      measureLoads(trial.setup().withLength(length));
     }
   }
 
-  private void measureLoads(final Setup setup, final long ratePerSecond)
-      throws IOException, InterruptedException {
+  private void measureLoads(final Setup setup) throws IOException, InterruptedException {
     final CommandSupplier source = trial.system().source(setup.length());
     measure(
         system.connection(),
@@ -44,21 +43,23 @@ final class SteadyTrial extends SituationTrial {
         workload.warmUpMs(),
         1,
         () -> 0);
-    double lastPerSecond = 0;
-    for (final int load : trial.loads()) {
-      final long rate =
-          ratePerSecond > 0 ? ratePerSecond : Math.max(1, Math.round(lastPerSecond / 2));
-      final boolean showsHeap = trial.system().isSynod() && trial.agents().isEmpty();
+    boolean hasRunOpenLoop = false;
+    for (final Pacing load : trial.loads()) {
+      final boolean showsHeap = trial.system().isSynod() && trial.agents().isEmpty() && !load.isOpen();
       final int leader = showsHeap ? system.pollForLeader() : 0;
       final Heap before = showsHeap ? heap(leader) : null;
+      final long settleMs = load.isOpen() && !hasRunOpenLoop ? OPEN_LOOP_SETTLE_MS : SETTLE_MS;
+      hasRunOpenLoop |= load.isOpen();
       final LoadResult result =
-          measureLoad(
-              setup, source, load, load == Trial.OPEN ? Pacing.open(rate) : Pacing.closed(load));
+          measureLoad(setup, source, load, Math.min(settleMs, workload.warmUpMs()));
       if (showsHeap) {
         addHeap(setup, load, before, heap(leader));
       }
       outcome.loads.add(result);
-      lastPerSecond = result.perSecond();
+      if (!result.hasKeptUp()) {
+        // The remaining loads have higher rates.
+        break;
+      }
     }
   }
 
@@ -81,7 +82,7 @@ final class SteadyTrial extends SituationTrial {
         .sum();
   }
 
-  private void addHeap(final Setup setup, final int load, final Heap before, final Heap after) {
+  private void addHeap(final Setup setup, final Pacing load, final Heap before, final Heap after) {
     final double collections = after.collections - before.collections;
     outcome
         .sample(
@@ -95,19 +96,16 @@ final class SteadyTrial extends SituationTrial {
   }
 
   private LoadResult measureLoad(
-      final Setup setup, final CommandSupplier source, final int load, final Pacing pacing)
+      final Setup setup, final CommandSupplier source, final Pacing load, final long settleMs)
       throws InterruptedException {
-    final long settleMs =
-        Math.min(pacing.isOpen() ? OPEN_LOOP_SETTLE_MS : SETTLE_MS, workload.warmUpMs());
     final Measurement.Result<Usage> result =
         measure(
-            system.connection(), source, pacing, settleMs, workload.measuredMs(), system::usage);
+            system.connection(), source, load, settleMs, workload.measuredMs(), system::usage);
     return new LoadResult(
         trial.round(),
         trial.system(),
         setup,
         load,
-        pacing.ratePerSecond(),
         result.report().perSecond(),
         (result.after().cpuNs() - result.before().cpuNs()) / 1e3 / result.commands(),
         Math.max(result.stealShare(), result.after().stealShare()),

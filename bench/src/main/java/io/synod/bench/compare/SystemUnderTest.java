@@ -4,18 +4,14 @@ import io.synod.bench.flow.FlowProfile;
 import io.synod.bench.flow.GeneratedFlow;
 import io.synod.bench.load.CommandSupplier;
 
-/**
- * The systems that a comparison can measure. The first one that takes part determines the rate of
- * the open loop.
- */
+/** The systems that a comparison can measure. */
 enum SystemUnderTest {
   /** Aeron Cluster with an echo service. */
   AERON_CLUSTER("Aeron Cluster"),
+  /** {@link #SYNOD} with TLS, as {@code synod init} creates it. It runs only on loopback. */
+  SYNOD_TLS("Synod with TLS"),
   /** Synod with an echo service. */
   SYNOD("Synod"),
-
-  /** {@link #SYNOD} with TLS and encrypted datagrams. It runs only on loopback. */
-  SYNOD_TLS("Synod with TLS"),
   /** Synod with the service of {@link #AERON_CLUSTER}, unchanged. */
   SYNOD_ADAPTER("Synod, ClusteredService"),
   /**

@@ -1,18 +1,17 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.load.CommandSupplier;
+import io.synod.bench.load.Pacing;
 import io.synod.cli.Choice;
 import java.util.List;
-import java.util.function.ToLongFunction;
 
 /**
  * One run of one system in one situation, in new JVMs.
  *
  * @param round the round, starting at 1.
- * @param payloads the commands for which the steady situation repeats its loads. The first has the
- *     length of the setup.
- * @param loads the loads of the steady situation, which are measured in sequence. Each is the
- *     number of commands in flight in a closed loop, or {@link #OPEN} for an open loop.
+ * @param lengths the lengths of commands, in bytes, for which the steady situation repeats its
+ *     loads. The first is that of the setup.
+ * @param loads the loads of the steady situation, which are measured in sequence.
  * @param port the first port.
  */
 record Trial(
@@ -20,33 +19,14 @@ record Trial(
     Situation situation,
     SystemUnderTest system,
     Setup setup,
-    List<Payload> payloads,
-    List<Integer> loads,
+    List<Integer> lengths,
+    List<Pacing> loads,
     TrialSizes workload,
     int port,
     Tuning tuning,
     Agents agents) {
-  /** The value in {@link #loads} that stands for an open loop. */
-  static final int OPEN = 0;
-
-  /**
-   * A length of commands, in bytes.
-   *
-   * @param ratePerSecond the rate of the open loop, or 0 for half of the preceding load's
-   *     throughput.
-   */
-  record Payload(int length, long ratePerSecond) {}
-
-  /** Returns a copy with the rate of the open loop for each of its setups. */
-  Trial withRates(final ToLongFunction<Setup> rates) {
-    final List<Payload> rated =
-        payloads.stream()
-            .map(
-                each ->
-                    new Payload(each.length(), rates.applyAsLong(setup.withLength(each.length()))))
-            .toList();
-    return new Trial(round, situation, system, setup, rated, loads, workload, port, tuning, agents);
-  }
+  /** The load with one command in flight. */
+  static final Pacing SINGLE = Pacing.closed(1);
 
   Deployment deployment() {
     return new Deployment(system, setup, tuning, port, agents.hosts());
@@ -64,7 +44,7 @@ record Trial(
         : Choice.word(situation) + ", " + setup;
   }
 
-  static String describeLoad(final int load) {
-    return load == OPEN ? "open loop" : load + " in flight";
+  static String describeLoad(final Pacing load) {
+    return load.isOpen() ? "%,d/s offered".formatted(load.ratePerSecond()) : load.window() + " in flight";
   }
 }

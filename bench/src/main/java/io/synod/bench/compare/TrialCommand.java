@@ -62,8 +62,8 @@ public final class TrialCommand implements Callable<Integer> {
               List.of(
                   "bench-trial", input.toString(), isLossy ? LossyLoopback.namespace() : "none"))) {
         final long limitMs =
-            trial.payloads().size()
-                * (MAX_WARM_UPS * trial.workload().warmUpMs()
+            trial.lengths().size()
+                * ((MAX_WARM_UPS + trial.loads().size()) * trial.workload().warmUpMs()
                     + (MAX_PERIODS + trial.loads().size()) * trial.workload().measuredMs());
         awaitEnd(
             client,

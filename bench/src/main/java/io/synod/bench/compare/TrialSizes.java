@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param warmUpMs the maximum warm-up.
  * @param measuredMs how long each load or period is measured.
- * @param ratePerSecond the rate of an open loop, or 0 to derive it from the preceding load.
+ * @param ratePerSecond the rate of {@link Situation#LARGE_STATE}.
  * @param sessions the largest number of sessions in {@link Situation#MANY_CLIENTS}.
  * @param lossPercent the share of the packets that {@link Situation#LOSS} drops.
  * @param statesMb the sizes of the state in {@link Situation#LARGE_STATE}.

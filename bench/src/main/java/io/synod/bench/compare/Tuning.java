@@ -2,6 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.load.Idle;
+import io.synod.bench.load.Pacing;
 
 /**
  * The host-dependent settings of the systems under test.
@@ -33,7 +34,7 @@ record Tuning(
   }
 
   /** Returns Aeron Cluster's idle strategy for a load of a {@link Trial}. */
-  Idle idleFor(final int load) {
-    return load == Trial.OPEN ? openLoopIdle : load == 1 ? singleCommandIdle : idle;
+  Idle idleFor(final Pacing load) {
+    return load.isOpen() ? openLoopIdle : load.window() == 1 ? singleCommandIdle : idle;
   }
 }

@@ -17,8 +17,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
@@ -38,37 +36,21 @@ class CompareCommandTest {
     final List<String> systems =
         compare(
             "--loads=16,open",
+            "--rate=2000",
             "--payloads=64,1344",
             "--systems=aeron-cluster,synod,baseline,order-book");
 
     assertEquals(
         Map.of("AERON_CLUSTER", 4L, "SYNOD", 4L, "BASELINE", 4L, "ORDER_BOOK", 2L),
         systems.stream().collect(Collectors.groupingBy(name -> name, Collectors.counting())));
-    assertSameRateForEachLength();
     final String page = Files.readString(directory.resolve("comparison.html"));
     assertTrue(page.contains("<h2>Where Synod loses</h2>"), page);
     assertTrue(page.contains("<td>Aeron Cluster</td>"), page);
-    for (final String plot : List.of("replicated-64-16.png", "replicated-64-open.png")) {
+    for (final String plot : List.of("replicated-64-16.png", "replicated-64-rate-2000.png")) {
       assertTrue(page.contains(plot), plot);
       assertTrue(Files.size(directory.resolve(plot)) > 0, plot);
     }
   }
-
-  private void assertSameRateForEachLength() throws IOException {
-    final Map<Integer, List<Long>> rates = new TreeMap<>();
-    for (final LoadResult result :
-        Json.read(directory.resolve("comparison.json"), Page.class).measured()) {
-      if (result.load() == Trial.OPEN) {
-        rates
-            .computeIfAbsent(result.setup().length(), length -> new ArrayList<>())
-            .add(result.ratePerSecond());
-      }
-    }
-    assertEquals(Set.of(64, 1344), rates.keySet());
-    rates.values().forEach(all -> assertEquals(1, Set.copyOf(all).size(), all::toString));
-  }
-
-  private record Page(List<LoadResult> measured) {}
 
   @Test
   void shouldEnableFsyncInEverySystemAtDurable() throws IOException {

@@ -3,6 +3,7 @@ package io.synod.bench.compare;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.bench.load.Pacing;
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.Report;
 import io.synod.cli.Json;
@@ -55,18 +56,35 @@ class ComparisonPageTest {
 
   @Test
   void shouldDivideLatenciesByTheMedianRoundTripAndShowThePausesOfAllRounds() throws IOException {
-    measured(1, SystemUnderTest.ROUND_TRIP, 1, 1, 10_000, 50_000);
-    measured(1, SystemUnderTest.SYNOD, 1, 1, 30_000, 90_000);
-    measured(2, SystemUnderTest.ROUND_TRIP, 1, 1, 20_000, 50_000);
-    measured(2, SystemUnderTest.SYNOD, 1, 1, 48_000, 90_000);
-    measured(2, SystemUnderTest.SYNOD, Trial.OPEN, 1, 60_000, 120_000);
-    measured(2, SystemUnderTest.SYNOD, 256, 1, 1, 1);
+    measured(1, SystemUnderTest.ROUND_TRIP, Trial.SINGLE, 1, 10_000, 50_000);
+    measured(1, SystemUnderTest.SYNOD, Trial.SINGLE, 1, 30_000, 90_000);
+    measured(2, SystemUnderTest.ROUND_TRIP, Trial.SINGLE, 1, 20_000, 50_000);
+    measured(2, SystemUnderTest.SYNOD, Trial.SINGLE, 1, 48_000, 90_000);
+    measured(2, SystemUnderTest.SYNOD, Pacing.open(1000), 1000, 60_000, 120_000);
+    measured(2, SystemUnderTest.SYNOD, Pacing.closed(256), 1, 1, 1);
 
     final String page = page();
     assertTrue(page.contains("| 2.6 (2.4–3.0) | 6.0 (4.5–9.0) |"), page);
-    assertTrue(page.contains("| Synod | open loop | REPLICATED"), page);
+    assertTrue(page.contains("| Synod | 1,000/s offered | REPLICATED"), page);
     assertFalse(page.contains("| Synod | 256 in flight |"), page);
     assertTrue(page.contains("| 1.2, 1.2% | 2, up to 92 ms |"), page);
+  }
+
+  @Test
+  void shouldGiveTheHighestRateThatEachSystemSustainsWithinAP99() throws IOException {
+    for (int round = 1; round <= 3; round++) {
+      measured(round, SystemUnderTest.SYNOD_TLS, Pacing.open(1000), 1000, 1, 900_000);
+      measured(round, SystemUnderTest.SYNOD_TLS, Pacing.open(2000), 2000, 1, 15_000_000);
+      measured(round, SystemUnderTest.AERON_CLUSTER, Pacing.open(1000), 1000, 1, 2_000_000);
+      // It keeps up in only one round.
+      measured(round, SystemUnderTest.AERON_CLUSTER, Pacing.open(2000), 2000.0 / round, 1, 1);
+    }
+
+    final String page = page();
+    assertTrue(page.contains("| Synod with TLS | 1,000/s | 1,000/s | 2,000/s | 2,000/s |"), page);
+    assertTrue(page.contains("| Aeron Cluster | none | 1,000/s | 1,000/s | 1,000/s |"), page);
+    assertTrue(page.contains("did not keep up:** Aeron Cluster (round 2), Aeron"), page);
+    assertTrue(page.contains("worse than Aeron Cluster in 0 of 3 results"), page);
   }
 
   @Test
@@ -114,13 +132,13 @@ class ComparisonPageTest {
   /** Adds a result whose CPU time per command is the inverse of its throughput. */
   private void measured(
       final int round, final SystemUnderTest system, final double perSecond, final long latencyNs) {
-    measured(round, system, 256, perSecond, latencyNs, latencyNs);
+    measured(round, system, Pacing.closed(256), perSecond, latencyNs, latencyNs);
   }
 
   private void measured(
       final int round,
       final SystemUnderTest system,
-      final int load,
+      final Pacing load,
       final double perSecond,
       final long p50Ns,
       final long p99Ns) {
@@ -135,7 +153,6 @@ class ComparisonPageTest {
             system,
             Trials.SETUP,
             load,
-            0,
             perSecond,
             1e6 / perSecond,
             0.012,

@@ -8,13 +8,15 @@ import static io.synod.bench.compare.SystemUnderTest.SYNOD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.bench.load.Idle;
+import io.synod.bench.load.Pacing;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class PlanTest {
-  private static final List<Integer> LOADS = List.of(1, 256, Trial.OPEN);
+  private static final List<Pacing> LOADS =
+      List.of(Trial.SINGLE, Pacing.closed(256), Pacing.open(1000));
 
   private List<Situation> situations = List.of(Situation.STEADY);
   private List<Setup> setups = List.of(Trials.SETUP);
@@ -24,7 +26,7 @@ class PlanTest {
   void shouldRestartAeronClusterIfOneCommandInFlightNeedsAnotherIdleStrategy() {
     tuning = tuning.withIdle(Idle.YIELD, Idle.BACK_OFF, Idle.YIELD);
     assertEquals(
-        List.of(List.of(1), List.of(256, Trial.OPEN), LOADS),
+        List.of(LOADS.subList(0, 1), LOADS.subList(1, 3), LOADS),
         trials(1, Trial::loads, AERON_CLUSTER, SYNOD));
     assertEquals(
         List.of(Idle.BACK_OFF, Idle.YIELD),
@@ -36,7 +38,7 @@ class PlanTest {
     assertEquals(List.of(LOADS), trials(1, Trial::loads, AERON_CLUSTER));
     tuning = tuning.withIdle(Idle.YIELD, Idle.YIELD, Idle.BACK_OFF);
     assertEquals(
-        List.of(List.of(1, 256), List.of(Trial.OPEN)), trials(1, Trial::loads, AERON_CLUSTER));
+        List.of(LOADS.subList(0, 2), LOADS.subList(2, 3)), trials(1, Trial::loads, AERON_CLUSTER));
   }
 
   @Test
@@ -48,12 +50,12 @@ class PlanTest {
         trials(1, Trial::system, SYNOD, BASELINE, ORDER_BOOK));
     assertEquals(
         List.of(2, 1, 1, 1, 1, 1),
-        trials(1, trial -> trial.payloads().size(), SYNOD, BASELINE, ORDER_BOOK));
+        trials(1, trial -> trial.lengths().size(), SYNOD, BASELINE, ORDER_BOOK));
   }
 
   @Test
   void shouldMeasureTheRoundTripWithOneMessageInFlightWhateverTheLoadsAre() {
-    assertEquals(List.of(List.of(1)), trials(1, Trial::loads, ROUND_TRIP));
+    assertEquals(List.of(List.of(Trial.SINGLE)), trials(1, Trial::loads, ROUND_TRIP));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.load.Idle;
+import io.synod.bench.load.Pacing;
 import io.synod.cli.process.LoopbackCluster;
 import java.util.List;
 
@@ -27,8 +28,8 @@ final class Trials {
         situation,
         system,
         SETUP,
-        List.of(new Trial.Payload(SETUP.length(), 0)),
-        List.of(256),
+        List.of(SETUP.length()),
+        List.of(Pacing.closed(256)),
         WORKLOAD,
         9000,
         TUNING,
