@@ -67,7 +67,6 @@ final class BookReplay {
     }
   }
 
-  /** Applies one message to the book. */
   void apply(final LobsterMessages message) {
     if (message.isOfVisibleOrder()) {
       final Side side = side(message);

@@ -62,7 +62,6 @@ final class KnownRange {
     viewWorst = Math.max(viewWorst, key(price));
   }
 
-  /** Returns true if the price is in the opening range. */
   boolean isOpening(final long price) {
     return key(price) >= openingWorst;
   }

@@ -75,7 +75,6 @@ final class ReplayedBook {
     return trade();
   }
 
-  /** Cancels a resting order. */
   void cancel(final long orderId) {
     reduce(orderId, Long.MAX_VALUE);
   }

@@ -93,7 +93,6 @@ public class CodecBenchmark extends ForkedBenchmark {
     return peerEncoder.accept(65537, 1, ++instance, instance - 1, value, 0, VALUE_LENGTH);
   }
 
-  /** Decodes the fields of an Accept. */
   @Benchmark
   public void decodeAccept(final Blackhole blackhole) {
     decode(0, blackhole);

@@ -116,7 +116,6 @@ public class JournalBenchmark extends ForkedBenchmark {
     }
   }
 
-  /** Appends a vote. */
   @Benchmark
   public long append(final Empty state) {
     return vote(state.journal, ++state.instance, state.value);

@@ -22,7 +22,6 @@ public final class RingStore implements VoteStore {
   private long promised;
   private long position;
 
-  /** Creates an empty store. */
   public RingStore() {}
 
   @Override

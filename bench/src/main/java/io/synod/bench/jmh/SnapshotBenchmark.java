@@ -62,7 +62,6 @@ public class SnapshotBenchmark extends ForkedBenchmark {
     WorkCheck.exactly(orders, other.exchange().account("").openOrders(), "loaded orders");
   }
 
-  /** Saves the state. */
   @Benchmark
   public int save() {
     position = 0;

@@ -10,7 +10,6 @@ public interface Connection extends AutoCloseable {
   /** The value of {@link #leaderId()} while the client is not connected to a leader. */
   int NO_LEADER = -1;
 
-  /** Receives replies. */
   @FunctionalInterface
   interface ReplyHandler {
     /**

@@ -115,7 +115,6 @@ public final class LoadGenerator implements Agent {
     return (stopped || ended) && replied.get() == sent.get();
   }
 
-  /** Returns the number of commands sent. */
   public long sent() {
     return sent.get();
   }

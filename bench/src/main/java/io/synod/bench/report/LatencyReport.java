@@ -34,7 +34,6 @@ public record LatencyReport(
     return latencies.getValueAtPercentile(percentile) / NS_PER_US;
   }
 
-  /** Returns a table with one row for each report. */
   public static Table table(final List<LatencyReport> reports) {
     return table(reports, PERCENTILES);
   }

@@ -21,6 +21,5 @@ public enum DropReason {
   /** The sender is not the member to which the stream belongs. */
   UNKNOWN_SENDER;
 
-  /** The number of reasons. */
   public static final int COUNT = values().length;
 }

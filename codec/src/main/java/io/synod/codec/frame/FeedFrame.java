@@ -149,7 +149,6 @@ public final class FeedFrame {
         offset + BLOCK_OFFSET + MembersDecoder.configurationEncodingOffset(), LITTLE_ENDIAN);
   }
 
-  /** Returns true if a Refusal has the given code. */
   public boolean hasCode(final RefusalCode code) {
     return buffer.getByte(offset + BLOCK_OFFSET + RefusalDecoder.codeEncodingOffset())
         == code.value();

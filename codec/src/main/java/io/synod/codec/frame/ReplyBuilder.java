@@ -80,7 +80,6 @@ public final class ReplyBuilder {
     return true;
   }
 
-  /** Returns the number of replies in the message. */
   public int count() {
     return count;
   }

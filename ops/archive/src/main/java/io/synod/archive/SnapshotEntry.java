@@ -30,7 +30,6 @@ public record SnapshotEntry(
         Locale.ROOT, "%019d-%d-%d-%d-%s", instance, clusterTimeNs, bytes, clusterId, checksum);
   }
 
-  /** Returns the object's name. */
   public String name() {
     return FOLDER + id();
   }

@@ -48,7 +48,6 @@ public class MessageQueue {
     return head == tail;
   }
 
-  /** Removes the message at the head. */
   public void removeFirst() {
     head = next(head);
     if (head - base >= tail - head) {

@@ -37,8 +37,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls a service as Aeron's {@code ClusteredServiceContainer} does. A service can load a snapshot
  * only when it starts, so a load replaces it with a new instance.
- *
- * @param <S> the type of the service.
  */
 public final class ServiceContainer<S extends ClusteredService> {
   /** A header states a position as a term and an offset. These terms have 1 GiB. */

@@ -6,7 +6,6 @@ import java.util.List;
 /**
  * A fault with its targets chosen.
  *
- * @param fault the kind.
  * @param hosts ids of the nodes and clients whose process, disk or clock is affected.
  * @param links the affected directions of the network.
  * @param amount the percentage of packets lost, the path MTU in bytes, the clock step in seconds,

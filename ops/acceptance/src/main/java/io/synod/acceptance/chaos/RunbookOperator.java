@@ -28,7 +28,6 @@ final class RunbookOperator {
   private static final String ATTEMPT_TIMEOUT = "1m";
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-  /** The exit code and the output of a command. */
   record Outcome(int exitCode, String output) {}
 
   /** Something that the round does while a command runs. */

@@ -16,7 +16,6 @@ import org.agrona.CloseHelper;
  * releases the monitor only while it waits, so the nodes see each of its steps as atomic.
  */
 final class CaseRun {
-  /** The script of a case. */
   interface Script {
     void run(CaseRun trial) throws Exception;
   }

@@ -110,7 +110,6 @@ public final class AdminExchange {
     return body;
   }
 
-  /** Sends a JSON object. */
   public void sendJson(final int status, final JsonResponses.Fields fields) {
     send(JsonResponses.response(status, fields));
   }

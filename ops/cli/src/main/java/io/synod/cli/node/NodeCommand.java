@@ -151,7 +151,6 @@ public class NodeCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the application that the node runs. */
   protected Application application(final ApplicationLoader loader, final String configuredName) {
     return loader.forNode(configuredName);
   }

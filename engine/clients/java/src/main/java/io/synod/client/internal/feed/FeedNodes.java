@@ -81,7 +81,6 @@ public final class FeedNodes {
             .toList();
   }
 
-  /** Returns the number of nodes. */
   public int size() {
     return nodes.size();
   }

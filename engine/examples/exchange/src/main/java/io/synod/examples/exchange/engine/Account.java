@@ -82,7 +82,6 @@ public final class Account {
     return isSuspended;
   }
 
-  /** Returns the number of open orders. */
   public int openOrders() {
     return openOrders;
   }

@@ -39,7 +39,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * empty principal, which is the operator and may have an account as well.
  */
 public final class ExchangeMachine implements StateMachine {
-  /** The principal of the operator. */
   public static final String OPERATOR = "operator";
 
   /** The heap for accounts, instruments and orders under {@code synod node}, which is 100 MiB. */

@@ -83,7 +83,6 @@ public final class Order extends IntrusiveList.Node<Order> {
     clear();
   }
 
-  /** Returns the order's account. */
   public Account owner() {
     return owner;
   }

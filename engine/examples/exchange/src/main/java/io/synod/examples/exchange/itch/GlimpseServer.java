@@ -59,7 +59,6 @@ public final class GlimpseServer implements Runnable {
    * @param channel a bound channel. Closing it ends {@link #run}.
    * @param subscribers the networks that may connect.
    * @param timeout the longest life of a connection.
-   * @param logger receives warnings.
    */
   public GlimpseServer(
       final Supplier<ClientContext> cluster,

@@ -44,7 +44,6 @@ public final class Publisher implements AutoCloseable {
    * @param session 1 to 10 letters or digits, the same for all servers of the cluster.
    * @param channel sends the packets. The caller sets its multicast options and closes it.
    * @param destinations the multicast groups or subscribers.
-   * @param logger receives warnings.
    */
   public Publisher(
       final ClientContext cluster,

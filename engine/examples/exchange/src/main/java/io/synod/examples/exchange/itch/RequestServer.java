@@ -76,7 +76,6 @@ public final class RequestServer implements Runnable {
    * @param channel a bound channel in blocking mode. Closing it ends {@link #run}.
    * @param subscribers the networks whose requests are answered.
    * @param maxRate the largest number of requests per second from one address.
-   * @param logger receives warnings.
    */
   public RequestServer(
       final ClientContext cluster,

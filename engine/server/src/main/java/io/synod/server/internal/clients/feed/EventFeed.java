@@ -78,11 +78,7 @@ public final class EventFeed implements AutoCloseable {
   private boolean isWaitingForSpace;
   private long outOfSpaceNs;
 
-  /**
-   * Opens the queue and starts the feed's thread, or does so later if that is not possible now.
-   *
-   * @param logger receives warnings and errors.
-   */
+  /** Opens the queue and starts the feed's thread, or does so later if that is not possible now. */
   public EventFeed(
       final FeedSettings settings,
       final Listener listener,
@@ -181,7 +177,6 @@ public final class EventFeed implements AutoCloseable {
     return order == null ? storage.problem() : problem;
   }
 
-  /** Registers the metrics of this component. */
   public void registerMetrics(final Metrics metrics) {
     metrics.register(
         Metric.FEED_STORED_SEQUENCE, () -> order == null ? 0 : Math.max(0, order.next() - 1));

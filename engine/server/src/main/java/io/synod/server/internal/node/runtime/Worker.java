@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * are never pooled: each user creates its own, so an fsync never queues behind housekeeping.
  */
 public abstract class Worker implements AutoCloseable {
-  /** Creates workers. */
   @FunctionalInterface
   public interface Factory {
     /** Creates a worker that is not started yet. The name is that of its thread. */

@@ -6,7 +6,6 @@ import java.util.Map;
 /**
  * A complete HTTP response.
  *
- * @param status the HTTP status code.
  * @param headers the response headers, including {@code Content-Type}.
  * @param body the content, which may be empty.
  */

@@ -25,7 +25,6 @@ import org.agrona.concurrent.status.CountersReader;
  * capacity) precedes Agrona's counter metadata and values.
  */
 public final class CountersFile implements AutoCloseable {
-  /** The capacity of a file. */
   public static final int MAX_COUNTERS = 512;
 
   private static final long MAGIC = 0x53594e4f44435452L;

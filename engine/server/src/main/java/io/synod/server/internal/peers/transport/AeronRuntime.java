@@ -142,7 +142,6 @@ public final class AeronRuntime implements AutoCloseable {
    *
    * @param nowNs the time from {@link System#nanoTime()}.
    * @param hasOffered true if a message may be waiting to be sent.
-   * @return the work count.
    * @throws TransportException if the Aeron client has closed, in which case the node must stop.
    */
   public int doWork(final long nowNs, final boolean hasOffered) {

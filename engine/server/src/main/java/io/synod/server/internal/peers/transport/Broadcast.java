@@ -16,7 +16,6 @@ final class Broadcast {
   private final boolean[] isSkipped;
   private final TransportCounts counts;
 
-  /** Creates a broadcast from one publication for each peer. */
   Broadcast(final PeerPublication[] publications, final TransportCounts counts) {
     this.publications = publications;
     this.counts = counts;

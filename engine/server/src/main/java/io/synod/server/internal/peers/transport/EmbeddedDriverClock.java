@@ -23,7 +23,6 @@ final class EmbeddedDriverClock {
   private final NanoClock source;
   private final PauseFreeClock clock;
 
-  /** Creates a clock for one driver. */
   public EmbeddedDriverClock() {
     this(System::nanoTime);
   }

@@ -71,7 +71,6 @@ public final class TransportCounts {
     crashHintConnections = count;
   }
 
-  /** Registers these counts as metrics. */
   public void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.PEER_SENT_BYTES, this::bytesSent);
     metrics.register(Metric.PEER_RECEIVED_BYTES, this::bytesReceived);

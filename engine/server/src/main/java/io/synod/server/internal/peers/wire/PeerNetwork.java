@@ -8,11 +8,7 @@ public interface PeerNetwork extends PeerOutput {
   /** The result of {@link #takeCrashHint} if there is no hint. */
   int NO_HINT = -1;
 
-  /**
-   * Passes a bounded number of received messages to the decoder.
-   *
-   * @return the amount of work done.
-   */
+  /** Passes a bounded number of received messages to the decoder. */
   int poll(PeerDecoder decoder);
 
   /** The listener for the outcome of each received message. */
@@ -26,11 +22,7 @@ public interface PeerNetwork extends PeerOutput {
    */
   void connect(List<Member> peers);
 
-  /**
-   * Maintains the connections. Called once in each duty cycle.
-   *
-   * @return the amount of work done.
-   */
+  /** Maintains the connections. Called once in each duty cycle. */
   int doWork(long nowNs);
 
   /** Whether a peer is connected. A failure of the peer may take seconds to show here. */

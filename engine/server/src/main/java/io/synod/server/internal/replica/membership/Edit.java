@@ -14,7 +14,6 @@ public sealed interface Edit {
   /** Stops a member from voting and leading. */
   record Demote(int id) implements Edit {}
 
-  /** Removes a member. */
   record Remove(int id) implements Edit {}
 
   /** Replaces a member with a new node. An empty address stands for the member's own. */

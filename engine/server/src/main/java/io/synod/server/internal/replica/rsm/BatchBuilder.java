@@ -327,7 +327,6 @@ public final class BatchBuilder {
     isRun = false;
   }
 
-  /** Returns the number of entries. */
   public int count() {
     return count;
   }

@@ -315,7 +315,6 @@ public final class CommandApplier {
     return fenced;
   }
 
-  /** Returns the number of sessions that have expired. */
   public long expired() {
     return expired;
   }

@@ -243,7 +243,6 @@ public final class CommandProposer {
         || (propose() > 0 && batch.appendSessionEvent(kind, sessionId, epoch));
   }
 
-  /** Returns the number of batches proposed. */
   public long batches() {
     return batches;
   }

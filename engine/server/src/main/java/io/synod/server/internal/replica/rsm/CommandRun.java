@@ -119,7 +119,6 @@ public final class CommandRun {
     return confirmedThrough;
   }
 
-  /** Returns the buffer that holds the commands. */
   public DirectBuffer buffer() {
     return buffer;
   }

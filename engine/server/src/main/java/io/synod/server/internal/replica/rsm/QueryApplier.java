@@ -139,7 +139,6 @@ public final class QueryApplier {
     replayedThrough = replica.status().chosenThrough();
   }
 
-  /** Returns the number of queries answered. */
   public long answered() {
     return answered;
   }

@@ -219,7 +219,6 @@ public final class SnapshotDirectory {
    *
    * @param part either {@link #outgoing} or {@link #incoming}.
    * @param instance the instance that the snapshot must have.
-   * @return the metadata of the snapshot.
    * @throws SnapshotException if the snapshot is corrupt or has another instance, or if the disk
    *     fails. After a disk failure the file is deleted, because the page cache would keep showing
    *     data that the disk has lost.

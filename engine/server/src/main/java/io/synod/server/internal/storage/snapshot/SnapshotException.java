@@ -9,7 +9,6 @@ public final class SnapshotException extends RuntimeException {
     super(message);
   }
 
-  /** Creates an exception with a cause. */
   public SnapshotException(final String message, final Throwable cause) {
     super(message, cause);
   }

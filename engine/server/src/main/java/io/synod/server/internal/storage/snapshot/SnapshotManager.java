@@ -326,7 +326,6 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     }
   }
 
-  /** Registers the metrics of this component. */
   public void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.JOURNAL_SIZE_BYTES, store::maxBytes);
     metrics.register(

@@ -184,7 +184,6 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     }
   }
 
-  /** Returns the snapshot's metadata. */
   public SnapshotMetadata head() {
     return head;
   }

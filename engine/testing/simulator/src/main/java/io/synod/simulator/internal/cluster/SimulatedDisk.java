@@ -23,7 +23,6 @@ public interface SimulatedDisk extends LogStore, AutoCloseable {
     void onFile(long instance, byte[] state, byte[] file);
   }
 
-  /** Creates the disks of a cluster. */
   @FunctionalInterface
   public interface Factory {
     /** Creates an empty disk for the node with this id. */

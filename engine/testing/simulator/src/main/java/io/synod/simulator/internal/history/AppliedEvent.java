@@ -18,7 +18,6 @@ public record AppliedEvent(
     long id,
     String principal,
     String message) {
-  /** The kinds of event. */
   public enum Kind {
     /** A timer fired. */
     TIMER,

@@ -9,7 +9,6 @@ import java.util.List;
  * @param <S> the state, which must be immutable, with equality and a hash over its whole content.
  */
 public interface Model<S> {
-  /** Returns the initial state. */
   S initial();
 
   /**

@@ -11,7 +11,6 @@ import java.util.HexFormat;
  * @param client the client that invoked it, which may have several operations in flight.
  * @param session the session that first sent it.
  * @param sequence the command's sequence number in that session.
- * @param invokeTimeNs the time of the invocation.
  * @param invokedAt the event number of the invocation. Events are numbered in real-time order.
  * @param returnTimeNs the time of the reply, or {@link #UNKNOWN} if none arrived.
  * @param returnedAt the event number of the reply, or {@link #UNKNOWN} if none arrived.

@@ -10,7 +10,6 @@ import java.util.List;
  * @param text names the operations, the instances, and the expected and actual results.
  */
 public record Violation(Rule rule, List<Operation> operations, String text) {
-  /** The rule that was violated. */
   public enum Rule {
     /** The log's commands are not in ascending order of instance and position. */
     LOG_OUT_OF_ORDER,

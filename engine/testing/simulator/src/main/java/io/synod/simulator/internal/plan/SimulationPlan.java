@@ -28,13 +28,11 @@ import java.util.stream.IntStream;
  * @param window the maximum number of instances that a leader has in flight.
  * @param windowBytes the maximum number of bytes that a leader has in flight.
  * @param batchLength the length in bytes up to which commands are batched into one value.
- * @param heartbeatNs the heartbeat interval.
  * @param electionNs the minimum election timeout.
  * @param retryNs the interval at which nodes repeat a request.
  * @param isDurable true if a vote counts only after an fsync (DURABLE). Otherwise it counts at
  *     once, and a process crash loses nothing (REPLICATED).
  * @param fragile the id of the acceptor whose disk may be corrupted or lost, or 0 for none.
- * @param clients the number of clients.
  * @param clientWindow the maximum number of commands that a client has in flight.
  * @param commandsPerClient the number of commands that a client sends during the faults.
  * @param thinkNs the mean time between a client's duty cycles.
@@ -117,7 +115,6 @@ public record SimulationPlan(
     return "client-" + client;
   }
 
-  /** Draws the plan of a seed. */
   public static SimulationPlan draw(final long seed) {
     return draw(seed, Set.of());
   }
@@ -225,7 +222,6 @@ public record SimulationPlan(
     return random(purpose).nextInt(runs) == 0;
   }
 
-  /** Returns the settings of a node's replica. */
   public ReplicaSettings replica(final int id) {
     return new ReplicaSettings(
         id,

@@ -12,7 +12,6 @@ public interface Workload {
   /** Returns the commands of the clients. Values are padded by less than {@code padding} bytes. */
   CommandSource commands(int clients, int padding);
 
-  /** Returns the queries of the clients. */
   CommandSource queries();
 
   /** Returns commands whose replies are nearly as long as the limit. */

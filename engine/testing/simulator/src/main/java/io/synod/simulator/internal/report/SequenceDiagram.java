@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
  * Mermaid or SVG.
  */
 public final class SequenceDiagram {
-  /** The output format. */
   public enum Format {
     /** ASCII lifelines and arrows. */
     TEXT,
@@ -76,7 +75,6 @@ public final class SequenceDiagram {
     lines.add(new Line(from, to, mark.isEmpty() ? text : text + "  (" + mark + ")", mark));
   }
 
-  /** Adds a note. */
   public void note(final String text) {
     lines.add(new Line(null, null, text, ""));
   }

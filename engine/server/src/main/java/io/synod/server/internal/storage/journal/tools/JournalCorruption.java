@@ -9,7 +9,6 @@ import java.nio.file.Path;
  * @param description the problem, for an operator.
  */
 public record JournalCorruption(Kind kind, Path file, long offset, String description) {
-  /** The kinds of corruption. */
   public enum Kind {
     /** The manifest is missing or corrupt, or a node would refuse to start with these files. */
     MANIFEST,

@@ -100,7 +100,6 @@ public final class JournalRecord {
     return segment.file();
   }
 
-  /** Returns the offset of the record in its file. */
   public long fileOffset() {
     return view.offset();
   }
