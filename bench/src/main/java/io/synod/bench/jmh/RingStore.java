@@ -22,8 +22,6 @@ public final class RingStore implements VoteStore {
   private long promised;
   private long position;
 
-  public RingStore() {}
-
   @Override
   public long promised() {
     return promised;

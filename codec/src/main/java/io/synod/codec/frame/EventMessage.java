@@ -60,10 +60,6 @@ public final class EventMessage {
     return frame.buffer();
   }
 
-  public int offset() {
-    return frame.offset();
-  }
-
   public int length() {
     return frame.length();
   }

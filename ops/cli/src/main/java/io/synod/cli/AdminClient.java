@@ -105,19 +105,11 @@ public final class AdminClient {
     return call(node, request(node, path, readToken, timeout).timeout(timeout));
   }
 
-  /** Asks a node for its running hash. */
-  public Hash stateHash(final Endpoint node) throws IOException, InterruptedException {
-    return hash(node, "/v1/state-hash", TIMEOUT);
-  }
-
   /** Asks a node for the hash of its whole state, during which it applies nothing. */
   public Hash fullStateHash(final Endpoint node) throws IOException, InterruptedException {
-    return hash(node, "/v1/state-hash?full=true", FULL_HASH_TIMEOUT);
-  }
-
-  private Hash hash(final Endpoint node, final String path, final Duration timeout)
-      throws IOException, InterruptedException {
-    final JsonObject answer = call(node, request(node, path, adminToken, TIMEOUT).timeout(timeout));
+    final HttpRequest.Builder request =
+        request(node, "/v1/state-hash?full=true", adminToken, TIMEOUT);
+    final JsonObject answer = call(node, request.timeout(FULL_HASH_TIMEOUT));
     return new Hash(
         answer.get("appliedThrough").getAsLong(), answer.get("stateHash").getAsString());
   }

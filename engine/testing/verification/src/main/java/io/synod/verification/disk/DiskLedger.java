@@ -48,10 +48,6 @@ final class DiskLedger {
       this.value = value;
     }
 
-    long number() {
-      return number;
-    }
-
     boolean isCorrupt() {
       return isCorrupt;
     }

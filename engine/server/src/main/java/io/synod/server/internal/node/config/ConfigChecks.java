@@ -57,7 +57,6 @@ final class ConfigChecks {
       problems.add(
           "driver.mode=external cannot encrypt the datagrams between members, which TLS promises: use another driver.mode, or set network.encrypted=true on every node if the network does that");
     }
-    if (config.feedMaxBytes() > 0) {}
   }
 
   private void checkRoles() {

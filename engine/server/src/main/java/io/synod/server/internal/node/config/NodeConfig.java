@@ -735,10 +735,6 @@ public final class NodeConfig {
     return get(NodeSettings.DRIVER_MODE);
   }
 
-  public boolean driverTuning() {
-    return get(NodeSettings.DRIVER_TUNING);
-  }
-
   public String aeronDirectory() {
     return get(NodeSettings.AERON_DIR);
   }

@@ -74,7 +74,7 @@ public final class PackageSettings {
         HostNames.SYSTEM,
         config.networkTap(),
         config.driverMode(),
-        config.driverTuning(),
+        config.get(NodeSettings.DRIVER_TUNING),
         config.aeronDirectory().isEmpty() ? null : Path.of(config.aeronDirectory()),
         config.idleStrategy(),
         config.mtu(),
