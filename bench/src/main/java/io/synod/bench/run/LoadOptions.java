@@ -147,11 +147,10 @@ public final class LoadOptions {
    * @throws ParameterException if the window or the rate is out of range.
    */
   public Pacing pacing() {
-    if (pace.rate == null && arrivals != Arrivals.FLOW) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--arrivals needs --rate, because replies set the pace of a closed loop");
-    }
+    Arguments.check(
+        spec,
+        pace.rate != null || arrivals == Arrivals.FLOW,
+        "--arrivals needs --rate, because replies set the pace of a closed loop");
     try {
       if (pace.rate != null) {
         return Pacing.open(pace.rate);

@@ -92,9 +92,7 @@ public final class ClusterOptions {
       final List<Endpoint> endpoints = source.nodes.stream().map(Endpoint::parse).toList();
       final Set<Endpoint> seen = new HashSet<>();
       for (final Endpoint endpoint : endpoints) {
-        if (!seen.add(endpoint)) {
-          throw new ParameterException(spec.commandLine(), "--nodes names " + endpoint + " twice");
-        }
+        Arguments.check(spec, seen.add(endpoint), "--nodes names " + endpoint + " twice");
       }
       return endpoints;
     } catch (final IllegalArgumentException e) {

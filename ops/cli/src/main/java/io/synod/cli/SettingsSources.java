@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 
 /**
  * Combines a node's settings file with the {@code SYNOD_} environment variables. Every command
@@ -106,10 +105,8 @@ public final class SettingsSources {
     if (given != null) {
       return given;
     }
-    if (!hasLocalNode()) {
-      throw new ParameterException(
-          command.commandLine(), "no node is installed on this host: name a data directory");
-    }
+    Arguments.check(
+        command, hasLocalNode(), "no node is installed on this host: name a data directory");
     return Path.of(read(installed()).parse(NodeSettings.DATA_DIR));
   }
 

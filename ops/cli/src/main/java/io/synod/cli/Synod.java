@@ -22,6 +22,7 @@ import io.synod.cli.restore.RestoreCommand;
 import io.synod.cli.snapshot.SnapshotCommand;
 import io.synod.cli.status.StatusCommand;
 import io.synod.client.ClientContext;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -101,9 +102,7 @@ public final class Synod implements Runnable {
   @Option(names = EXIT_WITH_PARENT, scope = ScopeType.INHERIT, hidden = true)
   void exitWithParent(final boolean isEnabled) {
     if (isEnabled) {
-      final Thread watch = new Thread(Synod::exitAtEndOfInput, "synod-parent-watch");
-      watch.setDaemon(true);
-      watch.start();
+      new ThreadWorker("synod-parent-watch").start(Synod::exitAtEndOfInput);
     }
   }
 

@@ -290,10 +290,10 @@ public final class ChaosCommand implements Callable<Integer> {
     }
     output.toFile().mkdirs();
     final String[] entries = output.toFile().list();
-    if (entries == null || entries.length > 0) {
-      throw new ParameterException(
-          spec.commandLine(), "--out " + output + " must be a new or empty, writable directory");
-    }
+    Arguments.check(
+        spec,
+        entries != null && entries.length == 0,
+        "--out " + output + " must be a new or empty, writable directory");
     return output.toAbsolutePath();
   }
 

@@ -1,6 +1,7 @@
 package io.synod.acceptance.conformance;
 
 import io.synod.cli.process.ChildProcess;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,9 +42,7 @@ public final class Adapter implements AutoCloseable {
   /** Takes over the standard input and output of an adapter that has just been started. */
   public Adapter(final Process process) {
     this.process = process;
-    final Thread reader = new Thread(this::read, "adapter-" + process.pid());
-    reader.setDaemon(true);
-    reader.start();
+    new ThreadWorker("adapter-" + process.pid()).start(this::read);
   }
 
   /** Returns the command that starts the adapter of the Java client, with flags for a short run. */

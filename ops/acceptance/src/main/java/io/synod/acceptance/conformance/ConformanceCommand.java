@@ -1,5 +1,6 @@
 package io.synod.acceptance.conformance;
 
+import io.synod.cli.Arguments;
 import io.synod.cli.LoggingOptions;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.PrintWriter;
@@ -18,7 +19,6 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -85,10 +85,8 @@ public final class ConformanceCommand implements Callable<Integer> {
         real.addTo(cases);
       }
       cases.keySet().removeIf(name -> !only.matcher(name).find());
-      if (cases.isEmpty()) {
-        throw new ParameterException(
-            spec.commandLine(), "no case matches these options; --list prints all names");
-      }
+      Arguments.check(
+          spec, !cases.isEmpty(), "no case matches these options; --list prints all names");
       if (isListing) {
         cases.keySet().forEach(this::print);
         return 0;

@@ -3,6 +3,7 @@ package io.synod.acceptance.conformance;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.synod.net.tls.TlsContext;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import java.io.EOFException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -62,9 +63,7 @@ final class Wire extends Socket {
   }
 
   private static void spawn(final Runnable task) {
-    final Thread thread = new Thread(task, "scripted-node");
-    thread.setDaemon(true);
-    thread.start();
+    new ThreadWorker("scripted-node").start(task);
   }
 
   /** Starts the thread that writes. It calls {@code onIdle} after half a second without output. */

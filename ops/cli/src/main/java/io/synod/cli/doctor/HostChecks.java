@@ -3,6 +3,7 @@ package io.synod.cli.doctor;
 import io.synod.server.internal.peers.transport.TransportSettings;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -184,31 +185,32 @@ final class HostChecks {
   }
 
   private Finding clock() {
-    return files
-        .text("sys/devices/system/clocksource/clocksource0/current_clocksource")
-        .map(
-            name ->
-                Finding.of(
-                    "clock",
-                    !name.equals("hpet") && !name.equals("acpi_pm"),
-                    name,
-                    "boot with clocksource=tsc, if the TSC is stable: each read of this clock costs a"
-                        + " microsecond or more, and a node reads it in every duty cycle"))
-        .orElseGet(() -> Finding.unknown("clock", "not reported"));
+    return checkFile(
+        "clock",
+        "sys/devices/system/clocksource/clocksource0/current_clocksource",
+        name -> !name.equals("hpet") && !name.equals("acpi_pm"),
+        "boot with clocksource=tsc, if the TSC is stable: each read of this clock costs a"
+            + " microsecond or more, and a node reads it in every duty cycle");
   }
 
   private Finding hugePages() {
+    return checkFile(
+        "huge pages",
+        "sys/kernel/mm/transparent_hugepage/enabled",
+        text -> !text.contains("[always]"),
+        "echo madvise > /sys/kernel/mm/transparent_hugepage/enabled: page compaction"
+            + " pauses threads");
+  }
+
+  private Finding checkFile(
+      final String subject,
+      final String path,
+      final Predicate<String> isGood,
+      final String advice) {
     return files
-        .text("sys/kernel/mm/transparent_hugepage/enabled")
-        .map(
-            text ->
-                Finding.of(
-                    "huge pages",
-                    !text.contains("[always]"),
-                    text,
-                    "echo madvise > /sys/kernel/mm/transparent_hugepage/enabled: page compaction"
-                        + " pauses threads"))
-        .orElseGet(() -> Finding.unknown("huge pages", "not reported"));
+        .text(path)
+        .map(text -> Finding.of(subject, isGood.test(text), text, advice))
+        .orElseGet(() -> Finding.unknown(subject, "not reported"));
   }
 
   private Finding swap() {

@@ -1,5 +1,6 @@
 package io.synod.cli.node;
 
+import io.synod.cli.Arguments;
 import io.synod.cli.IdentityOption;
 import io.synod.cli.SettingsSources;
 import io.synod.cli.UserException;
@@ -75,10 +76,7 @@ public final class SettingsOptions {
     final Map<String, String> settings = new LinkedHashMap<>(options);
     for (final String override : overrides) {
       final int equals = override.indexOf('=');
-      if (equals < 1) {
-        throw new ParameterException(
-            spec.commandLine(), "--set " + override + " must have the form name=value");
-      }
+      Arguments.check(spec, equals > 0, "--set " + override + " must have the form name=value");
       final String name = override.substring(0, equals).strip();
       if (settings.put(name, override.substring(equals + 1).strip()) != null) {
         throw new ParameterException(

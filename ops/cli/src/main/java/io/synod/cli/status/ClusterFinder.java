@@ -3,6 +3,7 @@ package io.synod.cli.status;
 import io.synod.cli.AdminClient;
 import io.synod.cli.UserException;
 import io.synod.net.protocol.Endpoint;
+import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.replica.membership.ClusterHealth;
 import java.io.IOException;
 import java.time.Duration;
@@ -201,9 +202,7 @@ public final class ClusterFinder {
                   ClusterView.parse(
                       endpoint, client.get(endpoint, "/v1/members?probe=false", TIMEOUT)));
       requests.put(endpoint, request);
-      final Thread thread = new Thread(request, "synod-find-" + endpoint);
-      thread.setDaemon(true);
-      thread.start();
+      new ThreadWorker("synod-find-" + endpoint).start(request);
     }
     for (final Map.Entry<Endpoint, FutureTask<ClusterView>> request : requests.entrySet()) {
       try {
