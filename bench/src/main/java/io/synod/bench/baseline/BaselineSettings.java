@@ -44,11 +44,9 @@ public record BaselineSettings(
 
   /** The control address makes the socket of this channel use the IP version of the hosts. */
   String log() {
-    return "aeron:udp?control-mode=manual|fc=max|term-length="
-        + LOG_TERM_LENGTH
-        + "|control="
-        + hosts.node(0)
-        + ":0";
+    return String.format(
+        "aeron:udp?control-mode=manual|fc=max|term-length=%s|control=%s:0",
+        LOG_TERM_LENGTH, hosts.node(0));
   }
 
   String follower(final int index) {

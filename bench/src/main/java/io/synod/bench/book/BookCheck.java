@@ -158,13 +158,8 @@ final class BookCheck {
       // Count the remaining rows.
     }
     return new UserException(
-        "the files must have the same number of rows: messages="
-            + messageFile
-            + " rows="
-            + messages.row()
-            + ", book="
-            + bookFile
-            + " rows="
-            + depths.row());
+        String.format(
+            "the files must have the same number of rows: messages=%s rows=%s, book=%s rows=%s",
+            messageFile, messages.row(), bookFile, depths.row()));
   }
 }

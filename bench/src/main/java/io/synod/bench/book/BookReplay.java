@@ -301,17 +301,14 @@ final class BookReplay {
   }
 
   private static String message(final LobsterMessages message) {
-    return "message "
-        + message.row()
-        + " (type "
-        + message.type()
-        + ", order "
-        + message.orderId()
-        + ", size "
-        + message.size()
-        + ", price "
-        + message.price()
-        + (message.isBuy() ? ", buy)" : ", sell)");
+    return String.format(
+        "message %s (type %s, order %s, size %s, price %s, %s)",
+        message.row(),
+        message.type(),
+        message.orderId(),
+        message.size(),
+        message.price(),
+        message.isBuy() ? "buy" : "sell");
   }
 
   private static String name(final long orderId) {

@@ -90,12 +90,9 @@ final class StateHashes {
       final AdminClient.Hash hash = hashes.get(i);
       if (hash != null && hash.appliedThrough() < newest) {
         late.add(
-            "node "
-                + (i + 1)
-                + " has applied through instance "
-                + hash.appliedThrough()
-                + " of "
-                + newest);
+            String.format(
+                "node %s has applied through instance %s of %s",
+                i + 1, hash.appliedThrough(), newest));
       }
     }
   }

@@ -33,13 +33,9 @@ public final class HostInfo {
   /** Returns the cores, processor, operating system and JDK in one line. */
   public static String summary() {
     final Map<String, Object> facts = describe();
-    return facts.get("cores")
-        + " cores ("
-        + facts.get("processor")
-        + "), "
-        + facts.get("system")
-        + ", JDK "
-        + Runtime.version();
+    return String.format(
+        "%s cores (%s), %s, JDK %s",
+        facts.get("cores"), facts.get("processor"), facts.get("system"), Runtime.version());
   }
 
   /** Returns the device and type of an existing directory's file system, or "unknown". */

@@ -167,25 +167,21 @@ public final class Archive implements AutoCloseable {
       // The descriptor may have been deleted from another cluster's archive.
       new Archive(store, clusterId, application, origin).lastInstance();
       final String text =
-          "format=1\nclusterId="
-              + clusterId
-              + "\napplication="
-              + application
-              + "\norigin="
-              + Base64.getEncoder().encodeToString(ConfigurationCodec.encode(origin))
-              + "\n";
+          String.format(
+              "format=1\nclusterId=%s\napplication=%s\norigin=%s\n",
+              clusterId,
+              application,
+              Base64.getEncoder().encodeToString(ConfigurationCodec.encode(origin)));
       store.put(DESCRIPTOR, utf8(text + "checksum=" + ObjectDigest.of(utf8(text)) + "\n"));
     }
     final Archive archive = open(store);
     if (archive.clusterId != clusterId
         || Founding.historyId(archive.origin) != Founding.historyId(origin)) {
       throw new ArchiveException(
-          store.locate("")
-              + " is the archive of another cluster, or of another bootstrap or restore, with id "
-              + archive.clusterId
-              + ": give cluster "
-              + clusterId
-              + " a destination of its own");
+          String.format(
+              "%s is the archive of another cluster, or of another bootstrap or restore, with id"
+                  + " %s: give cluster %s a destination of its own",
+              store.locate(""), archive.clusterId, clusterId));
     }
     return archive;
   }
@@ -432,24 +428,20 @@ public final class Archive implements AutoCloseable {
   void checkOwner(final String name, final long owner) {
     if (owner != clusterId) {
       throw new ArchiveException(
-          store.locate(name)
-              + " belongs to another cluster, with id "
-              + owner
-              + ", not to cluster "
-              + clusterId
-              + ": give each cluster a destination of its own");
+          String.format(
+              "%s belongs to another cluster, with id %s, not to cluster %s: give each cluster a"
+                  + " destination of its own",
+              store.locate(name), owner, clusterId));
     }
   }
 
   ArchiveException disagreement(final ChunkEntry one, final ChunkEntry other) {
     return new ArchiveException(
         Kind.CONFLICT,
-        store.locate(one.name())
-            + " and "
-            + other.name()
-            + " disagree about the log: two clusters with id "
-            + clusterId
-            + " have written to this archive. Move the objects of one of them away",
+        String.format(
+            "%s and %s disagree about the log: two clusters with id %s have written to this"
+                + " archive. Move the objects of one of them away",
+            store.locate(one.name()), other.name(), clusterId),
         null);
   }
 

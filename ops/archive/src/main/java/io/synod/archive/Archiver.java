@@ -210,12 +210,10 @@ public final class Archiver {
     if (instance <= chunk.last()) {
       if (!unconfirmed.has(instance, buffer, offset, length)) {
         throw new ArchiveException(
-            archive.store().locate("")
-                + " and the cluster disagree about instance "
-                + instance
-                + ": another cluster with id "
-                + archive.clusterId()
-                + " wrote this archive. Use a new destination");
+            String.format(
+                "%s and the cluster disagree about instance %s: another cluster with id %s wrote"
+                    + " this archive. Use a new destination",
+                archive.store().locate(""), instance, archive.clusterId()));
       }
       return;
     }

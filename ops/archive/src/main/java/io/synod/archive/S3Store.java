@@ -329,15 +329,9 @@ final class S3Store implements ObjectStore {
     }
     return new ArchiveException(
         remedy == null ? Kind.UNAVAILABLE : Kind.FATAL,
-        "cannot "
-            + verb
-            + " "
-            + locate(name)
-            + ": "
-            + (remedy == null ? outage(e) : remedy)
-            + " ("
-            + e.getMessage()
-            + ")",
+        String.format(
+            "cannot %s %s: %s (%s)",
+            verb, locate(name), remedy == null ? outage(e) : remedy, e.getMessage()),
         e);
   }
 

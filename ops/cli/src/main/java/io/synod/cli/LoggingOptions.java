@@ -91,11 +91,9 @@ public final class LoggingOptions {
     if (!choices.contains(choice)) {
       throw new ParameterException(
           spec.commandLine(),
-          (given == null ? variable : option)
-              + "="
-              + value
-              + " is invalid: use one of "
-              + String.join(", ", choices));
+          String.format(
+              "%s=%s is invalid: use one of %s",
+              given == null ? variable : option, value, String.join(", ", choices)));
     }
     return choice;
   }

@@ -174,11 +174,9 @@ public final class CertCommand {
                   party, role, address == null ? name : address.toString(), settings, days)));
       if (isNewHost) {
         out.println(
-            "The operators' "
-                + ClusterDirectory.BROWSER_AUTHORITY
-                + " now also permits "
-                + address.host()
-                + ": import it into your browser again.");
+            String.format(
+                "The operators' %s now also permits %s: import it into your browser again.",
+                ClusterDirectory.BROWSER_AUTHORITY, address.host()));
       }
       return 0;
     }

@@ -104,12 +104,10 @@ final class ClusterFiles {
 
   /** Returns the text of a node's settings file. */
   String nodeSettings(final int id, final Path dataDirectory) {
-    return "# Node "
-        + id
-        + ". The files that these settings name are in the same directory as this file.\n"
-        + "# conf/node.properties in the release archive describes every setting.\n"
-        + lines(Map.of(NODE_ID.name(), Integer.toString(id)))
-        + sharedSettings(dataDirectory);
+    return String.format(
+        "# Node %s. The files that these settings name are in the same directory as this file.\n#"
+            + " conf/node.properties in the release archive describes every setting.\n%s%s",
+        id, lines(Map.of(NODE_ID.name(), Integer.toString(id))), sharedSettings(dataDirectory));
   }
 
   private String sharedSettings(final Path dataDirectory) {

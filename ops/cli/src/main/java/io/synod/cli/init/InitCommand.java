@@ -303,11 +303,9 @@ public final class InitCommand implements Callable<Integer> {
             + operator.resolve(ClusterDirectory.BROWSER_AUTHORITY)
             + ":");
     out.println(
-        "  https://"
-            + first.host()
-            + ":"
-            + (port.equals(NodeSettings.AUTO) ? first.port() + 1 : port)
-            + "/");
+        String.format(
+            "  https://%s:%s/",
+            first.host(), port.equals(NodeSettings.AUTO) ? first.port() + 1 : port));
   }
 
   private Path localPath(final ClusterMember member) {

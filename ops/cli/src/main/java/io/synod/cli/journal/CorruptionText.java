@@ -10,14 +10,12 @@ final class CorruptionText {
   private CorruptionText() {}
 
   static String line(final JournalCorruption corruption, final JournalFiles files) {
-    return "CORRUPT "
-        + Choice.word(corruption.kind())
-        + " at "
-        + files.name(corruption.file())
-        + ':'
-        + corruption.offset()
-        + ": "
-        + corruption.description();
+    return String.format(
+        "CORRUPT %s at %s:%s: %s",
+        Choice.word(corruption.kind()),
+        files.name(corruption.file()),
+        corruption.offset(),
+        corruption.description());
   }
 
   static Map<String, Object> fields(final JournalCorruption corruption, final JournalFiles files) {

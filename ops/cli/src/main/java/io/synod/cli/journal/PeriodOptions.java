@@ -87,11 +87,9 @@ final class PeriodOptions {
   private ReplayStart checked(final ReplayStart start) {
     if (!to.includes(start.instance(), start.clusterTimeNs())) {
       throw new UserException(
-          "the replay would start after instance "
-              + start.instance()
-              + ", but --to is "
-              + to
-              + ": choose a later --to");
+          String.format(
+              "the replay would start after instance %s, but --to is %s: choose a later --to",
+              start.instance(), to));
     }
     return start;
   }

@@ -103,13 +103,9 @@ final class ReplayCommand implements Callable<Integer> {
           .getOut()
           .println(
               difference == null
-                  ? "no difference in "
-                      + comparison.calls()
-                      + " calls after instance "
-                      + start.instance()
-                      + ", of which "
-                      + comparison.failures()
-                      + " failed"
+                  ? String.format(
+                      "no difference in %s calls after instance %s, of which %s failed",
+                      comparison.calls(), start.instance(), comparison.failures())
                   : difference.strip());
       return difference == null ? 0 : 1;
     }

@@ -56,11 +56,9 @@ public record ReplayStart(Path file, SnapshotMetadata head) {
     if (history.clusterId() != ClusterHistory.UNKNOWN_CLUSTER
         && history.clusterId() != head.clusterId()) {
       throw new UserException(
-          file
-              + " belongs to cluster "
-              + head.clusterId()
-              + ", not to cluster "
-              + history.clusterId());
+          String.format(
+              "%s belongs to cluster %s, not to cluster %s",
+              file, head.clusterId(), history.clusterId()));
     }
     return new ReplayStart(file, head);
   }
@@ -75,11 +73,9 @@ public record ReplayStart(Path file, SnapshotMetadata head) {
         return of(history, snapshot.file().get());
       } catch (final UserException e) {
         err.println(
-            "warning: "
-                + e.getMessage()
-                + "; trying "
-                + next
-                + " snapshot, or the log from instance 1");
+            String.format(
+                "warning: %s; trying %s snapshot, or the log from instance 1",
+                e.getMessage(), next));
       }
     }
     return EMPTY;

@@ -253,11 +253,9 @@ public final class MembersCommand {
     void verify(final Membership result) {
       if (!address.isEmpty() && result.memberAt(address).isEmpty()) {
         throw new UserException(
-            "node "
-                + id
-                + " was already replaced, but not at "
-                + address
-                + ": see synod members list");
+            String.format(
+                "node %s was already replaced, but not at %s: see synod members list",
+                id, address));
       }
     }
   }

@@ -85,14 +85,8 @@ final class VerifySnapshotCommand implements Callable<Integer> {
                 : "state hash not checked (needs --application)";
         final String hash = isCompared ? "state hash matches" : unchecked;
         line =
-            "intact: instance "
-                + head.instance()
-                + ", "
-                + hash
-                + ", full hash "
-                + fullHash
-                + ", "
-                + file;
+            String.format(
+                "intact: instance %s, %s, full hash %s, %s", head.instance(), hash, fullHash, file);
       } catch (final SnapshotException e) {
         fields.put("corruption", e.getMessage());
         line = "CORRUPT: " + e.getMessage();

@@ -100,14 +100,9 @@ public final class ClusterFinder {
     for (final ClusterView view : views) {
       if (isFirst && seeds.contains(view.endpoint()) && view.clusterId() != first.clusterId()) {
         throw new UserException(
-            first.endpoint()
-                + " belongs to cluster "
-                + first.clusterId()
-                + ", but "
-                + view.endpoint()
-                + " to cluster "
-                + view.clusterId()
-                + ": name the nodes of one cluster");
+            String.format(
+                "%s belongs to cluster %s, but %s to cluster %s: name the nodes of one cluster",
+                first.endpoint(), first.clusterId(), view.endpoint(), view.clusterId()));
       }
     }
     return !ofCluster().isEmpty();

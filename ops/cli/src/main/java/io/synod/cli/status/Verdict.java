@@ -66,11 +66,8 @@ record Verdict(State state, String reason) {
               + problems(members.stream().filter(node -> !node.isUp()).toList()));
     }
     final String summary =
-        "node "
-            + leader
-            + " leads, and "
-            + count(members.size() - unready.size(), members)
-            + " ready";
+        String.format(
+            "node %s leads, and %s ready", leader, count(members.size() - unready.size(), members));
     // The nodes' own words are more exact than the model's, and cover addresses that are no
     // members.
     final List<String> others =

@@ -226,11 +226,9 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     store.reported(new ReportPosition(through, client.position().event()));
     store.begin(SessionStore.NO_EPOCH);
     throw new IllegalStateException(
-        "the exchange no longer has the reports with ExecID "
-            + from
-            + " to "
-            + through
-            + RECONCILE);
+        String.format(
+            "the exchange no longer has the reports with ExecID %s to %s%s",
+            from, through, RECONCILE));
   }
 
   @Override
