@@ -59,8 +59,4 @@ public record Subject(Set<Long> instances, Set<String> ballots, Set<Command> com
     }
     return new Subject(instances, ballots, commands);
   }
-
-  boolean isEmpty() {
-    return instances.isEmpty() && ballots.isEmpty() && commands.isEmpty();
-  }
 }

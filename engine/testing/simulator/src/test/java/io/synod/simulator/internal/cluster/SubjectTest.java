@@ -1,7 +1,6 @@
 package io.synod.simulator.internal.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.simulator.internal.cluster.Subject.Command;
 import java.util.Set;
@@ -36,8 +35,8 @@ class SubjectTest {
 
   @Test
   void shouldFindNothingInAStateOfAllNodes() {
-    assertTrue(
-        Subject.of("no progress: clients done=false\n  node 1 leads=true ballot=1.2 chosen=4")
-            .isEmpty());
+    assertEquals(
+        new Subject(Set.of(), Set.of(), Set.of()),
+        Subject.of("no progress: clients done=false\n  node 1 leads=true ballot=1.2 chosen=4"));
   }
 }
