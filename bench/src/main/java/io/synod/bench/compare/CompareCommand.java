@@ -423,7 +423,8 @@ public final class CompareCommand implements Callable<Integer> {
   private List<Pacing> pacings() {
     return loads.stream()
         .flatMap(
-            load -> load == OPEN ? rates().stream().map(Pacing::open) : Stream.of(Pacing.closed(load)))
+            load ->
+                load == OPEN ? rates().stream().map(Pacing::open) : Stream.of(Pacing.closed(load)))
         .distinct()
         .sorted(Comparator.comparingLong(Pacing::ratePerSecond))
         .toList();

@@ -49,7 +49,9 @@ final class Comparison {
       report.progress(System.lineSeparator() + RoundTrips.table(multiples));
     }
     for (final Setup setup : results.setups()) {
-      new RateCurves(results, setup).sustained().ifPresent(table -> report.progress("%n%s".formatted(table)));
+      new RateCurves(results, setup)
+          .sustained()
+          .ifPresent(table -> report.progress("%n%s".formatted(table)));
     }
     results.sections().forEach(section -> section.print(report));
     return results;

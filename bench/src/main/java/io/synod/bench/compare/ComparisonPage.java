@@ -53,7 +53,8 @@ final class ComparisonPage {
   private final Report report;
 
   /** The ratio of Synod to Aeron Cluster in one statistic. */
-  private record Contrast(SystemUnderTest system, Statistic statistic, Setup setup, Pacing load, Spread ratio) {
+  private record Contrast(
+      SystemUnderTest system, Statistic statistic, Setup setup, Pacing load, Spread ratio) {
     double timesWorse() {
       return statistic.timesWorse(ratio.median());
     }
@@ -150,7 +151,14 @@ final class ComparisonPage {
                 .formatted(losses.size(), contrasts.size()));
     final Table table =
         new Table(
-            "system", "statistic", "load", "setup", "Synod", "Aeron Cluster", "ratio", "in every round");
+            "system",
+            "statistic",
+            "load",
+            "setup",
+            "Synod",
+            "Aeron Cluster",
+            "ratio",
+            "in every round");
     for (final Contrast loss : losses) {
       table.row(
           loss.system().toString(),
@@ -243,7 +251,9 @@ final class ComparisonPage {
       }
     }
     final String name =
-        setup.fileName() + (load.isOpen() ? "-rate-" + load.ratePerSecond() : "-" + load.window()) + ".png";
+        setup.fileName()
+            + (load.isOpen() ? "-rate-" + load.ratePerSecond() : "-" + load.window())
+            + ".png";
     PercentilePlot.write(
         report.plot(name, "latency by percentile"),
         Trial.describeLoad(load),

@@ -76,8 +76,7 @@ record Plan(
     final Setup setup = shared.get(0);
     final List<Integer> lengths = shared.stream().map(Setup::length).toList();
     final Tuning chosen = tuning.withIdle(tuning.idleFor(run.get(0)));
-    return new Trial(
-        round, situation, system, setup, lengths, run, workload, port, chosen, agents);
+    return new Trial(round, situation, system, setup, lengths, run, workload, port, chosen, agents);
   }
 
   /**

@@ -117,7 +117,8 @@ final class Results {
   List<LoadResult> of(final SystemUnderTest system, final Setup setup, final Pacing load) {
     return all.stream()
         .filter(
-            each -> each.system() == system && each.setup().equals(setup) && each.load().equals(load))
+            each ->
+                each.system() == system && each.setup().equals(setup) && each.load().equals(load))
         .toList();
   }
 
@@ -133,7 +134,10 @@ final class Results {
   }
 
   Spread spread(
-      final Statistic statistic, final SystemUnderTest system, final Setup setup, final Pacing load) {
+      final Statistic statistic,
+      final SystemUnderTest system,
+      final Setup setup,
+      final Pacing load) {
     return Spread.of(of(system, setup, load).stream().mapToDouble(statistic::of));
   }
 

@@ -22,7 +22,12 @@ final class RoundTrips {
 
   /** The p50 and the p99 of one system and load, in round trips. */
   record Multiple(
-      Setup setup, Pacing load, SystemUnderTest system, double roundTripUs, Spread p50, Spread p99) {}
+      Setup setup,
+      Pacing load,
+      SystemUnderTest system,
+      double roundTripUs,
+      Spread p50,
+      Spread p99) {}
 
   private RoundTrips() {}
 
@@ -30,7 +35,8 @@ final class RoundTrips {
   static List<Multiple> of(final Results results) {
     final List<Multiple> multiples = new ArrayList<>();
     for (final Setup setup : results.setups()) {
-      final List<LoadResult> roundTrips = results.of(SystemUnderTest.ROUND_TRIP, setup, Trial.SINGLE);
+      final List<LoadResult> roundTrips =
+          results.of(SystemUnderTest.ROUND_TRIP, setup, Trial.SINGLE);
       final Stream<Pacing> lowest = results.loads(setup).stream().filter(Pacing::isOpen).limit(1);
       for (final Pacing load : Stream.concat(Stream.of(Trial.SINGLE), lowest).toList()) {
         for (final SystemUnderTest system : results.systems(setup, load)) {
@@ -43,7 +49,9 @@ final class RoundTrips {
                     setup,
                     load,
                     system,
-                    results.spread(Statistic.P50, SystemUnderTest.ROUND_TRIP, setup, Trial.SINGLE).median(),
+                    results
+                        .spread(Statistic.P50, SystemUnderTest.ROUND_TRIP, setup, Trial.SINGLE)
+                        .median(),
                     p50.get(),
                     Results.ratio(Statistic.P99, measured, Statistic.P50, roundTrips)
                         .orElseThrow()));

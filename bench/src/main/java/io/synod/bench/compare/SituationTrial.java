@@ -45,7 +45,10 @@ abstract class SituationTrial {
 
   /** Returns the most commands that the system's client will have in flight. */
   int window() {
-    return trial.loads().stream().mapToInt(load -> load.isOpen() ? 1 : load.window()).max().orElse(1);
+    return trial.loads().stream()
+        .mapToInt(load -> load.isOpen() ? 1 : load.window())
+        .max()
+        .orElse(1);
   }
 
   static void progress(final String step) {

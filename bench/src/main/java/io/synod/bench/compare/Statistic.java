@@ -20,7 +20,9 @@ enum Statistic {
 
   /** Throughput and CPU time are only meaningful if the load saturates the system. */
   static List<Statistic> forLoad(final Pacing load) {
-    return !load.isOpen() && load.window() > 1 ? List.of(THROUGHPUT, CPU, P50, P99, P999) : List.of(P50, P99, P999);
+    return !load.isOpen() && load.window() > 1
+        ? List.of(THROUGHPUT, CPU, P50, P99, P999)
+        : List.of(P50, P99, P999);
   }
 
   /** Converts a ratio so that a value above 1 always means worse. */

@@ -45,7 +45,8 @@ final class SteadyTrial extends SituationTrial {
         () -> 0);
     boolean hasRunOpenLoop = false;
     for (final Pacing load : trial.loads()) {
-      final boolean showsHeap = trial.system().isSynod() && trial.agents().isEmpty() && !load.isOpen();
+      final boolean showsHeap =
+          trial.system().isSynod() && trial.agents().isEmpty() && !load.isOpen();
       final int leader = showsHeap ? system.pollForLeader() : 0;
       final Heap before = showsHeap ? heap(leader) : null;
       final long settleMs = load.isOpen() && !hasRunOpenLoop ? OPEN_LOOP_SETTLE_MS : SETTLE_MS;
@@ -99,8 +100,7 @@ final class SteadyTrial extends SituationTrial {
       final Setup setup, final CommandSupplier source, final Pacing load, final long settleMs)
       throws InterruptedException {
     final Measurement.Result<Usage> result =
-        measure(
-            system.connection(), source, load, settleMs, workload.measuredMs(), system::usage);
+        measure(system.connection(), source, load, settleMs, workload.measuredMs(), system::usage);
     return new LoadResult(
         trial.round(),
         trial.system(),

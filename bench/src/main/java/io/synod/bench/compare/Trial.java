@@ -45,6 +45,8 @@ record Trial(
   }
 
   static String describeLoad(final Pacing load) {
-    return load.isOpen() ? "%,d/s offered".formatted(load.ratePerSecond()) : load.window() + " in flight";
+    return load.isOpen()
+        ? "%,d/s offered".formatted(load.ratePerSecond())
+        : load.window() + " in flight";
   }
 }

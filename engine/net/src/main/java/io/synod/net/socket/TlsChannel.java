@@ -146,7 +146,8 @@ final class TlsChannel {
         || in.getInt(in.position()) >>> Byte.SIZE != ENCRYPTED_PREFIX) {
       throw new SSLException("a record has an invalid header");
     }
-    final boolean mustHoldData = length > MAX_CONTROL_LENGTH && !engine.isClient() && !engine.isNative();
+    final boolean mustHoldData =
+        length > MAX_CONTROL_LENGTH && !engine.isClient() && !engine.isNative();
     final int produced;
     try {
       produced = engine.decrypt(in, length, fits ? target : buffers.decrypted.clear());

@@ -23,7 +23,8 @@ public interface OpenSsl {
   /** The callback of {@code SSL_CTX_set_alpn_select_cb}. */
   interface ProtocolSelector {
     @Delegate
-    int select(long ssl, Pointer name, Pointer nameLength, Pointer offer, int length, long argument);
+    int select(
+        long ssl, Pointer name, Pointer nameLength, Pointer offer, int length, long argument);
   }
 
   /** Loads the library once for the process. */

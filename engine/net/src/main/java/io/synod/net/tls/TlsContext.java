@@ -44,8 +44,8 @@ public final class TlsContext {
   public static final String AUTHORITIES_FILE = "ca.crt";
 
   /**
-   * The system property that selects OpenSSL, or with {@code false} the JDK. By default, a node uses
-   * OpenSSL and a client the JDK.
+   * The system property that selects OpenSSL, or with {@code false} the JDK. By default, a node
+   * uses OpenSSL and a client the JDK.
    */
   public static final String OPENSSL_PROPERTY = "synod.openssl";
 

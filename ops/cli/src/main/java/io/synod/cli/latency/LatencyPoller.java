@@ -53,7 +53,8 @@ final class LatencyPoller {
     try {
       tail =
           GSON.fromJson(
-              client.get(endpoint, "/v1/latency/tail?after=" + lastCommit), NodeInterval.Tail.class);
+              client.get(endpoint, "/v1/latency/tail?after=" + lastCommit),
+              NodeInterval.Tail.class);
       askedMs = System.currentTimeMillis();
       page = client.get(endpoint, "/v1/latency?after=" + lastEvent);
       problem = "";

@@ -83,7 +83,9 @@ final class StageTable {
         cores.entrySet().stream()
             .filter(each -> each.getValue() >= MIN_CORE_SHARE)
             .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
-            .map(each -> String.format(Locale.ROOT, "%s %.1f%%", each.getKey(), 100 * each.getValue()))
+            .map(
+                each ->
+                    String.format(Locale.ROOT, "%s %.1f%%", each.getKey(), 100 * each.getValue()))
             .collect(Collectors.joining(", "));
     return shares.isEmpty() ? "" : String.format("  share of a core: %s%n", shares);
   }

@@ -73,7 +73,9 @@ class LatencyRunTest {
     }
   }
 
-  /** Among fast commits of node 1, one begins at 1,000 ms, has its quorum after 20, and takes 30. */
+  /**
+   * Among fast commits of node 1, one begins at 1,000 ms, has its quorum after 20, and takes 30.
+   */
   private static LatencyRun runWithASlowCommit(final LatencyEvent... events) {
     final Histogram commits = new Histogram(16, 60_000_000_000L, 2);
     commits.recordValueWithCount(100_000, 200);
@@ -88,7 +90,8 @@ class LatencyRunTest {
   }
 
   private static NodeInterval follower(final LatencyEvent event, final long clockLeadMs) {
-    return new NodeInterval(2, 2000, 3000, 0, Map.of(), List.of(event), NO_TAIL, 1000 * clockLeadMs);
+    return new NodeInterval(
+        2, 2000, 3000, 0, Map.of(), List.of(event), NO_TAIL, 1000 * clockLeadMs);
   }
 
   private static LatencyEvent event(

@@ -77,7 +77,8 @@ final class Association {
   }
 
   /** Encrypts a datagram under the next counter of a lane, and returns its new length. */
-  int encrypt(final int laneId, final ByteBuffer plain, final int length, final ByteBuffer encrypted) {
+  int encrypt(
+      final int laneId, final ByteBuffer plain, final int length, final ByteBuffer encrypted) {
     final Lane lane = lanes[laneId];
     synchronized (lane) {
       final long counter = (long) laneId << LANE_SHIFT | ++lane.encrypted;

@@ -9,7 +9,9 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import javax.net.ssl.SSLException;
 
-/** An implementation of {@link AesGcm} that has passed a self-test, and the buffers that suit it. */
+/**
+ * An implementation of {@link AesGcm} that has passed a self-test, and the buffers that suit it.
+ */
 public final class CipherLibrary {
   // Test case 14 of McGrew and Viega, "The Galois/Counter Mode of Operation": the key, the nonce
   // and the 16 bytes of the plain text are zeros.
@@ -43,8 +45,7 @@ public final class CipherLibrary {
     try {
       return TlsContext.isOpenSslAllowed() ? openSsl() : jdk();
     } catch (final SSLException | IllegalStateException e) {
-      warnings.accept(
-          "encrypts its datagrams more slowly without OpenSSL; " + e.getMessage());
+      warnings.accept("encrypts its datagrams more slowly without OpenSSL; " + e.getMessage());
       return jdk();
     }
   }
