@@ -42,6 +42,15 @@ final class OpenSslContext {
     this.verifier = verifier;
     check(context);
     OpenSsl.Loader.CLEANER.register(this, () -> openSsl.SSL_CTX_free(created));
+    try {
+      configure();
+      use(key, chain, authorities);
+    } finally {
+      Reference.reachabilityFence(this);
+    }
+  }
+
+  private void configure() throws SSLException {
     check(library.SSL_CTX_ctrl(context, CTRL_SET_MIN_PROTO_VERSION, TLS_1_3, 0));
     check(library.SSL_CTX_ctrl(context, CTRL_SET_MAX_PROTO_VERSION, TLS_1_3, 0));
     check(library.SSL_CTX_set_ciphersuites(context, String.join(":", TlsContext.CIPHER_SUITES)));
@@ -52,6 +61,13 @@ final class OpenSslContext {
     library.SSL_CTX_set_verify(context, VERIFY_PEER_OR_FAIL, 0);
     library.SSL_CTX_set_cert_verify_callback(context, OpenSslEngine.CHAIN_VERIFIER, 0);
     library.SSL_CTX_set_alpn_select_cb(context, OpenSslEngine.PROTOCOL_SELECTOR, 0);
+  }
+
+  private void use(
+      final PrivateKey key,
+      final List<X509Certificate> chain,
+      final List<X509Certificate> authorities)
+      throws SSLException {
     use(chain.get(0), own -> library.SSL_CTX_use_certificate(context, own));
     use(key);
     for (final X509Certificate issuer : chain.subList(1, chain.size())) {
@@ -60,7 +76,6 @@ final class OpenSslContext {
     for (final X509Certificate authority : authorities) {
       use(authority, each -> library.SSL_CTX_add_client_CA(context, each));
     }
-    Reference.reachabilityFence(this);
   }
 
   /** Returns a text such as "OpenSSL 3.0.17 1 Jul 2025". */
@@ -71,11 +86,14 @@ final class OpenSslContext {
   /** Returns an engine that changes its key after it has encrypted {@code bytesPerKey}. */
   TlsEngine newEngine(final boolean isClient, final String protocol, final long bytesPerKey)
       throws SSLException {
-    // The connection holds a counted reference to the context from now on.
-    final long ssl = library.SSL_new(context);
-    Reference.reachabilityFence(this);
-    check(ssl);
-    return new OpenSslEngine(library, ssl, verifier, isClient, protocol, bytesPerKey);
+    try {
+      // The connection holds a counted reference to the context from now on.
+      final long ssl = library.SSL_new(context);
+      check(ssl);
+      return new OpenSslEngine(library, ssl, verifier, isClient, protocol, bytesPerKey);
+    } finally {
+      Reference.reachabilityFence(this);
+    }
   }
 
   private void use(final X509Certificate certificate, final LongUnaryOperator call)

@@ -23,20 +23,25 @@ final class OpenSslAesGcm implements AesGcm {
     context = created;
     check(context != 0 && key.length == KEY_LENGTH);
     OpenSsl.Loader.CLEANER.register(this, () -> library.EVP_CIPHER_CTX_free(created));
-    check(library.EVP_EncryptInit_ex(context, library.EVP_aes_256_gcm(), 0, key, 0) == 1);
-    Reference.reachabilityFence(this);
+    try {
+      check(library.EVP_EncryptInit_ex(context, library.EVP_aes_256_gcm(), 0, key, 0) == 1);
+    } finally {
+      Reference.reachabilityFence(this);
+    }
   }
 
   @Override
   public int encrypt(final ByteBuffer plain, final int length, final ByteBuffer encrypted) {
     final long nonce = addressOf(encrypted, NONCE_LENGTH + length + TAG_LENGTH);
     final long text = nonce + NONCE_LENGTH;
-    check(
-        library.EVP_EncryptInit_ex(context, 0, 0, 0L, nonce) == 1
-            && transform(addressOf(plain, length), length, text)
-            && library.EVP_CIPHER_CTX_ctrl(context, CTRL_GET_TAG, TAG_LENGTH, text + length) == 1);
-    Reference.reachabilityFence(this);
-    return NONCE_LENGTH + length + TAG_LENGTH;
+    try {
+      check(library.EVP_EncryptInit_ex(context, 0, 0, 0L, nonce) == 1);
+      check(transform(addressOf(plain, length), length, text));
+      check(library.EVP_CIPHER_CTX_ctrl(context, CTRL_GET_TAG, TAG_LENGTH, text + length) == 1);
+      return NONCE_LENGTH + length + TAG_LENGTH;
+    } finally {
+      Reference.reachabilityFence(this);
+    }
   }
 
   @Override
@@ -45,16 +50,17 @@ final class OpenSslAesGcm implements AesGcm {
     final long target = addressOf(plain, textLength);
     final long nonce = addressOf(encrypted, length);
     final long text = nonce + NONCE_LENGTH;
-    check(
-        library.EVP_DecryptInit_ex(context, 0, 0, 0, nonce) == 1
-            && library.EVP_CIPHER_CTX_ctrl(context, CTRL_SET_TAG, TAG_LENGTH, text + textLength)
-                == 1);
-    final boolean isAuthentic = transform(text, textLength, target);
-    Reference.reachabilityFence(this);
-    if (!isAuthentic) {
+    try {
+      check(library.EVP_DecryptInit_ex(context, 0, 0, 0, nonce) == 1);
+      check(library.EVP_CIPHER_CTX_ctrl(context, CTRL_SET_TAG, TAG_LENGTH, text + textLength) == 1);
+      if (transform(text, textLength, target)) {
+        return textLength;
+      }
       library.ERR_clear_error();
+      return REJECTED;
+    } finally {
+      Reference.reachabilityFence(this);
     }
-    return isAuthentic ? textLength : REJECTED;
   }
 
   private boolean transform(final long source, final int length, final long target) {
