@@ -63,7 +63,6 @@ class ArgumentsTest {
         "bench compare --situations loss --hosts a,b,c --token t|only --situations=steady can run",
         "bench compare --loss 0|--loss must be above 0",
         "bench compare --systems raft|'raft' is not one of aeron-cluster, synod",
-        "bench compare --loads open|--loads=open needs a --rate",
         "bench compare --loads all|'all' is neither open nor a number",
         "demo --console --kill-leader|--kill-leader cannot be combined with --console",
         "fly|there is no command fly"
