@@ -19,7 +19,7 @@ public final class HostLookup {
   private static final int MAX_REMEMBERED = 1024;
   private static final int MAX_IN_FLIGHT = 64;
 
-  /** A spelling of a name recurs after 2^5 seconds, when the JVM has forgotten it. */
+  /** A spelling of a name recurs after 2^5 - 1 seconds, when the JVM has forgotten it. */
   private static final int SPELLING_BITS = 5;
 
   /** Shared by all clients of the process, so that a name has at most one thread. */
@@ -56,15 +56,20 @@ public final class HostLookup {
     }
   }
 
-  /** A name with fewer than five letters has fewer spellings, and keeps each for longer. */
+  /**
+   * Changes the case of some of the first five letters. The given spelling is left out, because
+   * other look-ups put it into the cache. A name with fewer letters has fewer spellings, including
+   * the given one, and keeps each for longer.
+   */
   static String spelling(final String host, final long second) {
     final char[] name = host.toCharArray();
+    final int changes = 1 + Math.floorMod(second, (1 << SPELLING_BITS) - 1);
     int bit = SPELLING_BITS;
     for (int i = 0; i < name.length && bit > 0; i++) {
       final char lower = (char) (name[i] | ('a' - 'A'));
       if (lower >= 'a' && lower <= 'z') {
         bit--;
-        name[i] = (second >>> bit & 1) == 0 ? lower : Character.toUpperCase(lower);
+        name[i] = (char) (name[i] ^ (changes >>> bit & 1) * ('a' - 'A'));
       }
     }
     return new String(name);

@@ -212,6 +212,10 @@ class EncryptedLinkTest {
     cluster.await(
         "the key has been replaced several times",
         () -> {
+          // A node keeps only a few keys, so a pause of the relay must not span many exchanges.
+          cluster.node(1).calls.drainPermits();
+          cluster.node(2).calls.drainPermits();
+          cluster.node(1 + instance % 2).calls.release();
           exchange(1, 2);
           seen.removeIf(
               datagram -> associations.add(datagram.getInt(0)) || datagram.hasRemaining());

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -184,6 +185,9 @@ final class TestCluster implements AutoCloseable {
     /** False while a firewall refuses the TCP connections that this node opens. */
     volatile boolean canCall = true;
 
+    /** The number of calls that this node may still make. Further calls wait. */
+    final Semaphore calls = new Semaphore(Integer.MAX_VALUE);
+
     private final TestService service;
     private final RecordingListener listener = new RecordingListener();
     private final TransportSettings settings;
@@ -215,6 +219,11 @@ final class TestCluster implements AutoCloseable {
 
     @Override
     public SocketStream connect(final Endpoint address) {
+      try {
+        calls.acquire();
+      } catch (final InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
       return service
           .listener()
           .connect(canCall ? address : new Endpoint(address.host(), 1), Service.MEMBER);
