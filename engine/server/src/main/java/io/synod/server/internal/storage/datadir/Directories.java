@@ -114,6 +114,11 @@ public final class Directories {
     Files.move(entry, target.resolve(entry.getFileName()));
   }
 
+  /** Returns true if an existing file or directory is on tmpfs. */
+  public static boolean isInMemory(final Path path) throws IOException {
+    return Files.getFileStore(path).type().equals("tmpfs");
+  }
+
   /** Names the cause of an I/O error. Some exceptions have only a path as their message. */
   public static String reason(final Exception problem) {
     final Throwable cause = problem instanceof UncheckedIOException ? problem.getCause() : problem;

@@ -19,6 +19,9 @@ public final class Fallocate {
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
 
+  private static final int MAX_AT_ONCE = 4 * 1024 * 1024;
+  private static final int PIECE = 128 * 1024;
+
   private Fallocate() {}
 
   /**
@@ -29,9 +32,11 @@ public final class Fallocate {
    */
   public static void allocate(final Path file, final long length) throws IOException {
     final Libc libc = NativeLibraries.load();
+    final boolean isSlow = length > MAX_AT_ONCE && Directories.isInMemory(file);
     final int descriptor = open(file, Libc.O_RDWR);
     // This variant writes to each block if the file system cannot allocate it otherwise.
-    final int error = libc.posix_fallocate(descriptor, 0, length);
+    final int error =
+        isSlow ? allocateInPieces(descriptor, length) : libc.posix_fallocate(descriptor, 0, length);
     libc.close(descriptor);
     if (error != 0) {
       final String cause =
@@ -84,6 +89,21 @@ public final class Fallocate {
     } finally {
       libc.close(descriptor);
     }
+  }
+
+  /**
+   * On tmpfs the kernel allocates and clears every page at once. A single call would keep a node's
+   * thread from a shared core for whole time slices.
+   */
+  @SuppressWarnings("ThreadPriorityCheck")
+  private static int allocateInPieces(final int descriptor, final long length) {
+    final Libc libc = NativeLibraries.load();
+    int error = 0;
+    for (long offset = 0; offset < length && error == 0; offset += PIECE) {
+      error = libc.posix_fallocate(descriptor, offset, Math.min(PIECE, length - offset));
+      Thread.yield();
+    }
+    return error;
   }
 
   private static boolean call(final Path file, final int mode, final long offset, final long length)

@@ -2,8 +2,8 @@ package io.synod.server.internal.storage.journal;
 
 import io.synod.server.internal.node.runtime.Libc;
 import io.synod.server.internal.node.runtime.NativeLibraries;
+import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.agrona.BitUtil;
 
@@ -39,8 +39,7 @@ interface PageCache {
    * nothing, because the kernel would spend much time looking for somewhere to write the pages.
    */
   static PageCache of(final Path directory) throws IOException {
-    final boolean isInMemory = Files.getFileStore(directory).type().equals("tmpfs");
-    return isInMemory ? new Idle() : ofSystem();
+    return Directories.isInMemory(directory) ? new Idle() : ofSystem();
   }
 
   /** Ignores all hints. */

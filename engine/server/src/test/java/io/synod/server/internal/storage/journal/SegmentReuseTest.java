@@ -11,11 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.api.Durability;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.VoteStore;
 import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import io.synod.server.internal.storage.datadir.Host;
@@ -184,6 +186,19 @@ class SegmentReuseTest {
             assertTrue(journal.outOfSpaceReason().contains(cause), journal::outOfSpaceReason);
           }
         });
+  }
+
+  @Test
+  void shouldAllocateALongFileInMemoryToItsLastByte() throws IOException {
+    final Path memory = Path.of("/dev/shm");
+    assumeTrue(Files.isWritable(memory) && Directories.isInMemory(memory));
+    final Path file = Files.createTempFile(memory, "synod-", ".segment");
+    try {
+      Fallocate.allocate(file, 5_000_001);
+      assertEquals(5_000_001, Files.size(file));
+    } finally {
+      Files.delete(file);
+    }
   }
 
   @Test
