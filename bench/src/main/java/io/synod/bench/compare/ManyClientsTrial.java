@@ -77,8 +77,6 @@ final class ManyClientsTrial extends SituationTrial {
         workload.warmUpMs(),
         1,
         () -> 0);
-    final Load busy = measureLoad("1 busy", system.pollForLeader(), system.connection(), WINDOW);
-    outcome.point(CHART, "", 1, busy.leaderUs());
     final Load few;
     try (Sessions sessions = open(workload.sessions() / 10)) {
       await("connected", sessions);
@@ -86,6 +84,9 @@ final class ManyClientsTrial extends SituationTrial {
       measureActive(sessions, ", " + WINDOW + " in flight in total", WINDOW);
       few = measureActive(sessions);
     }
+    // This comes just before the idle sessions, so that both loads run the same compiled code.
+    final Load busy = measureLoad("1 busy", system.pollForLeader(), system.connection(), WINDOW);
+    outcome.point(CHART, "", 1, busy.leaderUs());
     try (Sessions sessions = open(workload.sessions())) {
       await("connected", sessions);
       final Load idle = measureBesideIdle(sessions);
