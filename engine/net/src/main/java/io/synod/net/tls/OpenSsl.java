@@ -8,6 +8,7 @@ import jnr.ffi.Pointer;
 import jnr.ffi.annotations.Delegate;
 import jnr.ffi.annotations.In;
 import jnr.ffi.annotations.Out;
+import jnr.ffi.byref.PointerByReference;
 
 /**
  * The functions of the host's OpenSSL 3, which the C and Python clients also use. JNR binds them by
@@ -25,6 +26,13 @@ public interface OpenSsl {
     @Delegate
     int select(
         long ssl, Pointer name, Pointer nameLength, Pointer offer, int length, long argument);
+  }
+
+  /** The callback of {@code SSL_set_msg_callback}. */
+  interface MessageObserver {
+    @Delegate
+    void onMessage(
+        int isSent, int version, int type, Pointer message, long length, long ssl, long argument);
   }
 
   /** Loads the library once for the process. */
@@ -51,10 +59,12 @@ public interface OpenSsl {
       } catch (final NoClassDefFoundError e) {
         throw new SSLException("JNR cannot be loaded: add com.github.jnr:jnr-ffi", e);
       } catch (final LinkageError e) {
-        throw new SSLException(
-            "OpenSSL 3 cannot be loaded: install libssl.so.3; reason="
-                + String.valueOf(e.getMessage()).lines().findFirst().orElse(""),
-            e);
+        final String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        final String problem =
+            reason.contains("libssl")
+                ? "OpenSSL 3 cannot be loaded: install libssl.so.3"
+                : "JNR cannot load its own library: allow programs to run from java.io.tmpdir";
+        throw new SSLException(problem + "; reason=" + reason, e);
       }
     }
 
@@ -119,6 +129,8 @@ public interface OpenSsl {
 
   long SSL_CTX_ctrl(long context, int command, long number, long pointer);
 
+  long SSL_CTX_ctrl(long context, int command, long number, String text);
+
   long SSL_CTX_set_options(long context, long options);
 
   int SSL_CTX_set_num_tickets(long context, long count);
@@ -143,13 +155,17 @@ public interface OpenSsl {
 
   void SSL_set_bio(long ssl, long input, long output);
 
+  void SSL_set_msg_callback(long ssl, MessageObserver callback);
+
+  void SSL_set_msg_callback(long ssl, long callback);
+
   void SSL_set_accept_state(long ssl);
 
   void SSL_set_connect_state(long ssl);
 
   int SSL_set_alpn_protos(long ssl, @In byte[] names, int length);
 
-  void SSL_get0_alpn_selected(long ssl, @Out long[] name, @Out int[] length);
+  void SSL_get0_alpn_selected(long ssl, @Out PointerByReference name, @Out int[] length);
 
   int SSL_do_handshake(long ssl);
 

@@ -12,13 +12,22 @@ import javax.net.ssl.SSLException;
 final class OpenSslContext {
   private static final int CTRL_MODE = 33;
   private static final int CTRL_SET_SESSION_CACHE_MODE = 44;
+  private static final int CTRL_SET_MAX_CERT_LIST = 51;
   private static final int CTRL_CHAIN_CERT = 89;
+  private static final int CTRL_SET_GROUPS_LIST = 92;
   private static final int CTRL_SET_MIN_PROTO_VERSION = 123;
   private static final int CTRL_SET_MAX_PROTO_VERSION = 124;
   private static final int TLS_1_3 = 0x0304;
   private static final int MODE_RELEASE_BUFFERS = 0x10;
   private static final int OP_CIPHER_SERVER_PREFERENCE = 0x400000;
+  private static final long OP_NO_RX_CERTIFICATE_COMPRESSION = 1L << 34;
   private static final int VERIFY_PEER_OR_FAIL = 0x3;
+
+  /** The JDK's default limit, in bytes. */
+  private static final int MAX_CHAIN_LENGTH = 32 * 1024;
+
+  /** The finite-field groups are left out, because anybody could make a node compute in them. */
+  private static final String GROUPS = "X25519:P-256:P-384";
 
   private final OpenSsl library;
   private final PeerVerifier verifier;
@@ -57,7 +66,11 @@ final class OpenSslContext {
     check(library.SSL_CTX_set_num_tickets(context, 0));
     library.SSL_CTX_ctrl(context, CTRL_SET_SESSION_CACHE_MODE, 0, 0);
     library.SSL_CTX_ctrl(context, CTRL_MODE, MODE_RELEASE_BUFFERS, 0);
-    library.SSL_CTX_set_options(context, OP_CIPHER_SERVER_PREFERENCE);
+    check(library.SSL_CTX_ctrl(context, CTRL_SET_GROUPS_LIST, 0, GROUPS));
+    library.SSL_CTX_ctrl(context, CTRL_SET_MAX_CERT_LIST, MAX_CHAIN_LENGTH, 0);
+    // A compressed chain would bypass the checks of CertificateMessage.
+    library.SSL_CTX_set_options(
+        context, OP_CIPHER_SERVER_PREFERENCE | OP_NO_RX_CERTIFICATE_COMPRESSION);
     library.SSL_CTX_set_verify(context, VERIFY_PEER_OR_FAIL, 0);
     library.SSL_CTX_set_cert_verify_callback(context, OpenSslEngine.CHAIN_VERIFIER, 0);
     library.SSL_CTX_set_alpn_select_cb(context, OpenSslEngine.PROTOCOL_SELECTOR, 0);

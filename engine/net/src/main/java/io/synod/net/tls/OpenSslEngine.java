@@ -1,18 +1,17 @@
 package io.synod.net.tls;
 
-import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import jnr.ffi.Pointer;
+import jnr.ffi.byref.PointerByReference;
 import org.agrona.BufferUtil;
 
 /**
@@ -31,6 +30,18 @@ final class OpenSslEngine implements TlsEngine {
   static final OpenSsl.ProtocolSelector PROTOCOL_SELECTOR =
       (ssl, name, nameLength, offer, length, argument) ->
           CALLER.get().select(name, nameLength, offer, length);
+
+  private static final int HANDSHAKE_RECORD = 22;
+
+  private static final OpenSsl.MessageObserver SCREEN =
+      (isSent, version, type, message, length, ssl, argument) -> {
+        if (isSent == 0
+            && type == HANDSHAKE_RECORD
+            && length > CertificateMessage.CONTEXT_OFFSET
+            && message.getByte(0) == CertificateMessage.TYPE) {
+          CALLER.get().screen(message, (int) length);
+        }
+      };
 
   private static final int MAX_DATA_LENGTH = 1 << 14;
   private static final int BLOCK_LENGTH = 16;
@@ -81,6 +92,7 @@ final class OpenSslEngine implements TlsEngine {
     if (input == 0 || output == 0) {
       throw new SSLException("OpenSSL is out of memory");
     }
+    library.SSL_set_msg_callback(ssl, SCREEN);
     if (isClient) {
       final ByteBuffer offer = ByteBuffer.allocate(1 + this.protocol.length);
       offer.put((byte) this.protocol.length).put(this.protocol);
@@ -140,8 +152,9 @@ final class OpenSslEngine implements TlsEngine {
     final ByteBuffer data =
         source.isDirect() ? source : DATA.get().clear().put(0, source, source.position(), length);
     // Unlike the JDK, OpenSSL does not change a key that has reached its limit (RFC 8446, 5.5).
-    if (bytesOfKey >= bytesPerKey && library.SSL_key_update(ssl, 0) == 1) {
-      bytesOfKey = 0;
+    if (bytesOfKey >= bytesPerKey) {
+      bytesOfKey = library.SSL_key_update(ssl, 0) == 1 ? 0 : bytesOfKey;
+      library.ERR_clear_error();
     }
     final int consumed = check(library.SSL_write(ssl, addressOf(data), length));
     bytesOfKey += consumed + 2 * BLOCK_LENGTH;
@@ -187,13 +200,28 @@ final class OpenSslEngine implements TlsEngine {
     if (peer == null) {
       throw new SSLHandshakeException("the peer has not been verified");
     }
-    // OpenSSL accepts no other name than the one that this side has offered or selected.
-    final int[] length = {0};
-    library.SSL_get0_alpn_selected(ssl, new long[1], length);
-    if (length[0] != protocol.length) {
+    if (!Arrays.equals(protocol, agreedProtocol())) {
       throw new SSLHandshakeException("no application protocol was agreed");
     }
+    library.SSL_set_msg_callback(ssl, 0);
     isHandshaking = false;
+  }
+
+  private byte[] agreedProtocol() {
+    final PointerByReference address = new PointerByReference();
+    final int[] length = {0};
+    library.SSL_get0_alpn_selected(ssl, address, length);
+    return length[0] == 0 ? new byte[0] : bytesAt(address.getValue(), length[0]);
+  }
+
+  /** This callback cannot fail, so it gives a refused message a field that OpenSSL checks first. */
+  private void screen(final Pointer message, final int length) {
+    try {
+      CertificateMessage.check(bytesAt(message, length));
+    } catch (final CertificateException | RuntimeException e) {
+      refusal = e;
+      message.putByte(CertificateMessage.CONTEXT_OFFSET, (byte) -1);
+    }
   }
 
   /** A refusal without an error code sends certificate_unknown, as the JDK does. */
@@ -219,15 +247,13 @@ final class OpenSslEngine implements TlsEngine {
     final byte[] der = new byte[(int) Math.max(0, library.BIO_ctrl_pending(bio))];
     library.BIO_read(bio, der, der.length);
     library.BIO_free(bio);
-    return (X509Certificate)
-        CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+    return CertificateMessage.parse(der);
   }
 
   /** OpenSSL has validated the offer, in which each name follows a byte with its length. */
   private int select(
       final Pointer name, final Pointer nameLength, final Pointer offer, final int length) {
-    final byte[] names = new byte[length];
-    offer.get(0, names, 0, length);
+    final byte[] names = bytesAt(offer, length);
     for (int at = 1; at < length; at += (names[at - 1] & 0xFF) + 1) {
       if (Arrays.equals(names, at, at + (names[at - 1] & 0xFF), protocol, 0, protocol.length)) {
         name.putAddress(0, offer.address() + at);
@@ -278,6 +304,12 @@ final class OpenSslEngine implements TlsEngine {
     return isHandshaking || text.matches(".*alert.*(certificate|unknown_ca).*")
         ? new SSLHandshakeException(text)
         : new SSLException(text);
+  }
+
+  private static byte[] bytesAt(final Pointer address, final int length) {
+    final byte[] bytes = new byte[length];
+    address.get(0, bytes, 0, length);
+    return bytes;
   }
 
   private static long addressOf(final ByteBuffer direct) {

@@ -226,7 +226,7 @@ public final class TlsContext {
         openSsl = new OpenSslContext(files.key, files.chain, files.authorities, files.verifier);
       } catch (final SSLException e) {
         openSsl = null;
-        LOG.warn("TLS is slower and allocates without OpenSSL; {}", e.getMessage());
+        LOG.warn("TLS uses the JDK, which is slower and allocates: {}", e.getMessage());
       }
     }
     return openSsl;

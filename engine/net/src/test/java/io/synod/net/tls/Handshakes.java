@@ -7,6 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
@@ -66,6 +72,22 @@ public final class Handshakes {
       throws SSLException {
     assumeOpenSsl(party);
     return party.openSsl().newEngine(false, "test", bytesPerKey);
+  }
+
+  /** Returns an engine of OpenSSL that appends copies of the authority's certificate to its own. */
+  public static TlsEngine padded(final Path files, final boolean isClient, final int copies)
+      throws IOException, GeneralSecurityException {
+    final List<X509Certificate> authorities =
+        Pem.certificates(files.resolve(TlsContext.AUTHORITIES_FILE));
+    final X509Certificate own = Pem.certificates(files.resolve(TlsContext.CERTIFICATE_FILE)).get(0);
+    final List<X509Certificate> chain = new ArrayList<>(List.of(own));
+    chain.addAll(Collections.nCopies(copies, authorities.get(0)));
+    return new OpenSslContext(
+            Pem.privateKey(files.resolve(TlsContext.KEY_FILE), own.getPublicKey()),
+            chain,
+            authorities,
+            new PeerVerifier(Identity.of(own).clusterId(), authorities, new Revocations()))
+        .newEngine(isClient, "test", Long.MAX_VALUE);
   }
 
   /** Decrypts all records before the position of a buffer, and returns their number. */

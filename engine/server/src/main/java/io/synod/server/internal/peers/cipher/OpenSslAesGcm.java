@@ -40,7 +40,7 @@ final class OpenSslAesGcm implements AesGcm {
       check(library.EVP_CIPHER_CTX_ctrl(context, CTRL_GET_TAG, TAG_LENGTH, text + length) == 1);
       return NONCE_LENGTH + length + TAG_LENGTH;
     } finally {
-      Reference.reachabilityFence(this);
+      keepReachable(plain, encrypted);
     }
   }
 
@@ -59,8 +59,15 @@ final class OpenSslAesGcm implements AesGcm {
       library.ERR_clear_error();
       return REJECTED;
     } finally {
-      Reference.reachabilityFence(this);
+      keepReachable(plain, encrypted);
     }
+  }
+
+  @SuppressWarnings("ReachabilityFenceUsage") // The callers are finally blocks.
+  private void keepReachable(final ByteBuffer plain, final ByteBuffer encrypted) {
+    Reference.reachabilityFence(this);
+    Reference.reachabilityFence(plain);
+    Reference.reachabilityFence(encrypted);
   }
 
   private boolean transform(final long source, final int length, final long target) {

@@ -12,6 +12,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,12 +21,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TlsEngineTest {
   private final ByteBuffer records = ByteBuffer.allocateDirect(1 << 17);
+  private TemporaryAuthority authority;
   private TlsContext ann;
   private TlsContext node;
 
   @BeforeEach
   void issueCertificates(@TempDir final Path directory) {
-    final TemporaryAuthority authority = new TemporaryAuthority(directory, 7);
+    authority = new TemporaryAuthority(directory, 7);
     ann = authority.context(Role.CLIENT, "ann");
     node = authority.context(Role.MEMBER, "a:1");
   }
@@ -59,6 +61,23 @@ class TlsEngineTest {
     final ByteBuffer data = ByteBuffer.allocate(1 << 16);
     assertEquals(6 + 2, Handshakes.decryptAll(client, records, data));
     assertEquals(6000, data.position());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void shouldScreenAChainBeforeOpenSslDecodesIt(final boolean isFromClient) throws Exception {
+    Handshakes.assumeOpenSsl(node);
+    final Path files = authority.issue(Role.MEMBER, "b:1", Duration.ofDays(1));
+    for (final int copies : new int[] {9, 10}) {
+      final TlsEngine sender = Handshakes.padded(files, isFromClient, copies);
+      final TlsEngine receiver = Handshakes.engine(node, !isFromClient, true, "test");
+
+      assertEquals(
+          copies == 9 ? "" : "a chain has over 10 certificates",
+          isFromClient
+              ? Handshakes.failure(sender, receiver)
+              : Handshakes.failure(receiver, sender));
+    }
   }
 
   @Test

@@ -1,0 +1,81 @@
+package io.synod.net.tls;
+
+import java.io.ByteArrayInputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.EdECKey;
+import java.security.interfaces.RSAKey;
+import java.util.Arrays;
+
+/**
+ * Screens a peer's Certificate message (RFC 8446, 4.4.2) before OpenSSL decodes it.
+ *
+ * <p>OpenSSL decodes every public key of a chain before anything is verified. A key on a curve of
+ * the sender's own design takes 200 ms, so anybody could stall a node's handshakes. The JDK parses
+ * only named curves.
+ */
+final class CertificateMessage {
+  static final int TYPE = 11;
+
+  /** The offset of the byte with the length of the request context, which must be 0. */
+  static final int CONTEXT_OFFSET = 4;
+
+  /** The JDK's default limit. */
+  private static final int MAX_CERTIFICATES = 10;
+
+  private CertificateMessage() {}
+
+  /** Throws a {@link CertificateException} unless the message is cheap to decode. */
+  static void check(final byte[] message) throws CertificateException {
+    final ByteBuffer fields =
+        ByteBuffer.wrap(message, CONTEXT_OFFSET, message.length - CONTEXT_OFFSET);
+    try {
+      vector(fields, 1);
+      final ByteBuffer entries = ByteBuffer.wrap(vector(fields, 3));
+      for (int count = 1; entries.hasRemaining(); count++) {
+        if (count > MAX_CERTIFICATES) {
+          throw new CertificateException("a chain has over " + MAX_CERTIFICATES + " certificates");
+        }
+        checkKey(vector(entries, 3));
+        vector(entries, 2);
+      }
+    } catch (final BufferUnderflowException e) {
+      throw new CertificateException("a chain of certificates is truncated", e);
+    }
+  }
+
+  /** Parses one certificate, which must fill the array. */
+  static X509Certificate parse(final byte[] der) throws CertificateException {
+    final X509Certificate certificate =
+        (X509Certificate)
+            CertificateFactory.getInstance("X.509")
+                .generateCertificate(new ByteArrayInputStream(der));
+    if (!Arrays.equals(der, certificate.getEncoded())) {
+      throw new CertificateException("a certificate is not encoded in DER");
+    }
+    return certificate;
+  }
+
+  private static void checkKey(final byte[] der) throws CertificateException {
+    final PublicKey key = parse(der).getPublicKey();
+    if (!(key instanceof ECKey || key instanceof EdECKey || key instanceof RSAKey)) {
+      throw new CertificateException("a certificate has a key other than EC, EdDSA or RSA");
+    }
+  }
+
+  /** Reads a field that follows its big-endian length. */
+  private static byte[] vector(final ByteBuffer source, final int lengthBytes) {
+    int length = 0;
+    for (int i = 0; i < lengthBytes; i++) {
+      length = length << Byte.SIZE | Byte.toUnsignedInt(source.get());
+    }
+    final byte[] field = new byte[Math.min(length, source.remaining() + 1)];
+    source.get(field);
+    return field;
+  }
+}
