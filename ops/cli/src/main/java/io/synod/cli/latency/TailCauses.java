@@ -80,7 +80,6 @@ final class TailCauses {
         Stream.of(earlier, pending, later)
             .flatMap(Collection::stream)
             .flatMap(TailCauses::spansOf)
-            .sorted(Comparator.comparingLong(Span::fromUs))
             .toList();
     final long medianNs = commits.getValueAtPercentile(50);
     for (final NodeInterval leader : pending) {
@@ -115,9 +114,12 @@ final class TailCauses {
       if (span.node == leader.node()) {
         overlaps.add(span.within(startUs, endUs));
       } else if (span.event.kind() != Kind.SNAPSHOT) {
-        overlaps.add(span.within(startUs, startUs + commit.quorumNs() / 1000));
+        overlaps.add(
+            span.within(startUs + commit.sentNs() / 1000, startUs + commit.quorumNs() / 1000));
       }
     }
+    overlaps.removeIf(span -> span.lengthUs() <= 0);
+    overlaps.sort(Comparator.comparingLong(Span::fromUs));
     return overlaps;
   }
 

@@ -73,16 +73,28 @@ class LatencyRunTest {
     }
   }
 
+  @Test
+  void shouldNotBlameAFollowerForTheTimeBeforeTheAccept() {
+    final LatencyRun run = runWithASlowCommit(19_000_000);
+    run.add(List.of(follower(event(Kind.GC, 900, 500, ""), 0)), 3000);
+
+    assertEquals("unexplained, mostly before the Accept", causeOf(run));
+  }
+
+  private static LatencyRun runWithASlowCommit(final LatencyEvent... events) {
+    return runWithASlowCommit(10_000, events);
+  }
+
   /**
    * Among fast commits of node 1, one begins at 1,000 ms, has its quorum after 20, and takes 30.
    */
-  private static LatencyRun runWithASlowCommit(final LatencyEvent... events) {
+  private static LatencyRun runWithASlowCommit(final long sentNs, final LatencyEvent... events) {
     final Histogram commits = new Histogram(16, 60_000_000_000L, 2);
     commits.recordValueWithCount(100_000, 200);
     commits.recordValue(30_000_000);
     final NodeInterval.Tail tail =
         new NodeInterval.Tail(
-            List.of(new SlowCommit(1, 1_000_000, 10_000, 20_000_000, 30_000_000)), Map.of());
+            List.of(new SlowCommit(1, 1_000_000, sentNs, 20_000_000, 30_000_000)), Map.of());
     final LatencyRun run = new LatencyRun(0);
     final Map<Stage, Histogram> stages = Map.of(Stage.COMMIT, commits);
     run.add(List.of(new NodeInterval(1, 1000, 2000, 0, stages, List.of(events), tail, 0)), 2000);

@@ -236,7 +236,10 @@ public final class PauseSampler {
     sharesNs[Kind.UNSAMPLED.ordinal()] = sampleCount == 0 ? ownNs : 0;
   }
 
-  /** Small shares are within the error of the method, so they go to the largest. */
+  /**
+   * Small shares are within the error of the method, so they go to the largest. The order of the
+   * shares is unknown, but together they cover the pause.
+   */
   private void recordShares(final long startNs, final long lengthNs) {
     int largest = 0;
     for (int i = 1; i < sharesNs.length; i++) {
@@ -245,11 +248,11 @@ public final class PauseSampler {
     long remainingNs = lengthNs;
     for (int i = 0; i < sharesNs.length; i++) {
       if (i != largest && sharesNs[i] >= Math.max(PauseLog.LONG_NS, lengthNs / 4)) {
-        recordShare(KINDS[i], startNs, sharesNs[i]);
+        recordShare(KINDS[i], startNs + lengthNs - remainingNs, sharesNs[i]);
         remainingNs -= sharesNs[i];
       }
     }
-    recordShare(KINDS[largest], startNs, remainingNs);
+    recordShare(KINDS[largest], startNs + lengthNs - remainingNs, remainingNs);
   }
 
   private void recordShare(final Kind kind, final long startNs, final long lengthNs) {

@@ -99,6 +99,17 @@ class PauseSamplerTest implements PauseSampler.Probe {
   }
 
   @Test
+  void shouldCoverAWholePauseWithItsShares() {
+    nowNs += 100 * MS;
+    collectorNs += 100 * MS;
+    query("alice", 100);
+    assertEvents("CALLBACK 99", "GC 100");
+    final List<LatencyEvent> shares = events.after(0);
+
+    assertEquals(shares.get(0).startUs() + shares.get(0).durationUs(), shares.get(1).startUs(), 1);
+  }
+
+  @Test
   void shouldNotBlameTheHostIfOnlyTheSamplerWaitedForACore() {
     nowNs += 400 * MS;
     samplerRunQueueNs += 400 * MS;
