@@ -161,7 +161,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       description =
-          "Commands per second of the open loop. A system stops at the first rate that it cannot keep up with (default: 12500, doubling up to 3200000; with --quick: 12500,50000).")
+          "Commands per second of the open loop. A system stops at the first rate that overloads it (default: 12500, doubling up to 3200000; with --quick: 12500,50000).")
   private List<Long> rates;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Repetitions (default: 3).")
@@ -368,6 +368,9 @@ public final class CompareCommand implements Callable<Integer> {
     report.condition("idle strategy of the other systems", Choice.word(idleStrategy));
     report.condition("orders", SystemUnderTest.ORDERS);
     report.condition("MTU", mtu);
+    plan.tuning().collector().jvmFlags().stream()
+        .filter(flag -> flag.matches("-XX:\\+Use\\w+GC"))
+        .forEach(flag -> report.condition("collector", flag.substring("-XX:+Use".length())));
     if (situations.contains(Situation.LARGE_STATE)) {
       report.condition("commands/s", rates().get(0));
       statesMb().stream()

@@ -18,11 +18,14 @@ final class Comparison {
     this.report = report;
   }
 
-  /** Saves the page after every round, because a full comparison takes long. */
+  /**
+   * Saves the page after every round and every trial of the first, because a full comparison takes
+   * long.
+   */
   Results run() throws IOException, InterruptedException {
     final int trials = plan.rounds() * plan.trials(1).size();
     report.progress(
-        "%d trials, about %d min"
+        "trials: %d, in about %d min"
             .formatted(trials, Math.max(1, Math.round(plan.estimatedMs() / 60e3))));
     int done = 0;
     try (TaskProgress progress = TaskProgress.ofSteps("trials", trials)) {
@@ -36,6 +39,10 @@ final class Comparison {
           }
           measure(trial);
           progress.to(++done);
+          if (round == 1 && done < trials && !results.all().isEmpty()) {
+            new ComparisonPage(results, report).write();
+            report.save();
+          }
         }
         checkAnySuccess();
         new ComparisonPage(results, report).write();

@@ -13,7 +13,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import org.HdrHistogram.Histogram;
 
 /** Writes the results of a comparison to a report. Every verdict is computed from the results. */
@@ -33,7 +35,7 @@ final class ComparisonPage {
   private static final String METHOD =
       """
       Every trial starts new JVMs in an empty directory, and measures all lengths in turn. Only the \
-      baseline starts again for each length. CPU time covers all processes, including \
+      baseline starts again for each length. Under steady load, CPU time covers all processes, including \
       the client. The baseline is plain Aeron without a log or a protocol: the leader forwards a \
       command to two followers and replies after the first acknowledgement.
 
@@ -47,7 +49,10 @@ final class ComparisonPage {
       much of the difference if cores are scarce. In all systems the yielding idle strategy also \
       sleeps occasionally, and the JVMs have the flags \
       of `synod node`. An open loop measures latency from the intended send time. Its rate \
-      rises until the system no longer keeps up.""";
+      rises until the system answers less than 80% of it.""";
+
+  /** The ratio at a rate that Synod has not run, because a lower one has overloaded it. */
+  private static final Spread UNREACHED = Spread.of(DoubleStream.of(Double.POSITIVE_INFINITY));
 
   private final Results results;
   private final Report report;
@@ -123,9 +128,14 @@ final class ComparisonPage {
       for (final Pacing load : results.loads(setup)) {
         // The latency of an overloaded system depends only on the length of the measurement.
         if (results.hasKeptUp(SystemUnderTest.AERON_CLUSTER, setup, load)) {
+          final boolean isUnreached =
+              load.isOpen()
+                  && results.rounds(system, setup) > 0
+                  && results.of(system, setup, load).isEmpty();
           for (final Statistic statistic : Statistic.forLoad(load)) {
             results
                 .ratio(statistic, system, SystemUnderTest.AERON_CLUSTER, setup, load)
+                .or(() -> isUnreached ? Optional.of(UNREACHED) : Optional.empty())
                 .ifPresent(
                     ratio -> contrasts.add(new Contrast(system, statistic, setup, load, ratio)));
           }
@@ -160,14 +170,15 @@ final class ComparisonPage {
             "ratio",
             "in every round");
     for (final Contrast loss : losses) {
+      final boolean isUnreached = loss.ratio().equals(UNREACHED);
       table.row(
           loss.system().toString(),
           loss.statistic().toString(),
           Trial.describeLoad(loss.load()),
           loss.setup().toString(),
-          median(loss, loss.system()),
+          isUnreached ? "overloaded" : median(loss, loss.system()),
           median(loss, SystemUnderTest.AERON_CLUSTER),
-          format(loss.ratio()),
+          isUnreached ? "" : format(loss.ratio()),
           loss.isWorseInEveryRound() ? "yes" : "no");
     }
     if (!losses.isEmpty()) {

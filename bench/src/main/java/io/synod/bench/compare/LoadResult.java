@@ -29,6 +29,13 @@ record LoadResult(
   /** A system keeps up with an open loop if it answers this share of the due commands in time. */
   private static final double KEPT_UP = 0.98;
 
+  /** A smaller shortfall may be due to one stall near the end of the measurement. */
+  private static final double OVERLOADED = 0.8;
+
+  boolean isOverloaded() {
+    return perSecond < OVERLOADED * load.ratePerSecond();
+  }
+
   boolean hasKeptUp() {
     return perSecond >= KEPT_UP * load.ratePerSecond();
   }

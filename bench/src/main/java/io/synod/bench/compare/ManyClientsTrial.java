@@ -86,12 +86,13 @@ final class ManyClientsTrial extends SituationTrial {
     }
     // This comes just before the idle sessions, so that both loads run the same compiled code.
     final Load busy = measureLoad("1 busy", system.pollForLeader(), system.connection(), WINDOW);
-    outcome.point(CHART, "", 1, busy.leaderUs());
     try (Sessions sessions = open(workload.sessions())) {
       await("connected", sessions);
       final Load idle = measureBesideIdle(sessions);
       final Sample ratios = outcome.sample("Ratios", "");
       ratios.ratio("throughput with idle sessions / without", idle.perSecond(), busy.perSecond());
+      ratios.ratio(
+          "leader CPU/command with idle sessions / without", idle.leaderUs(), busy.leaderUs());
       final Load many = measureActive(sessions);
       ratios.ratio(
           "leader CPU/command with ten times the sessions", many.leaderUs(), few.leaderUs());

@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.DoubleStream;
 
 /** The p99 of each system as a function of the offered rate, in one setup. */
 final class RateCurves {
@@ -29,7 +30,13 @@ final class RateCurves {
       for (final SystemUnderTest system : results.systems(setup, load)) {
         final List<LoadResult> rounds = results.of(system, setup, load);
         if (load.isOpen() && results.hasKeptUp(system, setup, load)) {
-          final Spread p99 = Spread.of(rounds.stream().mapToDouble(Statistic.P99::of));
+          // A round that a lower rate has overloaded counts as the worst.
+          final Spread p99 =
+              Spread.of(
+                  DoubleStream.concat(
+                          rounds.stream().mapToDouble(Statistic.P99::of),
+                          DoubleStream.generate(() -> Double.POSITIVE_INFINITY))
+                      .limit(results.rounds(system, setup)));
           curves
               .computeIfAbsent(system, each -> new ArrayList<>())
               .add(new Point(load.ratePerSecond(), p99.median()));
@@ -63,8 +70,12 @@ final class RateCurves {
     if (curves.isEmpty()) {
       return;
     }
-    final Plot plot = new Plot("p99 by offered rate: " + setup, "commands/s", "p99");
-    plot.logarithmicX();
+    final Plot plot =
+        new Plot(
+            "p99 by offered rate: " + setup,
+            "commands/s; a line ends at the last rate that was sustained",
+            "p99");
+    plot.decadesX();
     curves.forEach(
         (system, points) ->
             plot.line(

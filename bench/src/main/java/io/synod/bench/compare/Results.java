@@ -124,13 +124,17 @@ final class Results {
 
   /** Returns true if a system has kept up with a load in most of its rounds. */
   boolean hasKeptUp(final SystemUnderTest system, final Setup setup, final Pacing load) {
-    final long rounds =
-        all.stream()
-            .filter(each -> each.system() == system && each.setup().equals(setup))
-            .map(LoadResult::round)
-            .distinct()
-            .count();
-    return 2 * of(system, setup, load).stream().filter(LoadResult::hasKeptUp).count() > rounds;
+    return 2 * of(system, setup, load).stream().filter(LoadResult::hasKeptUp).count()
+        > rounds(system, setup);
+  }
+
+  /** Returns the number of rounds in which a system has run any load. */
+  long rounds(final SystemUnderTest system, final Setup setup) {
+    return all.stream()
+        .filter(each -> each.system() == system && each.setup().equals(setup))
+        .map(LoadResult::round)
+        .distinct()
+        .count();
   }
 
   Spread spread(

@@ -23,7 +23,7 @@ enum Situation {
       "Many clients",
       """
       Each of Synod's sessions has a connection to every node, and the default timeout. Aeron \
-      Cluster's sessions share one media driver. An active session has one command in flight, unless its row says \
+      Cluster's sessions share one media driver. A busy session has 256 commands in flight. An active one has one, unless its row says \
       otherwise. The CPU time is that of the leader's whole process."""),
   LARGE_STATE(
       "Large state",

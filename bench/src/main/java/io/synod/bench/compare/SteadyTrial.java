@@ -57,7 +57,7 @@ final class SteadyTrial extends SituationTrial {
         addHeap(setup, load, before, heap(leader));
       }
       outcome.loads.add(result);
-      if (!result.hasKeptUp()) {
+      if (result.isOverloaded()) {
         // The remaining loads have higher rates.
         break;
       }

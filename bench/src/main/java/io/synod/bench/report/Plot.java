@@ -32,6 +32,7 @@ public final class Plot {
   private static final int LABEL_GAP = 10;
   private static final float LINE_WIDTH = 2.4f;
   private static final int DOT_SIZE = 10;
+  private static final int MAX_MARKED = 9;
   private static final double MIN_US = 0.1;
   private static final String PNG = ".png";
   private static final String SVG = ".svg";
@@ -52,7 +53,9 @@ public final class Plot {
 
   private final XYChart chart;
   private final DoubleSummaryStatistics times = new DoubleSummaryStatistics();
+  private final DoubleSummaryStatistics positions = new DoubleSummaryStatistics();
   private int seriesCount;
+  private boolean spansDecades;
 
   public Plot(final String title, final String xAxis, final String yAxis) {
     System.setProperty("java.awt.headless", "true");
@@ -91,6 +94,12 @@ public final class Plot {
     chart.getStyler().setXAxisLogarithmic(true);
   }
 
+  /** Makes the x-axis logarithmic, and extends it to powers of ten, which alone are labelled. */
+  public void decadesX() {
+    logarithmicX();
+    spansDecades = true;
+  }
+
   /** Labels the x-axis with a function of its values. */
   public void labelX(final Function<Double, String> labels) {
     chart.setCustomXAxisTickLabelsFormatter(labels);
@@ -98,7 +107,7 @@ public final class Plot {
 
   /** Adds a line through points whose times are in microseconds. */
   public void line(final String name, final List<Double> x, final List<Double> us) {
-    add(name, x, us).setMarker(x.size() == 1 ? SeriesMarkers.CIRCLE : SeriesMarkers.NONE);
+    add(name, x, us).setMarker(x.size() <= MAX_MARKED ? SeriesMarkers.CIRCLE : SeriesMarkers.NONE);
   }
 
   /** Adds points whose times are in microseconds, without a line. */
@@ -109,6 +118,7 @@ public final class Plot {
   private XYSeries add(final String name, final List<Double> x, final List<Double> us) {
     final List<Double> positive = us.stream().map(each -> Math.max(MIN_US, each)).toList();
     positive.forEach(times::accept);
+    x.forEach(positions::accept);
     final Color color = COLORS[seriesCount++ % COLORS.length];
     final XYSeries series = chart.addSeries(name, x, positive);
     series.setLineColor(color);
@@ -129,6 +139,10 @@ public final class Plot {
     // Only powers of ten are labelled, so the axis must span whole decades.
     chart.getStyler().setYAxisMin(Math.pow(10, Math.floor(Math.log10(times.getMin()))));
     chart.getStyler().setYAxisMax(Math.pow(10, Math.floor(Math.log10(times.getMax())) + 1));
+    if (spansDecades) {
+      chart.getStyler().setXAxisMin(Math.pow(10, Math.floor(Math.log10(positions.getMin()))));
+      chart.getStyler().setXAxisMax(Math.pow(10, Math.ceil(Math.log10(positions.getMax() + 1))));
+    }
     if (file.toString().endsWith(PNG)) {
       BitmapEncoder.saveBitmapWithDPI(chart, file.toString(), BitmapEncoder.BitmapFormat.PNG, DPI);
     } else if (file.toString().endsWith(SVG)) {

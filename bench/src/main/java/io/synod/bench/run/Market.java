@@ -70,7 +70,7 @@ public final class Market {
       if (reason != Reason.NONE) {
         throw new UserException(
             ("this client cannot trade %s (%s), and only the operator can define instruments and"
-                    + " accounts: use the --identity of a client with the name '%s'")
+                    + " accounts: use the --identity that 'synod cert issue client %s' creates")
                 .formatted(Symbols.unpack(spec.symbol()), reason, ExchangeMachine.OPERATOR));
       }
     }

@@ -88,6 +88,20 @@ class ComparisonPageTest {
   }
 
   @Test
+  void shouldCountTheRoundsAndRatesThatAnOverloadHasCutOff() throws IOException {
+    for (int round = 1; round <= 3; round++) {
+      measured(round, SystemUnderTest.SYNOD, Pacing.open(1000), 500, 1, 1000);
+      measured(round, SystemUnderTest.AERON_CLUSTER, Pacing.open(1000), 1000, 1, 2_000_000);
+    }
+    measured(1, SystemUnderTest.AERON_CLUSTER, Pacing.open(2000), 2000, 1, 1_000_000);
+    measured(2, SystemUnderTest.AERON_CLUSTER, Pacing.open(2000), 2000, 1, 7_000_000);
+
+    final String page = page();
+    assertTrue(page.contains("| Aeron Cluster | none | 1,000/s | 2,000/s | 2,000/s |"), page);
+    assertTrue(page.contains("| overloaded |"), page);
+  }
+
+  @Test
   void shouldNameTrialsThatFailed() throws IOException {
     measured(1, SystemUnderTest.SYNOD, 500, 100_000);
     results.fail(Trials.of(1, Situation.STEADY, SystemUnderTest.AERON_CLUSTER), "no reply");
