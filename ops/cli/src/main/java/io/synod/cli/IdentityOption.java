@@ -24,8 +24,8 @@ public final class IdentityOption {
       paramLabel = "DIR",
       defaultValue = "${env:SYNOD_IDENTITY}",
       description =
-          "An operator's or a client's directory, with tls.crt, tls.key and ca.crt (default:"
-              + " SYNOD_IDENTITY). It also names the cluster if nothing else does.")
+          "A directory with tls.crt, tls.key and ca.crt: a client's to open a session, and"
+              + " otherwise an operator's (default: SYNOD_IDENTITY). It also names the cluster if nothing else does.")
   private Path directory;
 
   private Path directory() {

@@ -5,6 +5,7 @@ import io.synod.cli.FileProblem;
 import io.synod.cli.Json;
 import io.synod.cli.SettingsSources;
 import io.synod.cli.UserException;
+import io.synod.net.tls.OpenSsl;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.HostLimits;
@@ -20,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -81,6 +83,9 @@ public final class DoctorCommand implements Callable<Integer> {
       findings.addAll(new NodeChecks(node, files, cores, NodeChecks.Card.of(node)).findings());
     }
     findings.add(sharedMemory());
+    if (node == null || node.tls() != null) {
+      findings.add(cryptography());
+    }
     final long interrupts = system.interrupts();
     findings.add(HostProbes.pauses(SPIN_NS));
     findings.add(HostChecks.interrupts(system.interrupts() - interrupts));
@@ -141,6 +146,14 @@ public final class DoctorCommand implements Callable<Integer> {
 
   private static boolean isAnyToChange(final List<Finding> findings) {
     return findings.stream().anyMatch(each -> each.verdict() == Finding.Verdict.CHANGE);
+  }
+
+  private static Finding cryptography() {
+    try {
+      return Finding.good("cryptography", OpenSsl.Loader.load().OpenSSL_version(0));
+    } catch (final SSLException e) {
+      return Finding.of("cryptography", false, "the JDK's, which is slower", e.getMessage());
+    }
   }
 
   private static Finding sharedMemory() {

@@ -180,6 +180,7 @@ class DoctorCommandTest {
     final CommandRun run = CommandRun.of("doctor", root.toString());
 
     assertTrue(run.out().contains("fsync p50"), run::out);
+    assertTrue(run.out().matches("(?s).*cryptography +(OpenSSL|the JDK).*"), run::out);
     assertTrue(run.out().contains("was paused for up to"), run::out);
     assertEquals(run.out().contains("-> ") ? 1 : 0, run.exitCode());
     assertEquals(0, root.toFile().list().length);
