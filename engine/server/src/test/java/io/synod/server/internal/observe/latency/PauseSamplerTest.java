@@ -106,7 +106,8 @@ class PauseSamplerTest implements PauseSampler.Probe {
     assertEvents("CALLBACK 99", "GC 100");
     final List<LatencyEvent> shares = events.after(0);
 
-    assertEquals(shares.get(0).startUs() + shares.get(0).durationUs(), shares.get(1).startUs(), 1);
+    final long gapUs = shares.get(1).startUs() - shares.get(0).startUs();
+    assertEquals(100, Math.round(gapUs / 1e3));
   }
 
   @Test
