@@ -576,7 +576,8 @@ public final class ReplicaGroup implements AutoCloseable {
     return new CommandProposer(
         replica,
         clusterClock,
-        Math.min(config.batchLength(), maxLength),
+        config.batchLength(),
+        maxLength,
         config.frontend().maxCommandLength());
   }
 

@@ -14,6 +14,12 @@ import org.agrona.concurrent.EpochNanoClock;
  * entry again later.
  */
 public final class CommandProposer {
+  /**
+   * A command that exceeds a datagram is sent in fragments. Further commands join its batch, so
+   * that they share the last fragment, which would otherwise be almost empty.
+   */
+  private static final int LONG_BATCH_DATAGRAMS = 8;
+
   private final Replica replica;
   private final EpochNanoClock clock;
   private final BatchBuilder batch;
@@ -25,17 +31,23 @@ public final class CommandProposer {
    * Creates a proposer with an empty batch.
    *
    * @param clock the source of cluster time, which is read once for each batch.
-   * @param batchLength the length in bytes up to which several entries share a batch.
+   * @param batchLength the length in bytes of the longest batch that fits one datagram.
+   * @param maxValueLength the length in bytes of the longest value that every node can hold.
    * @param maxCommandLength the maximum length of a command in bytes.
    */
   public CommandProposer(
       final Replica replica,
       final EpochNanoClock clock,
       final int batchLength,
+      final int maxValueLength,
       final int maxCommandLength) {
     this.replica = replica;
     this.clock = clock;
-    batch = new BatchBuilder(batchLength, maxCommandLength);
+    batch =
+        new BatchBuilder(
+            Math.min(batchLength, maxValueLength),
+            Math.min(LONG_BATCH_DATAGRAMS * batchLength, maxValueLength),
+            maxCommandLength);
   }
 
   /**

@@ -107,7 +107,7 @@ public final class ScriptedNode implements ReplicaListener {
     frontend =
         new ClientFrontend(
             PackageSettings.frontend(config), this::poll, CommitTracer.UNTIMED, warnings::add);
-    proposer = new CommandProposer(replica, () -> nowNs, 64, LENGTH);
+    proposer = new CommandProposer(replica, () -> nowNs, 64, LENGTH, LENGTH);
     applier = new CommandApplier(machine, frontend.replies(), LENGTH);
     queries =
         new QueryApplier(

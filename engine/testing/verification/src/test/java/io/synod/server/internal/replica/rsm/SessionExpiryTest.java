@@ -71,7 +71,7 @@ class SessionExpiryTest implements ReplySink {
             1);
     cluster.startAll();
     assertTrue(cluster.runUntil(() -> cluster.leader() != null, 5_000 * MS));
-    return new CommandProposer(cluster.leader().replica(), () -> OPENED_NS, LENGTH, LENGTH);
+    return new CommandProposer(cluster.leader().replica(), () -> OPENED_NS, LENGTH, LENGTH, LENGTH);
   }
 
   @Override
