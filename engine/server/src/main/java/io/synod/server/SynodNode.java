@@ -1,6 +1,7 @@
 package io.synod.server;
 
 import io.synod.api.StateMachine;
+import io.synod.net.tls.KeyUpdateLimit;
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.NodeRemovedException;
@@ -68,6 +69,18 @@ public final class SynodNode implements AutoCloseable {
       final NodeContext context, final StateMachine stateMachine) {
     return new SynodNode(
         NodeRunner.launchOnCallerThread(context.config(), stateMachine, Journal::new).checkJvm());
+  }
+
+  /**
+   * Lets nodes that run without OpenSSL interrupt a TLS record that is packed with key updates.
+   * Otherwise the holder of a certificate can stall a node with one such record before the node
+   * bans it.
+   *
+   * <p>This changes the whole JVM: it inserts a security provider, which offers no algorithm, ahead
+   * of all others. {@code synod node} calls this method. Further calls have no effect.
+   */
+  public static void installKeyUpdateLimit() {
+    KeyUpdateLimit.install();
   }
 
   /**

@@ -28,8 +28,8 @@ final class TlsChannel {
   private static final int CONTROL_BURST = 16;
 
   /**
-   * OpenSSL refuses a record that holds more than one key update. The JDK performs them all, which
-   * takes long, so a peer must not repeat such a record.
+   * OpenSSL refuses a record that holds more than one key update. The JDK parses them all before it
+   * can be interrupted, so a peer must not repeat such a record.
    */
   private static final int MAX_CONTROL_LENGTH = 512;
 

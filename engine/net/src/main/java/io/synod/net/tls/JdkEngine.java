@@ -53,7 +53,7 @@ final class JdkEngine implements TlsEngine {
   @Override
   public int decrypt(final ByteBuffer records, final int length, final ByteBuffer target)
       throws IOException {
-    final SSLEngineResult result = engine.unwrap(records, target);
+    final SSLEngineResult result = KeyUpdateLimit.unwrap(engine, records, target);
     if (engine.isInboundDone()) {
       throw new EOFException();
     }

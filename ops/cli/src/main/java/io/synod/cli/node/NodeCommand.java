@@ -8,6 +8,7 @@ import io.synod.cli.LoggingOptions;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
 import io.synod.server.NodeApplication;
+import io.synod.server.SynodNode;
 import io.synod.server.common.NodeRemovedException;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
@@ -146,6 +147,9 @@ public class NodeCommand implements Callable<Integer> {
         NativeLibraries.load();
       } catch (final IllegalArgumentException | IllegalStateException e) {
         throw new UserException(e.getMessage(), e);
+      }
+      if (config.tls() != null) {
+        SynodNode.installKeyUpdateLimit();
       }
       return run(isSupervised ? supervised.await(application) : config, application);
     }

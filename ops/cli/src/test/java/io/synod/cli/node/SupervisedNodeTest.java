@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.cli.CommandRun;
 import io.synod.cli.SumMachine;
 import io.synod.net.tls.Identity;
+import io.synod.net.tls.KeyUpdateLimit;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.StoredMembership;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +87,8 @@ class SupervisedNodeTest {
     assertRun(1, "name an operator's directory", "bootstrap", client);
     assertRun(0, "created cluster 7", "bootstrap", operator);
     assertRun(0, "caught up", "members", "wait", operator);
+    // Unlike an embedded node, the command owns its JVM.
+    assertEquals(KeyUpdateLimit.class, Security.getProviders()[0].getClass());
 
     // No node that is running knows that node 3 has ever voted.
     stopAll();

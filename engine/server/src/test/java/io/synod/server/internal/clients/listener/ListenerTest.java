@@ -15,15 +15,18 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Handshakes;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
+import io.synod.server.SynodNode;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -43,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attacks the listener through real sockets. */
@@ -242,19 +246,17 @@ class ListenerTest {
 
   @Test
   void shouldAcceptAgainAfterTheProcessHadNoDescriptorLeft() throws Exception {
-    runChild(WithoutDescriptors.class);
+    runChild(WithoutDescriptors.class, "");
   }
 
-  @Test
-  void shouldRefuseARecordThatIsPackedWithKeyUpdates() throws Exception {
-    listen(ROOMY);
-    Handshakes.assumeOpenSsl(client);
-    runChild(InterruptedKeyUpdates.class);
-  }
-
-  @Test
-  void shouldBanTheSenderOfSuchARecordWithoutOpenSsl() throws Exception {
-    runChild(PackedKeyUpdates.class);
+  @ParameterizedTest
+  @EnumSource
+  void shouldRefuseARecordThatIsPackedWithKeyUpdates(final Defence defence) throws Exception {
+    if (defence == Defence.OPENSSL) {
+      listen(ROOMY);
+      Handshakes.assumeOpenSsl(client);
+    }
+    runChild(PackedKeyUpdates.class, defence.name());
   }
 
   @Test
@@ -270,7 +272,7 @@ class ListenerTest {
     transfer(port.open(SESSION, 0, client), port.take(), 1000);
   }
 
-  private void runChild(final Class<?> main) throws Exception {
+  private void runChild(final Class<?> main, final String argument) throws Exception {
     final Path log = directory.resolve("log");
     final Process child =
         new ProcessBuilder(
@@ -284,7 +286,8 @@ class ListenerTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName(),
-                directory.toString())
+                directory.toString(),
+                argument)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
@@ -296,12 +299,10 @@ class ListenerTest {
     }
   }
 
-  static final class InterruptedKeyUpdates {
-    private InterruptedKeyUpdates() {}
-
-    public static void main(final String[] arguments) throws Exception {
-      PackedKeyUpdates.attack(Path.of(arguments[0]), true);
-    }
+  private enum Defence {
+    OPENSSL,
+    LIMIT_AND_BAN,
+    BAN
   }
 
   /** No TLS library sends such a record, so this attacker reaches into the JDK. */
@@ -309,11 +310,17 @@ class ListenerTest {
     private PackedKeyUpdates() {}
 
     public static void main(final String[] arguments) throws Exception {
-      System.setProperty(TlsContext.OPENSSL_PROPERTY, "false");
-      attack(Path.of(arguments[0]), false);
+      final Defence defence = Defence.valueOf(arguments[1]);
+      if (defence != Defence.OPENSSL) {
+        System.setProperty(TlsContext.OPENSSL_PROPERTY, "false");
+      }
+      if (defence == Defence.LIMIT_AND_BAN) {
+        SynodNode.installKeyUpdateLimit();
+      }
+      attack(Path.of(arguments[0]), defence);
     }
 
-    static void attack(final Path directory, final boolean isInterrupted) throws Exception {
+    static void attack(final Path directory, final Defence defence) throws Exception {
       final ListenerTest test = new ListenerTest();
       test.directory = directory;
       test.listen(ROOMY);
@@ -329,11 +336,13 @@ class ListenerTest {
           socket.startHandshake();
           final SocketStream served = port.take();
           send(socket, 3200, lastType);
-          final long startNs = System.nanoTime();
+          final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+          final long before = threads.getCurrentThreadAllocatedBytes();
           final String failure = awaitFailure(served);
-          System.out.println(
-              "packed key updates took " + (System.nanoTime() - startNs) / 1_000_000 + " ms");
-          if (isInterrupted) {
+          // Allocation measures the work, whatever the load. Each update takes several kilobytes.
+          final long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+          assertTrue(defence == Defence.BAN || allocated < 3200 * 1024, allocated + " bytes");
+          if (defence == Defence.OPENSSL) {
             assertEquals("TLS failed: not on record boundary", failure);
             return;
           }
