@@ -23,6 +23,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
@@ -249,8 +250,11 @@ public final class TlsContext {
 
   private SSLEngine newJdkEngine() {
     final SSLEngine engine = sslContext().createSSLEngine();
-    engine.setEnabledProtocols(new String[] {"TLSv1.3"});
-    engine.setEnabledCipherSuites(CIPHER_SUITES.toArray(String[]::new));
+    final SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {"TLSv1.3"});
+    parameters.setCipherSuites(CIPHER_SUITES.toArray(String[]::new));
+    parameters.setAlgorithmConstraints(new NoFiniteFields());
+    engine.setSSLParameters(parameters);
     return engine;
   }
 

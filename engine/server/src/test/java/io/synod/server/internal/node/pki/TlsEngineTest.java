@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TlsEngineTest {
+  private static final int X25519 = 0x1D;
+  private static final int FFDHE_2048 = 0x100;
+  private static final int FFDHE_8192 = 0x104;
+
   private final ByteBuffer records = ByteBuffer.allocateDirect(1 << 17);
   private TemporaryAuthority authority;
   private TlsContext ann;
@@ -78,6 +84,46 @@ class TlsEngineTest {
               ? Handshakes.failure(sender, receiver)
               : Handshakes.failure(receiver, sender));
     }
+  }
+
+  @Test
+  void shouldRefuseAChainOfTooManyBytesFromItsHeader() throws Exception {
+    Handshakes.assumeOpenSsl(node);
+    final int copies = 32 * 1024 / authority.issuer().certificate().getEncoded().length;
+    final TlsEngine sender = Handshakes.padded(authority.issue(Role.CLIENT, "bob"), true, copies);
+
+    assertEquals(
+        "excessive message size",
+        Handshakes.failure(sender, Handshakes.engine(node, false, true, "test")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void shouldExchangeKeysOnlyOnEllipticCurves(final boolean isNative) throws IOException {
+    offer(X25519, isNative);
+    for (int group = FFDHE_2048; group <= FFDHE_8192; group++) {
+      final int offered = group;
+      assertThrows(SSLException.class, () -> offer(offered, isNative));
+    }
+  }
+
+  /** Sends a ClientHello (RFC 8446, 4.1.2) that names one group and has no key share. */
+  private void offer(final int group, final boolean isNative) throws IOException {
+    final String versions = "002b" + vector("020304");
+    final String signatures = "000d" + vector(vector("0403"));
+    final String groups = "000a" + vector(vector("%04x".formatted(group)));
+    final String shares = "0033" + vector(vector(""));
+    final String extensions = vector(versions + signatures + groups + shares);
+    final String hello = "0303" + "00".repeat(33) + vector("1301") + "0100" + extensions;
+    records.clear().put(HexFormat.of().parseHex("160301" + vector("0100" + vector(hello))));
+
+    final TlsEngine server = Handshakes.engine(node, false, isNative, "test");
+    Handshakes.decryptAll(server, records, ByteBuffer.allocate(1 << 16));
+    server.respond(records);
+  }
+
+  private static String vector(final String hex) {
+    return "%04x%s".formatted(hex.length() / 2, hex);
   }
 
   @Test
