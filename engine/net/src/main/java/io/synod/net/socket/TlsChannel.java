@@ -8,6 +8,7 @@ import java.nio.channels.ByteChannel;
 import java.util.concurrent.TimeUnit;
 import javax.crypto.BadPaddingException;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 
 /** TLS 1.3 on a non-blocking channel. Every call does a bounded amount of work. */
 final class TlsChannel {
@@ -18,6 +19,12 @@ final class TlsChannel {
   private static final int ENCRYPTED_PREFIX = 0x170303;
 
   private static final int MAX_RECORDS_PER_READ = 64;
+
+  /**
+   * Bounds the bytes that a node parses for an unverified caller. It allows the longest chain of
+   * certificates, and a repeated ClientHello with a post-quantum key.
+   */
+  private static final int MAX_HANDSHAKE_LENGTH = 12 * 1024;
 
   /**
    * A record without data, such as a key update, costs far more than it costs to send. After a
@@ -44,6 +51,7 @@ final class TlsChannel {
   private ByteBuffer unread;
   private ByteBuffer unsent;
 
+  private int handshakeLength;
   private boolean isAbused;
   private boolean isInboundDone;
   private long controlDueNs = System.nanoTime();
@@ -70,7 +78,9 @@ final class TlsChannel {
       final ByteBuffer in = receive(buffers, RecordBuffers.MAX_RECORD_LENGTH);
       for (int i = 0; i < MAX_RECORDS_PER_READ && hasRecord(in) && engine.isHandshaking(); i++) {
         // An engine rejects a record that is too long from its header.
-        engine.decrypt(in, Math.min(recordLength(in), in.remaining()), buffers.decrypted.clear());
+        final int length = Math.min(recordLength(in), in.remaining());
+        limitHandshake(length);
+        engine.decrypt(in, length, buffers.decrypted.clear());
         respond(buffers);
       }
       undecrypted = buffers.keep(in);
@@ -171,6 +181,15 @@ final class TlsChannel {
       unread = buffers.keep(buffers.decrypted);
     }
     return true;
+  }
+
+  private void limitHandshake(final int recordLength) throws SSLException {
+    handshakeLength += recordLength;
+    if (handshakeLength > MAX_HANDSHAKE_LENGTH && !engine.isClient()) {
+      throw new SSLHandshakeException(
+          "the handshake has over %d bytes: shorten the chain of certificates"
+              .formatted(MAX_HANDSHAKE_LENGTH));
+    }
   }
 
   private void limitControlRecords(final boolean isTooLong) throws SSLException {

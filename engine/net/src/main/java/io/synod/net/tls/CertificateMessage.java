@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.PublicKey;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -28,6 +29,11 @@ final class CertificateMessage {
   /** The JDK's default limit. */
   private static final int MAX_CERTIFICATES = 10;
 
+  /**
+   * The JDK needs quadratic time for some names. This length allows four large RSA certificates.
+   */
+  private static final int MAX_CHAIN_LENGTH = 8 * 1024;
+
   private CertificateMessage() {}
 
   /** Throws a {@link CertificateException} unless the message is cheap to decode. */
@@ -49,16 +55,30 @@ final class CertificateMessage {
     }
   }
 
-  /** Parses one certificate, which must fill the array. */
+  /** Parses one untrusted certificate, which must fill the array. */
   static X509Certificate parse(final byte[] der) throws CertificateException {
-    final X509Certificate certificate =
-        (X509Certificate)
-            CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(der));
+    checkLength(der.length);
+    final Certificate certificate;
+    try {
+      certificate =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(new ByteArrayInputStream(der));
+    } catch (final StackOverflowError e) {
+      throw new CertificateException("a certificate is nested too deeply");
+    }
     if (!Arrays.equals(der, certificate.getEncoded())) {
       throw new CertificateException("a certificate is not encoded in DER");
     }
-    return certificate;
+    return (X509Certificate) certificate;
+  }
+
+  /** Throws a {@link CertificateException} if a chain must not have this many bytes. */
+  static void checkLength(final int length) throws CertificateException {
+    if (length > MAX_CHAIN_LENGTH) {
+      throw new CertificateException(
+          "a chain of certificates has over %d bytes: use fewer names or authorities"
+              .formatted(MAX_CHAIN_LENGTH));
+    }
   }
 
   private static void checkKey(final byte[] der) throws CertificateException {

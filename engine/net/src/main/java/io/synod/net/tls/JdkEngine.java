@@ -75,7 +75,7 @@ final class JdkEngine implements TlsEngine {
     SSLEngineResult.HandshakeStatus status = engine.getHandshakeStatus();
     for (; status == NEED_TASK || status == NEED_WRAP; status = engine.getHandshakeStatus()) {
       if (status == NEED_TASK) {
-        engine.getDelegatedTask().run();
+        runTask();
       } else if (engine.wrap(NOTHING, records).bytesProduced() == 0
           && engine.getHandshakeStatus() == NEED_WRAP) {
         throw new SSLException("the peer does not read the answers to its messages");
@@ -86,6 +86,15 @@ final class JdkEngine implements TlsEngine {
         throw new SSLHandshakeException("no application protocol was agreed");
       }
       peer = TlsContext.peer(engine);
+    }
+  }
+
+  /** The JDK parses a peer's names and certificates recursively, without a limit. */
+  private void runTask() throws SSLHandshakeException {
+    try {
+      engine.getDelegatedTask().run();
+    } catch (final StackOverflowError e) {
+      throw new SSLHandshakeException("a handshake message is nested too deeply");
     }
   }
 

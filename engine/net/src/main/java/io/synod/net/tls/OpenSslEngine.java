@@ -214,13 +214,20 @@ final class OpenSslEngine implements TlsEngine {
     return length[0] == 0 ? new byte[0] : bytesAt(address.getValue(), length[0]);
   }
 
-  /** This callback cannot fail, so it gives a refused message a field that OpenSSL checks first. */
+  /**
+   * This callback cannot fail, and JNR ignores its errors. It therefore spoils the field that
+   * OpenSSL checks first, and restores that field only if the message is accepted.
+   */
   private void screen(final Pointer message, final int length) {
+    final byte context = message.getByte(CertificateMessage.CONTEXT_OFFSET);
+    message.putByte(CertificateMessage.CONTEXT_OFFSET, (byte) -1);
     try {
-      CertificateMessage.check(bytesAt(message, length));
+      final byte[] copy = bytesAt(message, length);
+      copy[CertificateMessage.CONTEXT_OFFSET] = context;
+      CertificateMessage.check(copy);
+      message.putByte(CertificateMessage.CONTEXT_OFFSET, context);
     } catch (final CertificateException | RuntimeException e) {
       refusal = e;
-      message.putByte(CertificateMessage.CONTEXT_OFFSET, (byte) -1);
     }
   }
 

@@ -38,6 +38,7 @@ final class PeerVerifier extends X509ExtendedTrustManager {
 
   /** Verifies the chain of a node that accepts connections, or of a party that opens them. */
   void verify(final X509Certificate[] chain, final boolean isServer) throws CertificateException {
+    checkLength(chain);
     final Identity peer;
     try {
       peer = Identity.of(chain[0]);
@@ -106,6 +107,14 @@ final class PeerVerifier extends X509ExtendedTrustManager {
     return Instant.now().isAfter(authority.getNotBefore().toInstant())
         && Instant.now().isBefore(authority.getNotAfter().toInstant())
         && permitted.match(issued);
+  }
+
+  private static void checkLength(final X509Certificate[] chain) throws CertificateException {
+    int length = 0;
+    for (final X509Certificate certificate : chain) {
+      length += certificate.getEncoded().length;
+    }
+    CertificateMessage.checkLength(length);
   }
 
   private static void checkValidity(final String subject, final X509Certificate certificate)

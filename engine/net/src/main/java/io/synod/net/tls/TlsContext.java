@@ -1,6 +1,5 @@
 package io.synod.net.tls;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -9,7 +8,6 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -171,11 +169,7 @@ public final class TlsContext {
     try {
       final X509Certificate[] chain = new X509Certificate[parts.length - 1];
       for (int i = 0; i < chain.length; i++) {
-        chain[i] =
-            (X509Certificate)
-                CertificateFactory.getInstance("X.509")
-                    .generateCertificate(
-                        new ByteArrayInputStream(Base64.getDecoder().decode(parts[i + 1])));
+        chain[i] = CertificateMessage.parse(Base64.getDecoder().decode(parts[i + 1]));
       }
       loaded.verifier.verify(chain, true);
       final Signature signature = Pem.signature(chain[0].getPublicKey());

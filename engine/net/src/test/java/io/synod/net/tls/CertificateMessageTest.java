@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class CertificateMessageTest {
@@ -34,5 +36,15 @@ class CertificateMessageTest {
       final byte[] prefix = Arrays.copyOf(message.array(), end);
       assertThrows(CertificateException.class, () -> CertificateMessage.check(prefix));
     }
+  }
+
+  @Test
+  void shouldRefuseACertificateThatOverflowsTheStack() {
+    final byte[] nested = HexFormat.of().parseHex("3080".repeat(4000));
+
+    CompletableFuture.runAsync(
+            () -> assertThrows(CertificateException.class, () -> CertificateMessage.parse(nested)),
+            task -> new Thread(null, task, "small-stack", 160 * 1024).start())
+        .join();
   }
 }

@@ -90,6 +90,16 @@ public final class Handshakes {
         .newEngine(isClient, "test", Long.MAX_VALUE);
   }
 
+  /** Returns a server of the JDK that fails as its parser does for a deeply nested certificate. */
+  public static TlsEngine overflowing(final TlsContext party) throws SSLException {
+    final SSLEngine engine = party.newServerEngine();
+    engine.setHandshakeApplicationProtocolSelector(
+        (self, offer) -> {
+          throw new StackOverflowError();
+        });
+    return new JdkEngine(engine, "test");
+  }
+
   /** Decrypts all records before the position of a buffer, and returns their number. */
   public static int decryptAll(
       final TlsEngine engine, final ByteBuffer records, final ByteBuffer data) throws IOException {

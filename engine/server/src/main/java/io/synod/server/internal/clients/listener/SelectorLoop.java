@@ -60,7 +60,7 @@ public abstract class SelectorLoop implements AutoCloseable {
           tickNs = nowNs;
           onTick(nowNs);
         }
-      } catch (final IOException | RuntimeException | LinkageError | OutOfMemoryError e) {
+      } catch (final IOException | RuntimeException | LinkageError | VirtualMachineError e) {
         logger.onError("could not serve its TCP port, and keeps trying", e);
         LockSupport.parkNanos(PAUSE_NS);
       }

@@ -572,7 +572,7 @@ public final class NodeConfig {
         Math.min(profile() == Profile.SMALL ? 50 : 25, electionTimeoutMs() / 4));
   }
 
-  /** The length of the longest batch of several commands, whose Accept fits one datagram. */
+  /** The length of the longest batch whose Accept fits one datagram. */
   public int batchLength() {
     final int headerLength =
         DataHeaderFlyweight.HEADER_LENGTH

@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 /**
  * The settings of a {@link ReplicaGroup} and its parts.
  *
- * @param batchLength the longest batch of several commands, in bytes.
+ * @param batchLength the longest batch that fits one datagram, in bytes.
  * @param latest the newest configuration that is known at the start.
  * @param locator gives a member the address that the node's settings impose on it, if any.
  */

@@ -245,6 +245,17 @@ class ListenerTest {
   }
 
   @Test
+  void shouldNotParseALongHandshake() throws Exception {
+    listen(ROOMY);
+    final Socket socket = port.socket(1);
+    greet(socket, HELLO);
+    final byte[] headers = {22, 3, 1, 0x30, 0, 1, 0, 0x70, 0};
+    socket.getOutputStream().write(Arrays.copyOf(headers, 5 + 0x3000));
+
+    port.awaitWarning("shorten the chain");
+  }
+
+  @Test
   void shouldAcceptAgainAfterTheProcessHadNoDescriptorLeft() throws Exception {
     runChild(WithoutDescriptors.class, "");
   }

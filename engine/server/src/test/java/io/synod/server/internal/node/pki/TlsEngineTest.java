@@ -11,7 +11,9 @@ import io.synod.net.tls.TlsEngine;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
 import javax.net.ssl.SSLException;
@@ -105,6 +107,26 @@ class TlsEngineTest {
       final int offered = group;
       assertThrows(SSLException.class, () -> offer(offered, isNative));
     }
+  }
+
+  @Test
+  void shouldEndOnlyTheHandshakeIfItOverflowsTheStackOfTheJdk() throws IOException {
+    assertEquals(
+        "a handshake message is nested too deeply",
+        Handshakes.failure(
+            Handshakes.engine(ann, true, false, "test"), Handshakes.overflowing(node)));
+  }
+
+  @Test
+  void shouldWarnOfAChainThatIsTooLongForItsPeers() throws IOException {
+    final Path files = authority.issue(Role.CLIENT, "bob");
+    Files.writeString(
+        files.resolve(TlsContext.CERTIFICATE_FILE),
+        authority.certificate().repeat(30),
+        StandardOpenOption.APPEND);
+
+    final String refusal = TlsContext.of(files).refusal();
+    assertTrue(refusal.contains("has over 8192 bytes"), refusal);
   }
 
   /** Sends a ClientHello (RFC 8446, 4.1.2) that names one group and has no key share. */
