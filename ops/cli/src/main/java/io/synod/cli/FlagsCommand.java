@@ -10,8 +10,8 @@ import picocli.CommandLine.Spec;
     name = "flags",
     description = {
       "Prints the JVM flags for a program that embeds Synod.",
-      "Aeron, Agrona and Chronicle need access to JDK internals. The -XX flags are"
-          + " optional: they shorten warm-up and limit recompilation pauses.",
+      "Aeron, Agrona and Chronicle need access to JDK internals. The -XX flags"
+          + " keep the exception messages of replicas equal, and limit recompilation pauses.",
       "The synod command sets them itself."
     })
 public final class FlagsCommand implements Callable<Integer> {
