@@ -29,9 +29,7 @@ final class CertificateMessage {
   /** The JDK's default limit. */
   private static final int MAX_CERTIFICATES = 10;
 
-  /**
-   * The JDK needs quadratic time for some names. This length allows four large RSA certificates.
-   */
+  /** The JDK parses some encodings in quadratic time. This allows four large RSA certificates. */
   private static final int MAX_CHAIN_LENGTH = 8 * 1024;
 
   private CertificateMessage() {}

@@ -9,7 +9,9 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
@@ -63,10 +65,11 @@ final class PeerVerifier extends X509ExtendedTrustManager {
     }
     checkValidity(subject, chain[0]);
     try {
+      final X509Certificate[] signed = signedPart(chain);
       if (isServer) {
-        trustFor(chain).checkServerTrusted(chain, "UNKNOWN");
+        trustFor(signed).checkServerTrusted(signed, "UNKNOWN");
       } else {
-        trustFor(chain).checkClientTrusted(chain, "UNKNOWN");
+        trustFor(signed).checkClientTrusted(signed, "UNKNOWN");
       }
     } catch (final GeneralSecurityException | IOException e) {
       throw new CertificateException(
@@ -75,6 +78,39 @@ final class PeerVerifier extends X509ExtendedTrustManager {
               + e.getMessage()
               + "): give both sides the cluster's current files",
           e);
+    }
+  }
+
+  /**
+   * Returns the certificates whose signatures lead to an authority. The JDK compares names before
+   * it checks signatures, and needs seconds for a crafted name, so it must not see the others.
+   */
+  private X509Certificate[] signedPart(final X509Certificate[] chain) throws CertificateException {
+    final List<X509Certificate> signers = new ArrayList<>(authorities);
+    final Set<X509Certificate> signed = new HashSet<>(authorities);
+    for (int i = 0; i < signers.size(); i++) {
+      for (final X509Certificate certificate : chain) {
+        if (!signed.contains(certificate) && isSignedBy(certificate, signers.get(i))) {
+          signed.add(certificate);
+          if (certificate.getBasicConstraints() >= 0) {
+            signers.add(certificate);
+          }
+        }
+      }
+    }
+    if (!signed.contains(chain[0])) {
+      throw new CertificateException("none of them has signed it");
+    }
+    return Arrays.stream(chain).filter(signed::contains).toArray(X509Certificate[]::new);
+  }
+
+  private static boolean isSignedBy(
+      final X509Certificate certificate, final X509Certificate signer) {
+    try {
+      certificate.verify(signer.getPublicKey());
+      return true;
+    } catch (final GeneralSecurityException e) {
+      return false;
     }
   }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
@@ -17,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -58,7 +57,6 @@ public final class TlsContext {
   private static final long BYTES_PER_KEY = 1L << 37;
 
   private static final long RELOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-  private static final char[] NO_PASSWORD = {};
 
   /** A warning begins when this fraction of a validity period is left. */
   private static final int WARNING_DIVISOR = 10;
@@ -380,16 +378,11 @@ public final class TlsContext {
       throw new IllegalArgumentException(certificateFile + ": " + e.getMessage(), e);
     }
     try {
-      // A JKS store takes the key at once, whereas PKCS #12 first derives a key from the password.
-      final KeyStore store = KeyStore.getInstance("JKS");
-      store.load(null, null);
       final PrivateKey key = Pem.privateKey(keyFile, chain.get(0).getPublicKey());
-      store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-      final KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-      keys.init(store, NO_PASSWORD);
+      final KeyManager[] keys = {new SingleKeyManager(key, chain)};
       final PeerVerifier verifier = new PeerVerifier(own.clusterId(), authorities, revocations);
       final SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(keys.getKeyManagers(), new TrustManager[] {verifier}, null);
+      context.init(keys, new TrustManager[] {verifier}, null);
       context.getServerSessionContext().setSessionTimeout(NO_RESUMPTION_SECONDS);
       return new Loaded(
           own,

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
 import javax.net.ssl.SSLException;
+import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TlsEngineTest {
+  private static final int HANDSHAKE_RECORD = 22;
   private static final int X25519 = 0x1D;
   private static final int FFDHE_2048 = 0x100;
   private static final int FFDHE_8192 = 0x104;
@@ -102,10 +104,10 @@ class TlsEngineTest {
   @ParameterizedTest
   @CsvSource({"false", "true"})
   void shouldExchangeKeysOnlyOnEllipticCurves(final boolean isNative) throws IOException {
-    offer(X25519, isNative);
+    offer(X25519, "", isNative);
     for (int group = FFDHE_2048; group <= FFDHE_8192; group++) {
       final int offered = group;
-      assertThrows(SSLException.class, () -> offer(offered, isNative));
+      assertThrows(SSLException.class, () -> offer(offered, "", isNative));
     }
   }
 
@@ -129,13 +131,32 @@ class TlsEngineTest {
     assertTrue(refusal.contains("has over 8192 bytes"), refusal);
   }
 
-  /** Sends a ClientHello (RFC 8446, 4.1.2) that names one group and has no key share. */
-  private void offer(final int group, final boolean isNative) throws IOException {
+  @Test
+  void shouldNotCompareTheAuthoritiesThatACallerNames() throws IOException {
+    final String name = HexFormat.of().formatHex(new X500Principal("CN=other").getEncoded());
+
+    offer(X25519, "002f" + vector(vector(vector(name))), false);
+
+    assertEquals(HANDSHAKE_RECORD, records.get(0));
+  }
+
+  @Test
+  void shouldCheckSignaturesBeforeNames(@TempDir final Path directory) {
+    final Path files = new TemporaryAuthority(directory, 7).issue(Role.MEMBER, "b:1");
+
+    final String failure = Handshakes.failure(ann, TlsContext.of(files));
+    assertTrue(failure.contains("none of them has signed it"), failure);
+  }
+
+  /** Sends a ClientHello (RFC 8446, 4.1.2) that names one group. */
+  private void offer(final int group, final String extension, final boolean isNative)
+      throws IOException {
     final String versions = "002b" + vector("020304");
     final String signatures = "000d" + vector(vector("0403"));
     final String groups = "000a" + vector(vector("%04x".formatted(group)));
-    final String shares = "0033" + vector(vector(""));
-    final String extensions = vector(versions + signatures + groups + shares);
+    final String shares =
+        "0033" + vector(vector(group == X25519 ? "001d" + vector("09" + "00".repeat(31)) : ""));
+    final String extensions = vector(versions + signatures + groups + shares + extension);
     final String hello = "0303" + "00".repeat(33) + vector("1301") + "0100" + extensions;
     records.clear().put(HexFormat.of().parseHex("160301" + vector("0100" + vector(hello))));
 
