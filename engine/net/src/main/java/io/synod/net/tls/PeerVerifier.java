@@ -109,7 +109,8 @@ final class PeerVerifier extends X509ExtendedTrustManager {
     try {
       certificate.verify(signer.getPublicKey());
       return true;
-    } catch (final GeneralSecurityException e) {
+    } catch (final GeneralSecurityException | RuntimeException e) {
+      // The sender has chosen the parameters of the signature, and some make the JDK overflow.
       return false;
     }
   }

@@ -75,9 +75,14 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
     return Arrays.asList(types).contains(chain.get(0).getPublicKey().getAlgorithm()) ? ALIAS : null;
   }
 
+  /** RFC 5280 ignores case and repeated spaces. A false match only sends the certificate. */
   private boolean hasIssuer(final Principal issuer) {
     return chain.stream()
-        .map(certificate -> certificate.getIssuerX500Principal().getName())
-        .anyMatch(issuer.getName()::equalsIgnoreCase);
+        .map(certificate -> withoutSpaces(certificate.getIssuerX500Principal()))
+        .anyMatch(withoutSpaces(issuer)::equalsIgnoreCase);
+  }
+
+  private static String withoutSpaces(final Principal name) {
+    return name.getName().replace(" ", "");
   }
 }
