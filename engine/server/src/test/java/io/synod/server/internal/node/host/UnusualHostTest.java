@@ -180,7 +180,9 @@ class UnusualHostTest {
         final int old = cluster.awaitLeader();
         final SynodClient client = cluster.connect(cluster.clientContext(1, 2, 3));
         final UnsafeBuffer command = new UnsafeBuffer(new byte[1024]);
-        fill(directory.resolve("node-" + old).resolve("filler"));
+        // This thread runs the nodes, so they would time out if it filled the disk itself.
+        final Path filler = directory.resolve("node-" + old).resolve("filler");
+        cluster.await("a full disk", CompletableFuture.runAsync(() -> fill(filler))::isDone);
         cluster.await(
             "another leader",
             () -> {
