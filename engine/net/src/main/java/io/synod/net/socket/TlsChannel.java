@@ -187,8 +187,9 @@ final class TlsChannel {
     handshakeLength += recordLength;
     if (handshakeLength > MAX_HANDSHAKE_LENGTH && !engine.isClient()) {
       throw new SSLHandshakeException(
-          "the handshake has over %d bytes: shorten the chain of certificates"
-              .formatted(MAX_HANDSHAKE_LENGTH));
+          "the handshake has over "
+              + MAX_HANDSHAKE_LENGTH
+              + " bytes: shorten the chain of certificates");
     }
   }
 

@@ -74,8 +74,9 @@ final class CertificateMessage {
   static void checkLength(final int length) throws CertificateException {
     if (length > MAX_CHAIN_LENGTH) {
       throw new CertificateException(
-          "a chain of certificates has over %d bytes: use fewer names or authorities"
-              .formatted(MAX_CHAIN_LENGTH));
+          "a chain of certificates has over "
+              + MAX_CHAIN_LENGTH
+              + " bytes: use fewer names or authorities");
     }
   }
 
