@@ -14,6 +14,11 @@ final class SessionMutants {
                   "CommandApplier",
                   "clusterTimeNs = Math.max(clusterTimeNs, batchTimeNs);",
                   "clusterTimeNs = batchTimeNs;"),
+          mutant("scan of sessions not resumed", "a full window starves no session")
+              .edit("SessionExpiry", "deferred.addLong(session.id());", "")
+              .failsTest(
+                  "server.internal.replica.rsm.SessionExpiryTest",
+                  "shouldReachEverySessionIfTheWindowHoldsOnlySome"),
           mutant("wall clock read while applying", "the same log gives the same state")
               .edit(
                   "StateMachineInvoker",

@@ -53,6 +53,7 @@ final class VoteRecoveryMutants {
           mutant(
                   "corruption above the tail not repaired",
                   "a recovered node hides no vote from a candidate")
+              .needs(Fault.TORN_TAIL)
               .edit("VoteRecovery", "|| awaitsNoOps()", "")
               .edit("Leader", "wantedThrough = Math.max(wantedThrough,", "Math.max(wantedThrough,"),
           mutant(

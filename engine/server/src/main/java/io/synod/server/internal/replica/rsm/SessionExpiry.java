@@ -1,6 +1,7 @@
 package io.synod.server.internal.replica.rsm;
 
 import java.util.function.Consumer;
+import org.agrona.collections.LongArrayQueue;
 import org.agrona.concurrent.EpochNanoClock;
 
 /**
@@ -37,6 +38,13 @@ public final class SessionExpiry {
   private final Consumer<ClientSession> scanner = this::scan;
   private final Consumer<ClientSession> counter = this::count;
   private final long intervalNs;
+
+  /**
+   * The ids of the sessions whose entries did not fit the window. They precede the next scan, which
+   * would otherwise serve the same first sessions for ever.
+   */
+  private final LongArrayQueue deferred = new LongArrayQueue();
+
   private boolean isLeading;
   private long timeoutStartNs;
   private long dueNs;
@@ -69,6 +77,7 @@ public final class SessionExpiry {
   /** Starts the timeout of every session, because this node has become the leader. */
   public void onLeading(final long nowNs) {
     isLeading = true;
+    deferred.clear();
     maxPresent = 0;
     inheritedThrough = proposer.lastInstance();
     timeoutStartNs = nowNs;
@@ -100,21 +109,32 @@ public final class SessionExpiry {
    * @param nowNs the monotonic time in nanoseconds.
    */
   public int doWork(final long nowNs) {
-    if (!isLeading || nowNs - dueNs < 0) {
+    final boolean isDue = nowNs - dueNs >= 0;
+    if (!isLeading || (!isDue && deferred.isEmpty())) {
       return 0;
     }
     this.nowNs = nowNs;
-    dueNs = nowNs + intervalNs;
     clusterNowNs = Math.max(applier.clusterTimeNs(), clock.nanoTime());
     work = 0;
+    if (isDue) {
+      dueNs = nowNs + intervalNs;
+      extendForReconnects();
+    }
+    if (deferred.isEmpty()) {
+      applier.sessions().forEach(scanner);
+    } else {
+      resumeScan();
+    }
+    return work;
+  }
+
+  private void extendForReconnects() {
     present = 0;
     applier.sessions().forEach(counter);
     if (present >= maxPresent + RECONNECT_BURST) {
       timeoutStartNs = nowNs;
     }
     maxPresent = Math.max(maxPresent, present);
-    applier.sessions().forEach(scanner);
-    return work;
   }
 
   /** Counts a session if it was opened before this leadership and its client has reconnected. */
@@ -129,16 +149,38 @@ public final class SessionExpiry {
   }
 
   private void scan(final ClientSession session) {
+    if (!tryPropose(session)) {
+      deferred.addLong(session.id());
+    }
+  }
+
+  private void resumeScan() {
+    while (!deferred.isEmpty()) {
+      final ClientSession session = applier.sessions().find(deferred.peekLong());
+      if (session != null && !tryPropose(session)) {
+        return;
+      }
+      deferred.pollLong();
+    }
+  }
+
+  /** Returns false if the session needs an entry for which the window has no room. */
+  private boolean tryPropose(final ClientSession session) {
     final long inactiveNs = clusterNowNs - session.lastActiveNs();
     if (inactiveNs < session.timeoutNs() / INTERVAL_DIVISOR) {
-      return;
+      return true;
     }
     final long silentNs =
         nowNs - Math.max(timeoutStartNs, presence.lastHeardNs(session, timeoutStartNs));
-    if (silentNs >= session.timeoutNs()) {
-      work += session.hasTimedOut(clusterNowNs) && proposer.expireSession(session.id()) ? 1 : 0;
+    final boolean isAppended;
+    if (silentNs >= session.timeoutNs() && session.hasTimedOut(clusterNowNs)) {
+      isAppended = proposer.expireSession(session.id());
     } else if (isPresent(session) && silentNs < session.timeoutNs() / 2) {
-      work += proposer.keepAlive(session.id(), 0) ? 1 : 0;
+      isAppended = proposer.keepAlive(session.id(), 0);
+    } else {
+      return true;
     }
+    work += isAppended ? 1 : 0;
+    return isAppended;
   }
 }

@@ -83,7 +83,7 @@ public final class UnreachableLeader {
     if (!plan.has(Fault.UNREACHABLE_LEADER) || leader == null || !hasRelay(leader, dead)) {
       return;
     }
-    // With a tiny window, the keep-alives of idle sessions can crowd out the expiry of others.
+    // With a tiny window, the keep-alives of idle sessions can delay the expiry of others.
     final int open = GroupProcess.of(leader).group().applier().sessions().size();
     if (open + processes().stream().filter(Objects::isNull).count() > plan.sessionLimit()) {
       return;

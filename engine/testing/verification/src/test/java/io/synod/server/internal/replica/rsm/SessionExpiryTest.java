@@ -9,6 +9,7 @@ import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,11 +42,8 @@ class SessionExpiryTest implements ReplySink {
       final int expectedEntries,
       final String rule) {
     final CommandApplier applier = new CommandApplier(new EchoMachine(), this, LENGTH);
-    final BatchBuilder batch = new BatchBuilder(LENGTH, LENGTH);
-    batch.appendOpen(1, 2, TIMEOUT_NS, 8, 8, "");
-    batch.finish(OPENED_NS);
-    applier.apply(1, batch.buffer(), 0, batch.length());
-    final CommandProposer proposer = proposer();
+    open(applier, 1);
+    final CommandProposer proposer = proposer(cluster(), LENGTH);
     final SessionExpiry expiry =
         new SessionExpiry(
             applier,
@@ -59,7 +57,46 @@ class SessionExpiryTest implements ReplySink {
     assertEquals(expectedEntries == 0, proposer.isEmpty(), rule);
   }
 
-  private static CommandProposer proposer() {
+  @Test
+  void shouldReachEverySessionIfTheWindowHoldsOnlySome() {
+    final int sessions = 100;
+    final CommandApplier applier = new CommandApplier(new EchoMachine(), this, LENGTH);
+    for (int id = 1; id <= sessions; id++) {
+      open(applier, id);
+    }
+    final SimulatedCluster cluster = cluster();
+    final SessionExpiry expiry =
+        new SessionExpiry(
+            applier,
+            proposer(cluster, 64),
+            () -> OPENED_NS + TIMEOUT_NS,
+            (session, defaultNs) -> NOW_NS,
+            TIMEOUT_NS);
+    expiry.onLeading(0);
+
+    int entries = expiry.doWork(NOW_NS);
+    assertTrue(entries < sessions);
+    for (int i = 0; i < sessions; i++) {
+      cluster.runFor(25 * MS);
+      entries += expiry.doWork(NOW_NS);
+    }
+
+    assertEquals(sessions, entries);
+  }
+
+  private static void open(final CommandApplier applier, final int instance) {
+    final BatchBuilder batch = new BatchBuilder(LENGTH, LENGTH);
+    batch.appendOpen(instance, 2, TIMEOUT_NS, 8, instance, "");
+    batch.finish(OPENED_NS);
+    applier.apply(instance, batch.buffer(), 0, batch.length());
+  }
+
+  private static CommandProposer proposer(final SimulatedCluster cluster, final int batchLength) {
+    return new CommandProposer(
+        cluster.leader().replica(), () -> OPENED_NS, batchLength, LENGTH, LENGTH);
+  }
+
+  private static SimulatedCluster cluster() {
     final Configuration one = Configuration.servers(1);
     final SimulatedCluster cluster =
         new SimulatedCluster(
@@ -71,7 +108,7 @@ class SessionExpiryTest implements ReplySink {
             1);
     cluster.startAll();
     assertTrue(cluster.runUntil(() -> cluster.leader() != null, 5_000 * MS));
-    return new CommandProposer(cluster.leader().replica(), () -> OPENED_NS, LENGTH, LENGTH, LENGTH);
+    return cluster;
   }
 
   @Override
