@@ -138,9 +138,9 @@ final class InboundStream {
   /**
    * Returns true if the first gap should be requested now. Call this after {@link #onInserted}.
    *
-   * <p>The driver needs several full duty cycles to send a NAK, and up to 50 ms to repeat a lost
-   * one. A gap is therefore requested with the first datagram after it, and again with the 2nd,
-   * 4th, 8th and so on.
+   * <p>The driver needs several full duty cycles to send a NAK, and at least 10 ms to repeat a lost
+   * retransmission. A gap is therefore requested with the first datagram after it, and again with
+   * the 2nd, 4th, 8th and so on.
    */
   boolean isNakDue() {
     if (!received.hasGap()) {
