@@ -7,6 +7,8 @@ import java.util.List;
 
 /** Breaks the rules of batches, cluster time and replies. */
 final class SessionMutants {
+  private static final String TURNS = "server.internal.clients.frontend.TurnsTest";
+
   static final List<Mutant> ALL =
       List.of(
           mutant("cluster time goes back", "cluster time never goes back")
@@ -19,6 +21,12 @@ final class SessionMutants {
               .failsTest(
                   "server.internal.replica.rsm.SessionExpiryTest",
                   "shouldReachEverySessionIfTheWindowHoldsOnlySome"),
+          mutant("scan resumed only by a sweep", "commands cannot keep a dead session open")
+              .edit("ClientFrontend", "expiry.isBackPressured()", "false")
+              .failsTest(TURNS, "shouldExpireASessionWhileCommandsFillEveryBatch"),
+          mutant("disconnect waits behind commands", "commands cannot keep a closed session open")
+              .edit("IngressAdapter", "connections.abandoned.add(connection);", "return false;")
+              .failsTest(TURNS, "shouldOpenAndCloseASessionWhileCommandsFillEveryBatch"),
           mutant("wall clock read while applying", "the same log gives the same state")
               .edit(
                   "StateMachineInvoker",

@@ -224,7 +224,10 @@ public final class ClientFrontend implements AutoCloseable {
     diversion.update(isInProgress && hasOtherLearner, isUnloadable);
   }
 
-  /** Writes pending messages and checks timeouts. Returns the work count. */
+  /**
+   * Writes pending messages, checks timeouts and proposes session entries. Returns the work count.
+   * Call this after the replica has made room in the window, so that commands cannot take it all.
+   */
   public int doWork() {
     batcher.send();
     int work = ingress.closeAbandoned();
@@ -243,6 +246,8 @@ public final class ClientFrontend implements AutoCloseable {
       lastSweepNs = nowNs;
       expiry.onStall(nowNs, stallNs);
       limiter.sweep(nowNs, stallNs, hasLeader);
+      work += expiry.doWork(nowNs);
+    } else if (expiry.isBackPressured()) {
       work += expiry.doWork(nowNs);
     }
     return work;

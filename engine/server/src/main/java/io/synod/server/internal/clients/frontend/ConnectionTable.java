@@ -27,7 +27,7 @@ final class ConnectionTable {
   /** The connections with other work, so that a duty cycle does not visit all of them. */
   final ArrayDeque<ClientConnection> scheduled = new ArrayDeque<>();
 
-  /** The connections that have ended behind the throttle, and whose sessions must be closed. */
+  /** The ended connections whose sessions must be closed: they were throttled, or asked for it. */
   final ArrayDeque<ClientConnection> abandoned = new ArrayDeque<>();
 
   private static final int READ_LENGTH = 64 << 10;

@@ -378,7 +378,8 @@ final class IngressAdapter implements FrameChannel.Handler {
   private boolean onDisconnect() {
     if (connection.isAdmitted()
         && !proposer.closeSession(connection.sessionId, connection.request.epoch())) {
-      return false;
+      // If the frame were offered again, the waiting commands would always take the room first.
+      connections.abandoned.add(connection);
     }
     connections.close(connection);
     return true;

@@ -89,6 +89,11 @@ public final class SessionExpiry {
     isLeading = false;
   }
 
+  /** Returns true if a scan is unfinished. Every duty cycle must then call {@link #doWork}. */
+  public boolean isBackPressured() {
+    return isLeading && !deferred.isEmpty();
+  }
+
   /**
    * Reports that this node was paused. After a long pause, every client gets its whole timeout
    * again. A short pause cannot make a live session overdue, and repeated short pauses must not

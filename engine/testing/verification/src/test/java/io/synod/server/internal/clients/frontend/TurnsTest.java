@@ -5,16 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
+import io.synod.server.internal.node.config.NodeSettings;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TurnsTest {
-  private final ScriptedNode node = new ScriptedNode(settings -> settings);
+  private final ScriptedNode narrow =
+      new ScriptedNode(settings -> settings.set(NodeSettings.WINDOW_INSTANCES, 2));
+  private long sent;
 
   /** The frames of the greedy client are four turns long, and those of the other are one. */
   @Test
   void shouldMakeAClientRepayAFrameThatIsLongerThanItsTurn() {
+    final ScriptedNode node = new ScriptedNode(settings -> settings);
     final Client greedy = node.admitted(null, 7);
     final Client modest = node.admitted(null, 8);
     node.hasRoom = false;
@@ -34,5 +38,46 @@ class TurnsTest {
 
     assertEquals(List.of(8, 3), List.of(greedy.instances.size(), modest.instances.size()));
     assertTrue(modest.instances.get(2) < greedy.instances.get(4));
+  }
+
+  @Test
+  void shouldOpenAndCloseASessionWhileCommandsFillEveryBatch() {
+    final Client busy = fillWindow();
+
+    final Client other = narrow.client(null).connect(8, 0, 1);
+    keepWindowFull(busy, 1000);
+    assertEquals(List.of("connected"), other.take());
+
+    other.wire.disconnect();
+    keepWindowFull(busy, 1000);
+    assertEquals(1, narrow.applier.sessions().size());
+  }
+
+  @Test
+  void shouldExpireASessionWhileCommandsFillEveryBatch() {
+    narrow.admitted(null, 8).wire.close();
+
+    keepWindowFull(fillWindow(), 15_000);
+
+    assertEquals(1, narrow.applier.expired());
+  }
+
+  private Client fillWindow() {
+    final Client busy = narrow.admitted(null, 7);
+    keepWindowFull(busy, 100);
+    return busy;
+  }
+
+  /** Each of the client's commands fills a batch, and more of them wait than the window holds. */
+  private void keepWindowFull(final Client busy, final long ms) {
+    narrow.pass(
+        ms,
+        () -> {
+          narrow.choose();
+          final int confirmed = busy.instances.size();
+          while (sent < confirmed + ScriptedNode.WINDOW) {
+            busy.wire.commands(++sent, confirmed, List.of(new byte[LENGTH]));
+          }
+        });
   }
 }
