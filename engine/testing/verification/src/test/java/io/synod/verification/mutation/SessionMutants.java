@@ -27,6 +27,12 @@ final class SessionMutants {
           mutant("disconnect waits behind commands", "commands cannot keep a closed session open")
               .edit("IngressAdapter", "connections.abandoned.add(connection);", "return false;")
               .failsTest(TURNS, "shouldOpenAndCloseASessionWhileCommandsFillEveryBatch"),
+          mutant("expiry overtakes a reconnect", "a client that waits for room keeps its session")
+              .edit(
+                  "SessionAdmission",
+                  "if (claimant.",
+                  "if (claimant.state == State.PROPOSED && claimant.")
+              .failsTest(TURNS, "shouldNotExpireTheSessionOfAClientThatWaitsForRoom"),
           mutant("wall clock read while applying", "the same log gives the same state")
               .edit(
                   "StateMachineInvoker",

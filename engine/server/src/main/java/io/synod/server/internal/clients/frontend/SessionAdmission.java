@@ -127,9 +127,15 @@ final class SessionAdmission implements SessionListener {
       return admitted.lastHeardNs;
     }
     // A session must not expire because the log is slow to admit its client again.
-    final List<ClientConnection> proposed =
-        findProposed(session.clientId(), session.nonce(), session.id());
-    return proposed.isEmpty() ? defaultNs : proposed.get(proposed.size() - 1).lastHeardNs;
+    final List<ClientConnection> admitting =
+        connections.findAdmitting(session.clientId(), session.nonce());
+    for (int i = admitting.size() - 1; i >= 0; i--) {
+      final ClientConnection claimant = admitting.get(i);
+      if (claimant.request.sessionId() == session.id()) {
+        return claimant.lastHeardNs;
+      }
+    }
+    return defaultNs;
   }
 
   /**

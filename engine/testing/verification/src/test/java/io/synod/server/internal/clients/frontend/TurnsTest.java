@@ -9,6 +9,8 @@ import io.synod.server.internal.node.config.NodeSettings;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TurnsTest {
   private final ScriptedNode narrow =
@@ -60,6 +62,26 @@ class TurnsTest {
     keepWindowFull(fillWindow(), 15_000);
 
     assertEquals(1, narrow.applier.expired());
+  }
+
+  /**
+   * The claims of unknown sessions use up the connections that a duty cycle serves. Their number
+   * decides whether the client is served when the window has room again.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {70, 71, 72, 73, 74, 75})
+  void shouldNotExpireTheSessionOfAClientThatWaitsForRoom(final int claims) {
+    final Client client = narrow.admitted(null, 8);
+    fillWindow();
+    client.connect(8, client.sessionId(), 1);
+    narrow.pass(15_000, client.wire::keepAlive);
+    for (int id = 100; id < 100 + claims; id++) {
+      narrow.client(null).connect(id, 1L << 40, 1);
+    }
+
+    narrow.pass(1000, narrow::choose);
+
+    assertEquals(List.of("connected"), client.take());
   }
 
   private Client fillWindow() {
