@@ -130,7 +130,7 @@ public final class SlowCallbacks {
       clients.all().stream()
           .map(SimulatedClient::process)
           .filter(process -> process != null && process.core().isConnected())
-          .forEach(process -> connected.put(process, process.core().connectionCount()));
+          .forEach(process -> connected.put(process, expectedConnections(process)));
     } else if (isOneNode && callback > 0 && callback <= BACKLOG_CALLBACKS) {
       endNs = cluster.nowNs() + BACKLOG_CALLBACK_NS;
     }
@@ -156,9 +156,13 @@ public final class SlowCallbacks {
   private void checkClient(final SessionProcess process, final long connections) {
     require(!process.hasLostSession(), "a slow callback ended a session");
     require(
-        plan.clientRetryNs() < MIN_CLIENT_TIMEOUT_NS
-            || process.core().connectionCount() == connections,
+        plan.clientRetryNs() < MIN_CLIENT_TIMEOUT_NS || expectedConnections(process) <= connections,
         "a slow callback made a client reconnect");
+  }
+
+  /** A relayed client connects once more, as soon as the direct path to the leader works. */
+  private static long expectedConnections(final SessionProcess process) {
+    return process.core().connectionCount() + (process.core().isRelayed() ? 1 : 0);
   }
 
   private static void require(final boolean holds, final String violation) {
