@@ -29,7 +29,8 @@ public final class Handshakes {
    * not depend on the library of either side.
    */
   public static String failure(final TlsContext client, final TlsContext server) {
-    final String expected = failure(client.newClientEngine(), server.newServerEngine());
+    final String expected =
+        withoutAlert(failure(client.newClientEngine(), server.newServerEngine()));
     for (int libraries = 0; libraries < 4; libraries++) {
       try {
         final boolean isClientNative = libraries % 2 == 1;
@@ -41,13 +42,18 @@ public final class Handshakes {
         if (expected.startsWith("Empty client certificate chain")) {
           assertNotEquals("", actual);
         } else {
-          assertEquals(expected, actual);
+          assertEquals(expected, withoutAlert(actual));
         }
       } catch (final SSLException e) {
         throw new AssertionError(e);
       }
     }
     return expected;
+  }
+
+  /** JDK 25 puts the name of the alert before the reason. */
+  private static String withoutAlert(final String failure) {
+    return failure.replaceFirst("^\\([a-z_]+\\) ", "");
   }
 
   /** Returns an engine of the JDK, or of OpenSSL if that is wanted and installed. */
