@@ -1,12 +1,12 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  A snapshot file: a SnapshotHeader, any number of SnapshotChunks with their payloads, and a SnapshotEnd. Unless the
-  header says otherwise, the snapshots that nodes with the same code take at one instance are identical, byte for byte.
+  A snapshot file: a SnapshotHeader, any number of SnapshotChunks with their payloads, and a SnapshotEnd. The
+  snapshots that two nodes take at one instance may differ in the state machine's bytes.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.snapshot"
                    id="7006"
-                   version="6"
+                   version="5"
                    semanticVersion="0.1"
                    description="Snapshot files"
                    byteOrder="littleEndian">
@@ -43,7 +43,6 @@
     <field name="hashVersion" id="9" type="int32" description="Newest application version of the code that computed stateHash"/>
     <field name="applicationVersion" id="10" type="int32" description="Application version that is active at the instance, and whose format the state has"/>
     <field name="formatVersion" id="12" type="int32" description="Format version that is active at the instance, and whose layout the rest of the file has"/>
-    <field name="isNodeSpecific" id="13" type="uint8" sinceVersion="6" description="1 if other nodes may write other bytes for the same state, otherwise 0"/>
     <data name="application" id="11" type="varDataEncoding" description="Name of the application in US-ASCII; empty if none was recorded"/>
     <data name="configuration" id="6" type="varDataEncoding" description="The last Change at or before the instance; empty if there is none"/>
   </sbe:message>

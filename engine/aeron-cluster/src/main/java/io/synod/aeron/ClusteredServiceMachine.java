@@ -176,11 +176,6 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     return hasEqualOutput;
   }
 
-  @Override
-  public boolean hasEqualSnapshots() {
-    return false;
-  }
-
   /** Returns true for the exception with which a service stops its container. */
   @Override
   public boolean stopsOn(final Exception exception) {

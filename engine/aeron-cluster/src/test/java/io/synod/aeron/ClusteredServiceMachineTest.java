@@ -26,7 +26,6 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.synod.api.Lifecycle;
 import io.synod.api.LocalNode;
 import io.synod.api.StateMachineException;
-import io.synod.server.NodeContext;
 import io.synod.server.internal.replica.rsm.ForwardingContext;
 import io.synod.testkit.StateMachineHarness;
 import java.lang.management.ManagementFactory;
@@ -294,16 +293,16 @@ class ClusteredServiceMachineTest {
   }
 
   @Test
-  void shouldPassTheDeterminismCheckAlthoughSnapshotsDiffer() {
+  void shouldPassTheReplayCheckAlthoughSnapshotsDiffer() {
     final StateMachineHarness<ClusteredServiceMachine<AuctionHouse>> checked =
-        StateMachineHarness.of(
-            () -> ClusteredServiceMachine.of(LeadingAuctionHouse::new),
-            new NodeContext().set("determinism.check.interval", "1"));
+        StateMachineHarness.of(() -> ClusteredServiceMachine.of(LeadingAuctionHouse::new));
     final long id = checked.openSession("");
 
     assertEquals("opened 1", string(checked.command(id, text("open 1 10").byteArray())));
     checked.advanceTime(Duration.ofSeconds(1));
     assertEquals("sold 1 for 0", string(checked.pushes(id).get(0)));
+    checked.snapshotRoundTrip();
+    checked.verifyReplay();
   }
 
   @Test

@@ -8,8 +8,8 @@ import org.agrona.DirectBuffer;
  * same order.
  *
  * <p>A state machine must be deterministic. Do not read the system clock, use unseeded random
- * numbers, depend on identity hash codes or the iteration order of a {@code HashMap}, or touch the
- * state from another thread. Use {@link EventContext#clusterTimeNs()} for the time.
+ * numbers, let a result depend on identity hash codes or the iteration order of a {@code HashMap},
+ * or touch the state from another thread. Use {@link EventContext#clusterTimeNs()} for the time.
  *
  * <p>The node makes one call at a time, and each call sees the effects of all earlier calls, so no
  * locking is needed. Commands, timers, session events and queries arrive on the node's thread, so
@@ -85,10 +85,10 @@ public interface StateMachine {
   }
 
   /**
-   * Writes the whole state. Equal states must produce equal bytes on every node, unless {@link
-   * #hasEqualSnapshots()} is false. This method must not change the state. Write the format of
-   * {@link SnapshotOutput#applicationVersion()}, so that the previous release can load the snapshot
-   * until a new version is activated.
+   * Writes the whole state. The order of the entries may differ between nodes, so this method may
+   * iterate over a hash table. This method must not change the state. Write the format of {@link
+   * SnapshotOutput#applicationVersion()}, so that the previous release can load the snapshot until
+   * a new version is activated.
    *
    * <p>If the node must campaign for leadership meanwhile, it aborts the snapshot by throwing from
    * {@code output}. Let that exception propagate. Write incrementally rather than once at the end,
@@ -117,8 +117,9 @@ public interface StateMachine {
    * clients wait. Maintain the hash incrementally, for example as the sum of a hash of each entry.
    * Two hashes are compared only if they were computed by code with the same {@link #maxVersion()}.
    *
-   * <p>The hash is also stored with each snapshot, and verified after the snapshot is loaded. If it
-   * is 0, the node instead saves the loaded state again and compares the bytes, which takes longer.
+   * <p>The hash is also stored with each snapshot, and verified after the snapshot is loaded. A
+   * node does not compare the bytes of snapshots, so without this hash an incomplete snapshot shows
+   * only when it affects an output.
    *
    * @return a value that is equal on all nodes that have applied the same prefix of the log. The
    *     default is 0.
@@ -136,16 +137,6 @@ public interface StateMachine {
    * @return a value that is constant for the life of the cluster. The default is true.
    */
   default boolean hasEqualOutput() {
-    return true;
-  }
-
-  /**
-   * Declares whether equal states produce equal snapshots. If not, neither a node nor the test kit
-   * compares the bytes of snapshots, and only {@link #stateHash()} checks a loaded state.
-   *
-   * @return a value that is constant for the life of the cluster. The default is true.
-   */
-  default boolean hasEqualSnapshots() {
     return true;
   }
 

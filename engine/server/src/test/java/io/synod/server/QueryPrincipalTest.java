@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks {@link QueryContext#principal()} with real nodes, under the determinism checker. */
+/** Checks {@link QueryContext#principal()} with real nodes. */
 @Timeout(120)
 class QueryPrincipalTest {
   private static final int BASE_PORT = TestPorts.reserve();
@@ -28,13 +28,7 @@ class QueryPrincipalTest {
   @Test
   void shouldNameTheSenderWhenAnyNodeAnswersAQuery(@TempDir final Path directory) {
     try (TestCluster cluster =
-        new TestCluster(
-            directory,
-            BASE_PORT,
-            context -> context.set("determinism.check.interval", "1"),
-            "server",
-            "server",
-            "server")) {
+        new TestCluster(directory, BASE_PORT, context -> {}, "server", "server", "server")) {
       cluster.useTls();
       for (int id = 1; id <= 3; id++) {
         cluster.start(id, true, new WhoAmI());

@@ -151,7 +151,7 @@ class NextVersionTest {
   private Path snapshot(final int formatVersion) {
     final SnapshotDirectory snapshots = new SnapshotDirectory(directory, 1, 1);
     snapshots.save(
-        new SnapshotMetadata(1, null, 2, 3, 4, 5, 1, "ledger", 1, formatVersion, false),
+        new SnapshotMetadata(1, null, 2, 3, 4, 5, 1, "ledger", 1, formatVersion),
         output -> output.write(STATE, 0, 5),
         output -> output.write(STATE, 2, 3));
     return snapshots.file(2);

@@ -21,20 +21,19 @@ import io.synod.server.internal.replica.rsm.BatchBuilder;
 import io.synod.server.internal.replica.rsm.Callback;
 import io.synod.server.internal.replica.rsm.ClientSession;
 import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.DeterminismChecker;
 import io.synod.server.internal.replica.rsm.LifecycleInvoker;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.QueryInvoker;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.replica.rsm.SessionTable;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.SnapshotDigest;
 import io.synod.server.internal.replica.rsm.SnapshotHash;
 import io.synod.server.internal.replica.rsm.SupportedVersions;
 import io.synod.server.internal.replica.rsm.Timers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +52,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * DirectBuffer reply = harness.command(alice, deposit);
  * harness.advanceTime(Duration.ofDays(1));
  * harness.snapshotRoundTrip();
+ * harness.verifyReplay();
  * }</pre>
  *
  * <p>The harness encodes each action as a log instance and applies it with the same code as a node,
@@ -86,7 +86,6 @@ public final class StateMachineHarness<M extends StateMachine> {
   private final int maxReplyLength;
   private final int sessionLimit;
   private final long sessionTimeoutNs;
-  private final long determinismCheckInterval;
   private final BatchBuilder batch;
   private final Map<Long, List<DirectBuffer>> replies = new HashMap<>();
   private final Map<Long, List<DirectBuffer>> pushes = new HashMap<>();
@@ -98,6 +97,7 @@ public final class StateMachineHarness<M extends StateMachine> {
   private CommandApplier applier;
   private LifecycleInvoker lifecycle;
   private QueryInvoker queries;
+  private ReplayCheck replay;
   private long instance;
   private long nowNs = toNanos(START_TIME);
   private Throwable failure;
@@ -112,13 +112,13 @@ public final class StateMachineHarness<M extends StateMachine> {
     sessionLimit = Math.toIntExact(number(settings, NodeSettings.SESSION_LIMIT));
     sessionTimeoutNs =
         TimeUnit.MILLISECONDS.toNanos(number(settings, NodeSettings.SESSION_TIMEOUT_MS));
-    determinismCheckInterval = number(settings, NodeSettings.DETERMINISM_CHECK_INTERVAL);
     batch = new BatchBuilder(0, maxCommandLength);
     final M initial = newMachine(machines);
     final int stated = Math.toIntExact(number(settings, NodeSettings.APPLICATION_VERSION));
     final int version = stated == 0 ? initial.maxVersion() : stated;
     checkSupported(initial, version);
     attach(start(initial), version);
+    replay = new ReplayCheck(configuration(version), applier, null, maxReplyLength);
     applyLeaderMessages();
     rethrow();
   }
@@ -139,8 +139,8 @@ public final class StateMachineHarness<M extends StateMachine> {
    *
    * @param machines returns a new state machine in its initial state on every call.
    * @param settings supplies {@code max.command.length}, {@code max.reply.length}, {@code
-   *     application.version}, {@code session.limit}, {@code session.timeout.ms} and {@code
-   *     determinism.check.interval}. Other settings are ignored, and none is required.
+   *     application.version}, {@code session.limit} and {@code session.timeout.ms}. Other settings
+   *     are ignored, and none is required.
    * @throws IllegalArgumentException if the state machine does not support {@code
    *     application.version}.
    * @throws IllegalStateException if the JVM lacks a flag that Agrona needs.
@@ -251,6 +251,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     checkLength(length);
     final long hash = SnapshotHash.of(machine, applicationVersion());
     queries.invoke(principal, instance, buffer, offset, length);
+    replay.onQuery(instance, principal, copy(buffer, offset, length));
     if (SnapshotHash.of(machine, applicationVersion()) != hash) {
       throw new AssertionError(
           "the query changed the state; onQuery runs on one node only, so it must not change"
@@ -324,11 +325,11 @@ public final class StateMachineHarness<M extends StateMachine> {
    * restarted node does. Sessions, timers and the captured output are kept.
    *
    * <p>The comparison cannot see a field that is never saved, unless {@link
-   * StateMachine#stateHash()} covers it. Such a field is reset here, so continue the test
-   * afterwards and assert on the behaviour.
+   * StateMachine#stateHash()} covers it. {@link #verifyReplay} finds such a field by its effects.
    *
    * @return the bytes that {@link StateMachine#saveSnapshot} wrote.
    * @throws AssertionError if the new state machine has a different hash or saves different bytes.
+   *     Their order does not matter.
    * @throws IllegalStateException if it leaves part of the snapshot unread, or the supplier did not
    *     return a new instance.
    */
@@ -339,7 +340,7 @@ public final class StateMachineHarness<M extends StateMachine> {
   /**
    * Replaces the code of the state machine, as an upgrade or a rollback of a node does. This is a
    * {@link #snapshotRoundTrip} that loads the snapshot into another release. The active version
-   * stays the same, so both releases must save the same bytes. Their hashes are compared only if
+   * stays the same, so both releases must save the same entries. Their hashes are compared only if
    * they have the same {@link StateMachine#maxVersion()}.
    *
    * @param release returns a new state machine on every call. It replaces the harness's supplier.
@@ -353,15 +354,10 @@ public final class StateMachineHarness<M extends StateMachine> {
     final byte[] snapshot = SnapshotBytes.save(machine, version);
     final Started<M> started = load(release, version, snapshot);
     final M restored = started.machine();
-    final int difference =
-        machine.hasEqualSnapshots()
-            ? Arrays.mismatch(snapshot, SnapshotBytes.save(restored, version))
-            : -1;
-    if (difference >= 0) {
+    if (SnapshotDigest.of(snapshot) != SnapshotDigest.save(restored, version, () -> {}).with(0)) {
       throw new AssertionError(
-          "the restored state machine saves a different snapshot; loadSnapshot must restore"
-              + " everything that saveSnapshot writes, in a deterministic order: offset="
-              + difference);
+          "the restored state machine saves a different snapshot, and not only in another order;"
+              + " loadSnapshot must restore everything that saveSnapshot writes");
     }
     if (restored.stateHash() != hash && restored.maxVersion() == machine.maxVersion()) {
       throw new AssertionError(
@@ -370,6 +366,10 @@ public final class StateMachineHarness<M extends StateMachine> {
               + hash
               + " restored="
               + restored.stateHash());
+    }
+    if (restored.minVersion() > machine.minVersion()) {
+      // This release may be unable to apply the earlier actions.
+      replay = new ReplayCheck(configuration(version), applier, snapshot.clone(), maxReplyLength);
     }
     machines = release;
     continueWith(started, version);
@@ -389,7 +389,27 @@ public final class StateMachineHarness<M extends StateMachine> {
    */
   public void loadSnapshot(final int version, final byte[] snapshot) {
     checkRunning();
-    continueWith(load(machines, version, snapshot), version);
+    final Started<M> started = load(machines, version, snapshot);
+    replay = new ReplayCheck(configuration(version), applier, snapshot.clone(), maxReplyLength);
+    continueWith(started, version);
+  }
+
+  /**
+   * Repeats the test's actions on new state machines, and compares one that never loads a snapshot
+   * with others that are saved and loaded after every action. Call it at the end of a test. It
+   * finds nondeterminism, a field that the snapshot lacks, and a load that keeps some of the old
+   * state, if they affect an output, the result of a query, the state hash or a later snapshot.
+   *
+   * <p>The actions begin at the last {@link #loadSnapshot}, or restart with a higher {@link
+   * StateMachine#minVersion()}, if there was one. Each costs a new state machine and several
+   * snapshots. No {@link Lifecycle} is called, and {@link #stateMachine()} is not affected.
+   *
+   * @throws AssertionError if the state machines differ. The message names the instance and the
+   *     cause.
+   */
+  public void verifyReplay() {
+    checkRunning();
+    replay.verify(() -> newMachine(machines));
   }
 
   /** Returns the active application version. */
@@ -451,17 +471,13 @@ public final class StateMachineHarness<M extends StateMachine> {
     return metrics.values();
   }
 
-  /** A state machine whose metrics are registered, and the wrapper through which it is called. */
-  private record Started<M>(M machine, StateMachine checked, Metrics metrics) {}
+  /** A state machine whose metrics are registered. */
+  private record Started<M>(M machine, Metrics metrics) {}
 
   private Started<M> start(final M target) {
-    final StateMachine checked =
-        determinismCheckInterval > 0
-            ? new DeterminismChecker(target, determinismCheckInterval)
-            : target;
     final Metrics registry = new Metrics();
-    ApplicationMetrics.of(checked).registerWith(registry);
-    return new Started<>(target, checked, registry);
+    ApplicationMetrics.of(target).registerWith(registry);
+    return new Started<>(target, registry);
   }
 
   private Started<M> load(
@@ -508,11 +524,10 @@ public final class StateMachineHarness<M extends StateMachine> {
   private void attach(final Started<M> target, final int version) {
     machine = target.machine();
     metrics = target.metrics();
-    final StateMachine checked = target.checked();
     final Capture capture = new Capture();
     applier =
         new CommandApplier(
-            checked,
+            machine,
             capture,
             capture,
             (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)),
@@ -520,10 +535,10 @@ public final class StateMachineHarness<M extends StateMachine> {
     applier.restore(configuration(version));
     applier.gate().failureListener(this::onFailure);
     applier.warnings(this::onTooLong);
-    queries = new QueryInvoker(checked, applier, maxReplyLength);
+    queries = new QueryInvoker(machine, applier, maxReplyLength);
     lifecycle =
         new LifecycleInvoker(
-            checked,
+            machine,
             NODE_ID,
             true,
             applier.gate(),
@@ -595,6 +610,7 @@ public final class StateMachineHarness<M extends StateMachine> {
   private void apply(final DirectBuffer value, final int length) {
     try {
       applier.apply(++instance, value, 0, length);
+      replay.onApplied(instance, copy(value, 0, length));
     } catch (final RuntimeException | Error e) {
       failure = e;
       throw e;

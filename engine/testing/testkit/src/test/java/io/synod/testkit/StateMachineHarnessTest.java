@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.DeterminismException;
 import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
@@ -300,11 +299,12 @@ class StateMachineHarnessTest {
 
   @Test
   void shouldCheckDeterminismOnRequest() {
-    use(ScriptedMachine::new, new NodeContext().set("determinism.check.interval", 1));
-    assertEquals("1", command("add"));
-    assertInstanceOf(
-        DeterminismException.class,
-        assertThrows(StateMachineException.class, () -> command("clock")).getCause());
+    command("add");
+    assertThrows(StateMachineException.class, () -> command("fail"));
+    harness.verifyReplay();
+    command("clock");
+    final AssertionError e = assertThrows(AssertionError.class, harness::verifyReplay);
+    assertTrue(e.getMessage().matches(".* not deterministic.*instance=4"), e.getMessage());
   }
 
   private void use(final Supplier<ScriptedMachine> machines, final NodeContext settings) {

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.DeterminismException;
 import io.synod.api.EventContext;
 import io.synod.api.StateMachine;
-import io.synod.api.StateMachineException;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.examples.upgrade.AccountV1;
@@ -109,13 +107,13 @@ class ApplicationVersionTest {
 
   @Test
   void shouldCheckTheDeterminismOfAMigration() {
-    final NodeContext checked =
-        new NodeContext().set("application.version", 1).set("determinism.check.interval", 1);
+    final NodeContext checked = new NodeContext().set("application.version", 1);
     final StateMachineHarness<StateMachine> sound = StateMachineHarness.of(AccountV2::new, checked);
     final long session = sound.openSession("");
     sound.command(session, deposit(5));
     sound.activateVersion(2);
     assertEquals("version=2 cents=599 fees=1", text(sound.command(session, deposit(1))));
+    sound.verifyReplay();
 
     final StateMachineHarness<StateMachine> unsound =
         StateMachineHarness.of(
@@ -129,9 +127,9 @@ class ApplicationVersionTest {
                   }
                 },
             checked);
-    final StateMachineException failure =
-        assertThrows(StateMachineException.class, () -> unsound.activateVersion(2));
-    assertTrue(failure.getCause() instanceof DeterminismException, failure::toString);
+    unsound.activateVersion(2);
+    final AssertionError failure = assertThrows(AssertionError.class, unsound::verifyReplay);
+    assertTrue(failure.getMessage().contains("not deterministic"), failure::toString);
   }
 
   @Test

@@ -1,20 +1,13 @@
 package io.synod.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
-import io.synod.api.StateMachineException;
 import io.synod.client.AsyncClient;
 import io.synod.client.PushListener;
 import io.synod.client.SynodClient;
 import io.synod.examples.quickstart.AuctionMachine;
 import io.synod.examples.quickstart.HouseBidder;
-import io.synod.server.common.SafetyStopException;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -168,60 +161,6 @@ class MachineEventsInNodesTest {
         assertTrue(pushes.missed > 0 && pushes.orders.size() > 1, "missed=" + pushes.missed);
         assertEquals(1, slow.connectionCount());
       }
-    }
-  }
-
-  @Test
-  void shouldStopIfACheckedStateMachineReadsAClock() {
-    final StateMachine clock =
-        new StateMachine() {
-          private final UnsafeBuffer reply = new UnsafeBuffer(new byte[Long.BYTES]);
-
-          @Override
-          public void onCommand(
-              final CommandContext context,
-              final DirectBuffer buffer,
-              final int offset,
-              final int length) {
-            reply.putLong(0, System.nanoTime());
-            context.reply(reply, 0, Long.BYTES);
-          }
-
-          @Override
-          public void saveSnapshot(final SnapshotOutput output) {}
-
-          @Override
-          public void loadSnapshot(final SnapshotInput input) {}
-
-          @Override
-          public long stateHash() {
-            return 0;
-          }
-        };
-    try (TestCluster cluster =
-        new TestCluster(
-            directory,
-            BASE_PORT,
-            context -> context.set("determinism.check.interval", 3),
-            "server")) {
-      cluster.start(1, true, clock);
-      final SynodClient client = connect(cluster, null, 1);
-
-      final StateMachineException thrown =
-          assertThrows(
-              StateMachineException.class,
-              () -> {
-                for (int i = 0; i < 10; i++) {
-                  send(cluster, client, 0);
-                  cluster.await("a reply", () -> !client.hasInFlightCommands());
-                }
-              });
-      assertTrue(thrown.getMessage().contains("not deterministic"), thrown::getMessage);
-      assertTrue(thrown.getMessage().contains("sequence=2"), thrown::getMessage);
-      cluster.stop(1);
-      final SafetyStopException refused =
-          assertThrows(SafetyStopException.class, () -> cluster.start(1, false, clock));
-      assertTrue(refused.getMessage().contains("not deterministic"), refused::getMessage);
     }
   }
 

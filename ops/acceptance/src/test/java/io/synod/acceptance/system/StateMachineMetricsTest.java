@@ -21,16 +21,11 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class StateMachineMetricsTest {
-  /** The determinism check applies each command twice, which must not be counted twice. */
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void shouldCountEachCommandOnceAndRestoreGauges(final int checkInterval) {
-    final Venue venue =
-        new Venue(1 << 20, new NodeContext().set("determinism.check.interval", checkInterval));
+  @Test
+  void shouldCountEachCommandOnceAndRestoreGauges() {
+    final Venue venue = new Venue(1 << 20, new NodeContext());
     final StateMachineHarness<ExchangeMachine> harness = venue.harness;
     final Trader trader = venue.open("alice");
     trader.buy("1", 1, 100);

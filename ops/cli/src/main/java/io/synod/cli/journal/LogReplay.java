@@ -153,8 +153,7 @@ public final class LogReplay implements ValueVisitor {
         machine.maxVersion(),
         application,
         applier.applicationVersion(),
-        applied.agreed().formatVersion(),
-        !machine.hasEqualSnapshots());
+        applied.agreed().formatVersion());
   }
 
   /** Writes the snapshot that a node would take now into a new directory, and returns its file. */

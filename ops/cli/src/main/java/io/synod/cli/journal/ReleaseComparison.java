@@ -2,7 +2,7 @@ package io.synod.cli.journal;
 
 import io.synod.api.Application;
 import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.replica.rsm.SnapshotDigest;
 import java.util.List;
 import java.util.Objects;
 
@@ -123,8 +123,8 @@ final class ReleaseComparison {
 
   /** Code of another version may hash differently, but must save the active version's format. */
   private static long state(final LogReplay replay, final boolean isSameHash) {
-    final SnapshotHash bytes = new SnapshotHash(replay.applier().applicationVersion(), () -> {});
-    bytes.add(replay.machine());
+    final SnapshotDigest bytes =
+        SnapshotDigest.save(replay.machine(), replay.applier().applicationVersion(), () -> {});
     final long machineHash = isSameHash ? replay.machine().stateHash() : 0;
     return bytes.with(CommandApplier.stateHash(machineHash, replay.applier().systemHash()));
   }

@@ -135,7 +135,7 @@ public final class ImportCommand implements Callable<Integer> {
     final long instance = source.nextSessionId();
     final long hash = CommandApplier.stateHash(0, systemState.hash(false));
     return new SnapshotMetadata(
-        CLUSTER_ID, null, instance, source.clusterTimeNs(), 0, hash, 1, application, 1, 1, true);
+        CLUSTER_ID, null, instance, source.clusterTimeNs(), 0, hash, 1, application, 1, 1);
   }
 
   private static void write(final MemberSnapshot source, final SnapshotOutput output) {

@@ -403,17 +403,7 @@ class JournalCommandTest {
     final SnapshotDirectory snapshots = new SnapshotDirectory(directory.resolve("snapshots"), 5, 1);
     snapshots.save(
         new SnapshotMetadata(
-            5,
-            null,
-            INSTANCES / 2,
-            TIME_NS + INSTANCES / 2,
-            0,
-            toHalf.stateHash(),
-            1,
-            "",
-            1,
-            1,
-            false),
+            5, null, INSTANCES / 2, TIME_NS + INSTANCES / 2, 0, toHalf.stateHash(), 1, "", 1, 1),
         half::saveSnapshot,
         toHalf.systemState()::save);
     return snapshots.file(INSTANCES / 2);

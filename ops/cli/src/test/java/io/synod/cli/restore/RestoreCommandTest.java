@@ -120,17 +120,7 @@ class RestoreCommandTest {
         if (instance == 30 || instance == 60) {
           snapshots.save(
               new SnapshotMetadata(
-                  5,
-                  null,
-                  instance,
-                  timeNs,
-                  logBytes,
-                  applier.stateHash(),
-                  1,
-                  "SumMachine",
-                  1,
-                  1,
-                  false),
+                  5, null, instance, timeNs, logBytes, applier.stateHash(), 1, "SumMachine", 1, 1),
               machine::saveSnapshot,
               applier.systemState()::save);
           writer.flush();
@@ -404,7 +394,7 @@ class RestoreCommandTest {
   void shouldRefuseASnapshotThatTheApplicationCannotLoad() {
     final SnapshotDirectory snapshots = new SnapshotDirectory(temp.resolve("node/snapshots"), 5, 2);
     snapshots.save(
-        new SnapshotMetadata(5, null, 70, 0, 0, 1, 1, "SumMachine", 1, 1, false),
+        new SnapshotMetadata(5, null, 70, 0, 0, 1, 1, "SumMachine", 1, 1),
         output -> {},
         new SystemState()::save);
 

@@ -76,11 +76,11 @@ class SnapshotCommandTest {
     final SnapshotDirectory snapshots = new SnapshotDirectory(data.resolve("snapshots"), 7, 2);
     final UnsafeBuffer state = new UnsafeBuffer(new byte[500]);
     snapshots.save(
-        new SnapshotMetadata(7, null, 10, 0, 0, 0xabcd, 1, "", 1, 1, false),
+        new SnapshotMetadata(7, null, 10, 0, 0, 0xabcd, 1, "", 1, 1),
         output -> output.write(state, 0, 500),
         output -> {});
     snapshots.save(
-        new SnapshotMetadata(7, null, 20, 0, 0, 1, 1, "", 1, 1, false),
+        new SnapshotMetadata(7, null, 20, 0, 0, 1, 1, "", 1, 1),
         output -> output.write(state, 0, 500),
         output -> {});
     return snapshots;

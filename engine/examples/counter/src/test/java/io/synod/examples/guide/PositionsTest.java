@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the samples on a node whose determinism check also verifies the incremental hash. */
+/** Runs the samples on a node. */
 class PositionsTest {
   private static final String NODE = "127.0.0.1:28230";
 
@@ -25,7 +25,7 @@ class PositionsTest {
   @Timeout(120)
   void shouldReadWhatWasWritten(@TempDir final Path directory) {
     final NodeContext context = new NodeContext().clusterId(1).nodeId(1).members("1=" + NODE);
-    context.dataDirectory(directory).bootstrap(true).set("determinism.check.interval", "1");
+    context.dataDirectory(directory).bootstrap(true);
     final PositionsMachine machine = new PositionsMachine();
     try (SynodNode node = SynodNode.launch(context, machine);
         AsyncClient writer =

@@ -100,10 +100,7 @@ final class CallbackMutants {
                   "shouldStopTheNodeIfTheEngineFailsInAnAppend"),
           mutant("unequal output hashed", "output that depends on the node is no divergence")
               .edit("CommandApplier", "stateMachine.hasEqualOutput()", "true")
-              .failsTest(UNEQUAL_TEST, "shouldHashOutputAndSnapshotsOnlyIfTheyMustBeEqual"),
-          mutant("unequal snapshots hashed", "bytes that depend on the node are no divergence")
-              .edit("SnapshotHash", "machine.hasEqualSnapshots()", "true")
-              .failsTest(UNEQUAL_TEST, "shouldHashOutputAndSnapshotsOnlyIfTheyMustBeEqual"));
+              .failsTest(UNEQUAL_TEST, "shouldHashOutputOnlyIfItMustBeEqual"));
 
   private CallbackMutants() {}
 }

@@ -755,10 +755,6 @@ public final class NodeConfig {
     return get(NodeSettings.SNAPSHOT_INTERVAL_BYTES);
   }
 
-  public long determinismCheckInterval() {
-    return get(NodeSettings.DETERMINISM_CHECK_INTERVAL);
-  }
-
   public long diskReserveBytes() {
     return get(NodeSettings.DISK_RESERVE_BYTES);
   }

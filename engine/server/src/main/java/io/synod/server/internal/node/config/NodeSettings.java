@@ -357,13 +357,6 @@ public final class NodeSettings {
               + " never. A node that has diverged stops. Use the same value on every node. A rolling"
               + " restart changes it safely; meanwhile the nodes compare only at common multiples.");
 
-  public static final Setting<Long> DETERMINISM_CHECK_INTERVAL =
-      add(
-          number("determinism.check.interval", "calls", 0L, 0, Long.MAX_VALUE),
-          "A slow debugging aid, off if 0. One in this many commands, timers and session"
-              + " events is applied a second time from a snapshot, and the node stops if the results"
-              + " differ.");
-
   public static final Setting<String> TLS_CERTIFICATE_FILE =
       add(
           optionalPath("tls.certificate.file"),

@@ -38,7 +38,6 @@ import io.synod.server.internal.peers.transport.PeerTransport;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.replica.membership.MembershipWatch;
 import io.synod.server.internal.replica.membership.Memberships;
-import io.synod.server.internal.replica.rsm.DeterminismChecker;
 import io.synod.server.internal.replica.rsm.SupportedVersions;
 import io.synod.server.internal.storage.datadir.StoredMembership;
 import io.synod.server.internal.storage.journal.Journal;
@@ -113,16 +112,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       EndpointCheck.check(config, logger);
       NodeListener.followRevocations(config, () -> config.latestConfiguration().agreed().revoked());
       openPort(config).identify(config.nodeId(), config.clusterId());
-      agent =
-          new NodeAgent(
-              config,
-              config.determinismCheckInterval() > 0
-                  ? new DeterminismChecker(stateMachine, config.determinismCheckInterval())
-                  : stateMachine,
-              journals,
-              listener,
-              logger,
-              this::warmUp);
+      agent = new NodeAgent(config, stateMachine, journals, listener, logger, this::warmUp);
       listen(config, RECOVERING);
       logStart();
       NodeWarnings.atStart(PackageSettings.health(config)).forEach(logger::onWarning);

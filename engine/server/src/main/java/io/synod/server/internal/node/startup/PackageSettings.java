@@ -157,7 +157,6 @@ public final class PackageSettings {
         config.dataDirectory().toString(),
         () -> PrivateFile.isOpenToOthers(config.dataDirectory()),
         !Host.systemBootId().equals(Host.UNKNOWN_BOOT_ID),
-        config.determinismCheckInterval(),
         config.replyCacheBytes(),
         config.sessionLimit(),
         OverruledSettings.sinceStart(config),

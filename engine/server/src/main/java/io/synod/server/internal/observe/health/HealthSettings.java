@@ -19,7 +19,6 @@ public record HealthSettings(
     String dataDirectory,
     BooleanSupplier isDataOpen,
     boolean isBootIdKnown,
-    long determinismCheckInterval,
     long replyCacheBytes,
     int sessionLimit,
     Function<Configuration, List<String>> overruled,

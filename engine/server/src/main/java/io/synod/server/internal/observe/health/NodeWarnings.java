@@ -47,12 +47,6 @@ public final class NodeWarnings {
   /** Returns the warnings about the settings and the host, which are known before the start. */
   public static List<String> atStart(final HealthSettings settings) {
     final List<String> warnings = new ArrayList<>();
-    if (settings.determinismCheckInterval() > 0) {
-      warnings.add(
-          "determinism.check.interval="
-              + settings.determinismCheckInterval()
-              + " is a debugging aid: this node repeatedly saves and loads its state");
-    }
     if (settings.isDataOpen().getAsBoolean()) {
       warnings.add(
           "other users have access to data.dir, which holds the whole state: chmod 700 "

@@ -1,6 +1,5 @@
 package io.synod.server.internal.replica.rsm;
 
-import io.synod.api.DeterminismException;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,9 +73,8 @@ public final class CallbackGate {
   /** Reports that the last callback has thrown, or throws if the node must stop for that. */
   void onThrown(final StateMachine machine, final String position, final Throwable thrown) {
     // An Error, such as a lack of memory, depends on the host, so a replay might not repeat it.
-    if (!(thrown instanceof Exception exception)
-        || thrown instanceof DeterminismException
-        || machine.stopsOn(exception)) {
+    if (!(thrown instanceof Exception exception) || machine.stopsOn(exception)) {
+
       throw new StateMachineException(describe(position), thrown);
     }
     onFailure(position, thrown);

@@ -264,14 +264,13 @@ public final class CommandApplier {
   }
 
   /**
-   * Returns a hash that also covers the state that has not affected any output. It costs one
+   * Returns a hash that also covers the {@link SnapshotDigest} of the state machine. It costs one
    * serialisation, and may run on any thread that owns the state machine.
    *
    * @param progress runs once for each KiB.
    */
   public long fullStateHash(final Runnable progress) {
-    final SnapshotHash bytes = new SnapshotHash(applicationVersion(), progress);
-    bytes.add(stateMachine);
+    final SnapshotDigest bytes = SnapshotDigest.save(stateMachine, applicationVersion(), progress);
     return bytes.with(stateHash(stateMachine.stateHash(), systemHash()));
   }
 

@@ -6,21 +6,21 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Hashes the bytes of a snapshot, regardless of how they are split into writes. */
+/**
+ * Hashes the bytes of a snapshot, regardless of how they are split into writes. The order of the
+ * entries matters, so use {@link SnapshotDigest} to compare replicas.
+ */
 public final class SnapshotHash implements SnapshotOutput {
   private static final int BLOCK_LENGTH = 1024;
 
   private final byte[] block = new byte[BLOCK_LENGTH];
   private final UnsafeBuffer number = new UnsafeBuffer(new byte[Long.BYTES]);
   private final int applicationVersion;
-  private final Runnable progress;
   private int filled;
   private long hash;
 
-  /** Creates the hash of no bytes. It runs {@code progress} once for each KiB. */
-  public SnapshotHash(final int applicationVersion, final Runnable progress) {
+  private SnapshotHash(final int applicationVersion) {
     this.applicationVersion = applicationVersion;
-    this.progress = progress;
   }
 
   /**
@@ -28,16 +28,9 @@ public final class SnapshotHash implements SnapshotOutput {
    * its own hash. The cost is one serialisation.
    */
   public static long of(final StateMachine machine, final int applicationVersion) {
-    final SnapshotHash bytes = new SnapshotHash(applicationVersion, () -> {});
-    bytes.add(machine);
-    return bytes.with(machine.stateHash());
-  }
-
-  /** Adds a state machine's snapshot, unless its bytes may differ for the same state. */
-  public void add(final StateMachine machine) {
-    if (machine.hasEqualSnapshots()) {
-      machine.saveSnapshot(this);
-    }
+    final SnapshotHash bytes = new SnapshotHash(applicationVersion);
+    machine.saveSnapshot(bytes);
+    return Hash.add(bytes.value(), machine.stateHash());
   }
 
   @Override
@@ -55,7 +48,6 @@ public final class SnapshotHash implements SnapshotOutput {
       if (filled == BLOCK_LENGTH) {
         hash = value();
         filled = 0;
-        progress.run();
       }
     }
   }
@@ -72,13 +64,8 @@ public final class SnapshotHash implements SnapshotOutput {
     write(number, 0, Long.BYTES);
   }
 
-  /** Combines {@link #value()} with another hash of the same state. */
-  public long with(final long stateHash) {
-    return Hash.add(value(), stateHash);
-  }
-
   /** Returns the hash of the bytes written so far. */
-  public long value() {
+  private long value() {
     return Hash.add(hash, block, 0, filled);
   }
 }

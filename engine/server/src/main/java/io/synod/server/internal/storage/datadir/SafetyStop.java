@@ -1,6 +1,5 @@
 package io.synod.server.internal.storage.datadir;
 
-import io.synod.api.DeterminismException;
 import io.synod.paxos.SafetyViolationException;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.internal.node.config.Remedies;
@@ -41,9 +40,6 @@ public final class SafetyStop implements AutoCloseable {
     DIVERGENCE(
         "Follow report.txt in the evidence directory: replace this node's snapshots with one"
             + " of a healthy node."),
-    NON_DETERMINISM(
-        "Fix the state machine, and delete this node's snapshots if their hashes differ from those"
-            + " of the other nodes (synod snapshot list)."),
     FAILED_FSYNC(
         "The page cache may hold data that the disk has lost. Check the kernel log, repair the disk"
             + " or free space on it, and reboot the host.");
@@ -167,9 +163,6 @@ public final class SafetyStop implements AutoCloseable {
     for (int depth = 0; cause != null && depth < MAX_CAUSE_DEPTH; depth++) {
       if (cause instanceof SafetyViolationException) {
         return Reason.VIOLATION;
-      }
-      if (cause instanceof DeterminismException) {
-        return Reason.NON_DETERMINISM;
       }
       cause = cause.getCause();
     }

@@ -24,7 +24,9 @@ final class SnapshotHeaders {
       MessageHeaderDecoder.ENCODED_LENGTH + SnapshotHeaderDecoder.checksumEncodingOffset();
   private static final int LENGTH_OFFSET =
       MessageHeaderDecoder.ENCODED_LENGTH + SnapshotHeaderDecoder.lengthEncodingOffset();
-  private static final int MIN_BLOCK_LENGTH = SnapshotHeaderDecoder.isNodeSpecificEncodingOffset();
+  private static final int MIN_BLOCK_LENGTH =
+      SnapshotHeaderDecoder.formatVersionEncodingOffset()
+          + SnapshotHeaderDecoder.formatVersionEncodingLength();
   private static final int MAX_LENGTH = 1 << 20;
 
   /** The number of bytes that {@link #length} needs. */
@@ -48,7 +50,6 @@ final class SnapshotHeaders {
             .hashVersion(head.hashVersion())
             .applicationVersion(head.applicationVersion())
             .formatVersion(head.formatVersion())
-            .isNodeSpecific((short) (head.isNodeSpecific() ? 1 : 0))
             .putApplication(name, 0, name.length)
             .putConfiguration(change, 0, change.length);
     encoder.length(encoder.limit());
@@ -105,8 +106,7 @@ final class SnapshotHeaders {
         decoder.hashVersion(),
         name,
         version,
-        decoder.formatVersion(),
-        decoder.isNodeSpecific() == 1);
+        decoder.formatVersion());
   }
 
   /** Reads a data field with explicit checks, because Agrona's bounds checks can be disabled. */

@@ -501,8 +501,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         applier.supportedVersions().max(),
         settings.application(),
         applier.applicationVersion(),
-        applied.agreed().formatVersion(),
-        !machine.hasEqualSnapshots());
+        applied.agreed().formatVersion());
   }
 
   private void onWritten(final long instance, final boolean loadsBack, final Throwable thrown) {

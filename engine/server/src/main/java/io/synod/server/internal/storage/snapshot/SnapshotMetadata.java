@@ -17,7 +17,6 @@ import io.synod.paxos.Configuration;
  * @param application the application's name, or empty if none was recorded.
  * @param applicationVersion the version that is active at the instance.
  * @param formatVersion the version of the engine's formats that is active at the instance.
- * @param isNodeSpecific whether other nodes may write other bytes for the same state.
  */
 public record SnapshotMetadata(
     long clusterId,
@@ -29,8 +28,7 @@ public record SnapshotMetadata(
     int hashVersion,
     String application,
     int applicationVersion,
-    int formatVersion,
-    boolean isNodeSpecific) {
+    int formatVersion) {
 
   /** Whether the named application may load the snapshot. Any may, if it records no name. */
   public boolean isUsableBy(final String name) {
@@ -60,7 +58,6 @@ public record SnapshotMetadata(
         hashVersion,
         name,
         applicationVersion,
-        formatVersion,
-        isNodeSpecific);
+        formatVersion);
   }
 }

@@ -9,7 +9,7 @@ import io.synod.codec.snapshot.SnapshotChunkDecoder;
 import io.synod.codec.snapshot.SnapshotEndDecoder;
 import io.synod.paxos.AgreedSettings;
 import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.replica.rsm.SnapshotDigest;
 import io.synod.server.internal.replica.rsm.SystemState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,8 +50,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
   /** Whether every part is intact, but the parts come from different files. */
   private boolean isMixed;
 
-  /** Receives the state machine's bytes during {@link #loadInto}, and is otherwise null. */
-  private SnapshotHash stateBytes;
+  private Runnable afterChunk = () -> {};
 
   private Section wanted = Section.STATE;
   private Section section = Section.STATE;
@@ -140,10 +139,8 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
    */
   public static long fullStateHash(final Path file) {
     try (SnapshotReader reader = open(SnapshotDisk.SYSTEM, file).requireKnownFormat()) {
-      final SnapshotHash bytes = new SnapshotHash(reader.applicationVersion(), () -> {});
-      if (!reader.head.isNodeSpecific()) {
-        reader.copyTo(bytes);
-      }
+      final SnapshotDigest bytes = new SnapshotDigest();
+      reader.copyTo(bytes);
       return bytes.with(reader.head.stateHash());
     }
   }
@@ -219,34 +216,42 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
 
   @Override
   public byte readByte() {
+    if (chunkHas(Byte.BYTES)) {
+      return buffer.getByte(take(Byte.BYTES));
+    }
     read(number, 0, Byte.BYTES);
     return number.getByte(0);
   }
 
   @Override
   public int readInt() {
+    if (chunkHas(Integer.BYTES)) {
+      return buffer.getInt(take(Integer.BYTES), ByteOrder.LITTLE_ENDIAN);
+    }
     read(number, 0, Integer.BYTES);
     return number.getInt(0, ByteOrder.LITTLE_ENDIAN);
   }
 
   @Override
   public long readLong() {
+    if (chunkHas(Long.BYTES)) {
+      return buffer.getLong(take(Long.BYTES), ByteOrder.LITTLE_ENDIAN);
+    }
     read(number, 0, Long.BYTES);
     return number.getLong(0, ByteOrder.LITTLE_ENDIAN);
   }
 
   /**
-   * Loads the whole snapshot, and checks that the result is the state that was saved. A state
-   * machine without a hash of its own is saved again for that.
+   * Loads the whole snapshot, and checks that the result has the state hash that was saved.
    *
-   * @param progress runs at least once for each chunk.
+   * @param progress runs once for each chunk.
    * @return false if the check was impossible, because code of another version took the snapshot.
    * @throws SnapshotException if the file is corrupt, or the state machine fails or ends in another
    *     state.
    */
   public boolean loadInto(
       final StateMachine machine, final SystemState systemState, final Runnable progress) {
-    stateBytes = new SnapshotHash(applicationVersion(), progress);
+    afterChunk = progress;
     try {
       machine.loadSnapshot(this);
       beginSessions();
@@ -268,11 +273,6 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     final long machineHash = machine.stateHash();
     final long systemHash = systemState.hash(machine.hasEqualOutput());
     requireEqual(CommandApplier.stateHash(machineHash, systemHash), head.stateHash());
-    if (machineHash == 0 && machine.hasEqualSnapshots()) {
-      final SnapshotHash savedAgain = new SnapshotHash(applicationVersion(), progress);
-      machine.saveSnapshot(savedAgain);
-      requireEqual(savedAgain.value(), stateBytes.value());
-    }
     return true;
   }
 
@@ -325,6 +325,17 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     CloseHelper.quietClose(channel);
   }
 
+  private boolean chunkHas(final int length) {
+    return available - taken >= length && section == wanted;
+  }
+
+  /** Consumes bytes of the current chunk, and returns their offset. */
+  private int take(final int length) {
+    final int offset = taken;
+    taken = offset + length;
+    return offset;
+  }
+
   private void requireEqual(final long hash, final long expected) {
     if (hash != expected) {
       throw new SnapshotException(
@@ -332,7 +343,6 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
               Locale.ROOT,
               "the state loaded from a snapshot differs from the state that was saved;"
                   + " check that saveSnapshot, loadSnapshot and any stateHash cover the same fields,"
-                  + " that saveSnapshot writes them in a fixed order,"
                   + " that loadSnapshot replaces the state that it finds,"
                   + " and that a release that changes stateHash raises maxVersion():"
                   + " file=%s hash=%016x expected=%016x",
@@ -431,9 +441,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     count(ByteBuffer.wrap(extension), extension.length);
     count(bytes, length);
     available = length;
-    if (stateBytes != null && section == Section.STATE) {
-      stateBytes.write(buffer, 0, length);
-    }
+    afterChunk.run();
   }
 
   private void readEnd() {

@@ -168,7 +168,7 @@ class NodeEntryTest {
     final Path backup = host.resolve("backup");
     new SnapshotDirectory(backup, 6, 1)
         .save(
-            new SnapshotMetadata(6, null, instance, 1, 1, stateHash, 1, "test", 1, 1, false),
+            new SnapshotMetadata(6, null, instance, 1, 1, stateHash, 1, "test", 1, 1),
             state -> {},
             none -> {});
     final NodeConfig config =

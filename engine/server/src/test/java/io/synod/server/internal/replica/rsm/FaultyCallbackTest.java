@@ -20,9 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -181,41 +179,6 @@ class FaultyCallbackTest {
                 context -> assertThrows(ArithmeticException.class, () -> flood.accept(context))));
   }
 
-  @Test
-  void shouldGiveTheSameOutcomeWithTheDeterminismCheck() {
-    final Node checked = new Node(machine -> new DeterminismChecker(machine, 1));
-    final Consumer<CommandContext> twice =
-        context -> {
-          context.reply(TEXT, 0, 1);
-          context.reply(TEXT, 0, 1);
-        };
-    node.command(twice);
-    checked.command(twice);
-    assertEquals(node.applier.stateHash(), checked.applier.stateHash());
-
-    final AtomicInteger index = new AtomicInteger(-1);
-    assertThrows(
-        StateMachineException.class,
-        () -> checked.command(context -> TEXT.getByte(index.getAndIncrement())));
-  }
-
-  /** A node that checks a call must neither diverge from the others nor run out of memory. */
-  @Test
-  void shouldTreatAFalseLengthAlikeWithTheDeterminismCheck() {
-    final Node checked = new Node(machine -> new DeterminismChecker(machine, 1));
-    final List<Consumer<CommandContext>> variants =
-        List.of(
-            context -> context.publish(TEXT, 0, EventContext.MAX_EVENT_LENGTH + 1),
-            context -> context.reply(TEXT, 0, Integer.MAX_VALUE),
-            context -> context.push(SESSION, TEXT, 0, -1));
-    for (final Consumer<CommandContext> variant : variants) {
-      node.command(variant);
-      checked.command(variant);
-      assertEquals(node.outputs, checked.outputs);
-      assertEquals(node.applier.stateHash(), checked.applier.stateHash());
-    }
-  }
-
   /** The later commands remove the timer and the reply from the state. */
   private static long hashAfter(final Consumer<CommandContext> callback) {
     final Node other = new Node();
@@ -246,11 +209,7 @@ class FaultyCallbackTest {
     private long applied;
 
     Node() {
-      this(machine -> machine);
-    }
-
-    Node(final UnaryOperator<StateMachine> wrapper) {
-      applier = new CommandApplier(wrapper.apply(this), this, this, this, 64);
+      applier = new CommandApplier(this, this, this, this, 64);
       applier.gate().failureListener((kind, call, thrown) -> failures.add(call));
       batch.appendOpen(1, 0, 1_000, 1, 8, "ann");
       apply();

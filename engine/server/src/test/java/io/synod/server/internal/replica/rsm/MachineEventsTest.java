@@ -17,7 +17,6 @@ import io.synod.api.StateMachineException;
 import io.synod.codec.log.EntryKind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -253,30 +252,6 @@ class MachineEventsTest {
   }
 
   @Test
-  void shouldDetectNondeterminismAndIncompleteSnapshots() {
-    final CommandApplier checked =
-        new CommandApplier(
-            new DeterminismChecker(machine, 1), new NoReplies(), new Pushed(), EventSink.NONE, 64);
-    builder.appendOpen(1, 0, TIMEOUT_NS, 8, 8, "ann");
-    builder.finish(100);
-    checked.apply(1, builder.buffer(), 0, builder.length());
-    final long session = SessionTable.idOf(1, 0);
-    final AtomicLong nondeterministic = new AtomicLong();
-    onCommand = context -> context.schedule(1, 500);
-    apply(checked, session, 1);
-    assertEquals(1, checked.systemState().timers().size());
-
-    onCommand = context -> context.schedule(nondeterministic.incrementAndGet(), 500);
-    assertFault(
-        "first calls schedule[1, 500, 0] and then schedule[2, 500, 0]", checked, session, 2);
-    onCommand = context -> machine.count += nondeterministic.incrementAndGet();
-    assertFault("ends in two", checked, session, 2);
-    onCommand = context -> machine.skipped++;
-    apply(checked, session, 2);
-    assertFault("does not restore the state", checked, session, 3);
-  }
-
-  @Test
   void shouldRejectANewTimerBeyondTheLimitButRescheduleAnExistingOne() {
     final long session = open(100);
     onCommand =
@@ -289,24 +264,6 @@ class MachineEventsTest {
         };
     command(session, 110);
     assertEquals(machine.maxTimers(), applier.systemState().timers().size());
-  }
-
-  private void assertFault(
-      final String expectedText,
-      final CommandApplier checked,
-      final long session,
-      final long number) {
-    final StateMachineException thrown =
-        assertThrows(StateMachineException.class, () -> apply(checked, session, number));
-    assertTrue(thrown.getMessage().contains(expectedText), thrown::getMessage);
-    assertTrue(thrown.getMessage().contains("sequence=" + number), thrown::getMessage);
-  }
-
-  private void apply(final CommandApplier checked, final long session, final long number) {
-    builder.clear();
-    builder.append(session, 0, number, 0, payload, 0, 0);
-    builder.finish(200);
-    checked.apply(number + 1, builder.buffer(), 0, builder.length());
   }
 
   private static void assertThrown(
@@ -348,7 +305,6 @@ class MachineEventsTest {
   private final class Machine implements StateMachine {
     private final UnsafeBuffer state = new UnsafeBuffer(new byte[8]);
     private long count;
-    private long skipped;
 
     @Override
     public void onCommand(
@@ -390,12 +346,11 @@ class MachineEventsTest {
     public void loadSnapshot(final SnapshotInput input) {
       input.read(state, 0, 8);
       count = state.getLong(0);
-      skipped = 0;
     }
 
     @Override
     public long stateHash() {
-      return count * 31 + skipped;
+      return count;
     }
 
     @Override

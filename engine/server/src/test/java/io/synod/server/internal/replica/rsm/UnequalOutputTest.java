@@ -12,15 +12,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Tests what the nodes compare if a state machine's output or snapshots depend on its node. */
+/** Tests what the nodes compare if a state machine's output depends on its node. */
 class UnequalOutputTest {
   private static final DirectBuffer BYTES = new UnsafeBuffer(new byte[16]);
 
   @Test
-  void shouldHashOutputAndSnapshotsOnlyIfTheyMustBeEqual() {
-    assertEquals(hash(new Machine(1, false, false)), hash(new Machine(2, false, false)));
-    assertNotEquals(hash(new Machine(1, true, false)), hash(new Machine(2, true, false)));
-    assertNotEquals(hash(new Machine(1, false, true)), hash(new Machine(2, false, true)));
+  void shouldHashOutputOnlyIfItMustBeEqual() {
+    assertEquals(hash(new Machine(1, false)), hash(new Machine(2, false)));
+    assertNotEquals(hash(new Machine(1, true)), hash(new Machine(2, true)));
   }
 
   private static long hash(final Machine machine) {
@@ -31,11 +30,10 @@ class UnequalOutputTest {
     batch.append(SessionTable.idOf(1, 0), 1, 2, 0, BYTES, 0, 1);
     batch.finish(1);
     applier.apply(1, batch.buffer(), 0, batch.length());
-    return applier.fullStateHash(() -> {});
+    return applier.stateHash();
   }
 
-  private record Machine(int node, boolean hasEqualOutput, boolean hasEqualSnapshots)
-      implements StateMachine {
+  private record Machine(int node, boolean hasEqualOutput) implements StateMachine {
     @Override
     public void onCommand(
         final CommandContext context,

@@ -66,7 +66,7 @@ final class TruncationChild {
         journal.chosenThrough(instance);
         if (instance % SNAPSHOT_INTERVAL == 0) {
           snapshots.save(
-              new SnapshotMetadata(Held.CLUSTER, null, instance, 0, 0, 0, 1, "", 1, 1, false),
+              new SnapshotMetadata(Held.CLUSTER, null, instance, 0, 0, 0, 1, "", 1, 1),
               output -> output.write(state, 0, STATE_LENGTH),
               output -> {});
           out.println("saved " + instance + " 0" + JournalChild.WHOLE_LINE);

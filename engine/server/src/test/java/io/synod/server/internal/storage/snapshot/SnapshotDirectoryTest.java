@@ -122,7 +122,7 @@ class SnapshotDirectoryTest {
     Files.copy(snapshots.file(10), snapshots.file(30));
     final SnapshotDirectory foreign = new SnapshotDirectory(temp.resolve("f"), CLUSTER + 1, 1);
     foreign.save(
-        new SnapshotMetadata(CLUSTER + 1, null, 40, 2, 3, 4, 1, "", 1, 1, false),
+        new SnapshotMetadata(CLUSTER + 1, null, 40, 2, 3, 4, 1, "", 1, 1),
         state(bytes(10)),
         state(new byte[0]));
     Files.copy(foreign.file(40), snapshots.file(40));
@@ -206,8 +206,7 @@ class SnapshotDirectoryTest {
     snapshots.save(head(42), state(bytes(100)), state(new byte[0]));
     final byte[] mixed = Files.readAllBytes(snapshots.file(42));
     final byte[] header =
-        SnapshotHeaders.encode(
-            new SnapshotMetadata(CLUSTER, null, 42, 22, 33, 45, 1, "", 1, 1, false));
+        SnapshotHeaders.encode(new SnapshotMetadata(CLUSTER, null, 42, 22, 33, 45, 1, "", 1, 1));
     System.arraycopy(header, 0, mixed, 0, header.length);
     Files.write(snapshots.incoming(), mixed);
 
@@ -338,7 +337,7 @@ class SnapshotDirectoryTest {
   }
 
   private static SnapshotMetadata head(final long instance) {
-    return new SnapshotMetadata(CLUSTER, null, instance, 22, 33, 44, 1, "", 1, 1, false);
+    return new SnapshotMetadata(CLUSTER, null, instance, 22, 33, 44, 1, "", 1, 1);
   }
 
   private static byte[] bytes(final int length) {

@@ -25,7 +25,7 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
       SnapshotWriter.MESSAGE_HEADER_LENGTH + SnapshotChunkDecoder.lengthEncodingOffset();
 
   private static final SnapshotMetadata HEAD =
-      new SnapshotMetadata(CLUSTER_ID, Configuration.servers(1), 2, 3, 4, 5, 1, "a", 1, 1, false);
+      new SnapshotMetadata(CLUSTER_ID, Configuration.servers(1), 2, 3, 4, 5, 1, "a", 1, 1);
   private static final int HEADER_LENGTH = SnapshotHeaders.encode(HEAD).length;
 
   private final Path file;

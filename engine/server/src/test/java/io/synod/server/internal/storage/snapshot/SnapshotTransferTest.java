@@ -71,7 +71,7 @@ class SnapshotTransferTest {
     final byte[] state = new byte[STATE_LENGTH];
     new Random(1).nextBytes(state);
     source.save(
-        new SnapshotMetadata(CLUSTER, null, INSTANCE, 2, 3, 4, 1, "", 1, 1, false),
+        new SnapshotMetadata(CLUSTER, null, INSTANCE, 2, 3, 4, 1, "", 1, 1),
         output -> output.write(new UnsafeBuffer(state), 0, state.length),
         output -> {});
     total = Files.size(source.file(INSTANCE));
@@ -121,7 +121,7 @@ class SnapshotTransferTest {
     deaf = sentBy[1] > 0 ? 1 : 2;
     source = new SnapshotDirectory(temp.resolve("other"), CLUSTER, 1);
     source.save(
-        new SnapshotMetadata(CLUSTER, null, INSTANCE, 2, 3, 4, 1, "", 1, 1, true),
+        new SnapshotMetadata(CLUSTER, null, INSTANCE, 2, 3, 4, 1, "", 1, 1),
         output -> output.write(new UnsafeBuffer(new byte[STATE_LENGTH]), 0, STATE_LENGTH - 1),
         output -> {});
     final int other = 3 - deaf;

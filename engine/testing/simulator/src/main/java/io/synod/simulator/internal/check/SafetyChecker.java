@@ -88,7 +88,7 @@ public final class SafetyChecker {
   private final Map<Long, Long> promisers = new HashMap<>();
   private final ResponseLedger answers;
   private final ExecutionCheck executions = new ExecutionCheck();
-  private final SnapshotCheck snapshots = new SnapshotCheck();
+  private final SnapshotCheck snapshots;
   private final PushCheck pushes = new PushCheck();
   private final FeedCheck feed = new FeedCheck();
   private final StateHistory states = new StateHistory();
@@ -106,6 +106,7 @@ public final class SafetyChecker {
     this.plan = plan;
     this.cluster = cluster;
     history = cluster.history();
+    snapshots = new SnapshotCheck(plan.hasCustomWorkload());
     changes = new ConfigurationCheck(history, plan.preferredLeader());
     answers = new ResponseLedger(history);
     promises = new PromiseCheck(votes, chosen);

@@ -2,6 +2,7 @@ package io.synod.simulator.internal.check;
 
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.SnapshotDigest;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -22,10 +23,6 @@ public final class ServiceState {
     return machine.maxVersion();
   }
 
-  boolean hasEqualSnapshots() {
-    return machine.hasEqualSnapshots();
-  }
-
   long hash() {
     return CommandApplier.stateHash(
         machine.wholeHash(applier.applicationVersion()), applier.systemHash());
@@ -44,10 +41,25 @@ public final class ServiceState {
 
   /** Replaces the state machine with another instance, and loads the snapshot into it. */
   public void reload(final byte[] snapshot) {
-    final int tablesAt = Integer.BYTES + ByteBuffer.wrap(snapshot).getInt();
-    machine.reload(
-        applier.applicationVersion(), Arrays.copyOfRange(snapshot, Integer.BYTES, tablesAt));
-    SnapshotBytes.load(
-        applier.systemState()::load, Arrays.copyOfRange(snapshot, tablesAt, snapshot.length));
+    machine.reload(applier.applicationVersion(), machinePart(snapshot));
+    SnapshotBytes.load(applier.systemState()::load, systemPart(snapshot));
+  }
+
+  /** Whether two results of {@link #save} have the same digest and the same system state. */
+  static boolean isEquivalent(final byte[] one, final byte[] other) {
+    return SnapshotDigest.of(machinePart(one)) == SnapshotDigest.of(machinePart(other))
+        && Arrays.equals(systemPart(one), systemPart(other));
+  }
+
+  private static byte[] machinePart(final byte[] snapshot) {
+    return Arrays.copyOfRange(snapshot, Integer.BYTES, systemOffset(snapshot));
+  }
+
+  private static byte[] systemPart(final byte[] snapshot) {
+    return Arrays.copyOfRange(snapshot, systemOffset(snapshot), snapshot.length);
+  }
+
+  private static int systemOffset(final byte[] snapshot) {
+    return Integer.BYTES + ByteBuffer.wrap(snapshot).getInt();
   }
 }

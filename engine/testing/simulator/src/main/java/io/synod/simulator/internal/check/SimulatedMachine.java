@@ -13,6 +13,7 @@ import io.synod.codec.frame.Bytes;
 import io.synod.server.internal.observe.metrics.ApplicationMetrics;
 import io.synod.server.internal.replica.rsm.ForwardingContext;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.SnapshotDigest;
 import io.synod.server.internal.replica.rsm.SnapshotHash;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.history.AppliedEvent;
@@ -136,7 +137,7 @@ public final class SimulatedMachine implements StateMachine {
 
   /** Returns a hash of the whole state. A workload's own hash covers it, and is cheaper. */
   public long wholeHash(final int version) {
-    return plan.hasCustomWorkload() ? SnapshotHash.of(current, version) : current.stateHash();
+    return plan.hasCustomWorkload() ? SnapshotDigest.of(current, version) : current.stateHash();
   }
 
   public byte[] lastCommand() {
@@ -284,7 +285,7 @@ public final class SimulatedMachine implements StateMachine {
         context.instance() != queriedInstance || !Arrays.equals(query, lastQuery);
     queriedInstance = context.instance();
     lastQuery = query;
-    final long before = isChecked ? wholeHash(context.applicationVersion()) : 0;
+    final long before = isChecked ? exactHash(context.applicationVersion()) : 0;
     try {
       callAndCheck(
           () -> current.onQuery(context, buffer, offset, length),
@@ -297,8 +298,13 @@ public final class SimulatedMachine implements StateMachine {
     }
   }
 
+  /** One instance that has not changed saves its entries in the same order again. */
+  private long exactHash(final int version) {
+    return plan.hasCustomWorkload() ? SnapshotHash.of(current, version) : current.stateHash();
+  }
+
   private void requireUnchanged(final long before, final QueryContext context, final byte[] query) {
-    if (wholeHash(context.applicationVersion()) != before) {
+    if (exactHash(context.applicationVersion()) != before) {
       throw new SimulationFailure(
           "a query changed the state: node="
               + node
@@ -345,11 +351,6 @@ public final class SimulatedMachine implements StateMachine {
   @Override
   public Optional<Lifecycle> lifecycle() {
     return current.lifecycle();
-  }
-
-  @Override
-  public boolean hasEqualSnapshots() {
-    return current.hasEqualSnapshots();
   }
 
   @Override

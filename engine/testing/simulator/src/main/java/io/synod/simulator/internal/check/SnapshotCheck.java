@@ -10,6 +10,7 @@ import java.util.Map;
  * node, that loading one restores that state, and that only a loaded one replaces the log.
  */
 public final class SnapshotCheck {
+  private final boolean isUserMachine;
   private final Map<Long, Saved> saved = new HashMap<>();
   private final Map<Long, byte[]> files = new HashMap<>();
   private final Map<Hashed, Long> hashes = new HashMap<>();
@@ -17,9 +18,15 @@ public final class SnapshotCheck {
   /** A file's header holds a state hash, so the files of different releases differ. */
   private boolean hasMixedReleases;
 
-  private boolean comparesBytes = true;
   private int divergedNode;
   private long loadedThrough;
+
+  /**
+   * A user's state machine may reorder its entries, so only the digest of its bytes is compared.
+   */
+  SnapshotCheck(final boolean isUserMachine) {
+    this.isUserMachine = isUserMachine;
+  }
 
   /** Exempts a node from the checks, because it is about to diverge on purpose. */
   public void exempt(final int node) {
@@ -47,7 +54,6 @@ public final class SnapshotCheck {
     if (node == divergedNode) {
       return;
     }
-    comparesBytes = state.hasEqualSnapshots();
     hasMixedReleases |= state.hashVersion() > 1;
     final Long hash = hashes.putIfAbsent(new Hashed(instance, state.hashVersion()), state.hash());
     final Saved first = saved.putIfAbsent(instance, new Saved(node, snapshot));
@@ -73,7 +79,7 @@ public final class SnapshotCheck {
         "a snapshot file holds a state that no node saved: node=" + node + " instance=" + instance);
     final byte[] first = files.putIfAbsent(instance, file);
     require(
-        first == null || hasMixedReleases || isSame(first, file),
+        first == null || hasMixedReleases || isUserMachine || Arrays.equals(first, file),
         "files of one snapshot differ: node=" + node + " instance=" + instance);
   }
 
@@ -103,7 +109,7 @@ public final class SnapshotCheck {
   }
 
   private boolean isSame(final byte[] one, final byte[] other) {
-    return !comparesBytes || Arrays.equals(one, other);
+    return isUserMachine ? ServiceState.isEquivalent(one, other) : Arrays.equals(one, other);
   }
 
   private static void require(final boolean holds, final String violation) {

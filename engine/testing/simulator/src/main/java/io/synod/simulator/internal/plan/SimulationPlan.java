@@ -522,11 +522,6 @@ public record SimulationPlan(
     return oneIn(3, "leader messages");
   }
 
-  /** Whether the nodes apply some calls twice to check determinism, in one run of eight. */
-  public boolean checksDeterminism() {
-    return oneIn(8, "determinism check");
-  }
-
   /**
    * Returns true if the leader is to propose the expiry of every session after this instance,
    * whether or not it is active. That would end sessions after a slow callback.

@@ -4,7 +4,6 @@ import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Member;
-import io.synod.server.internal.replica.rsm.DeterminismChecker;
 import io.synod.simulator.CommandSource;
 import io.synod.simulator.OutputInvariant;
 import io.synod.simulator.SimulationFailure;
@@ -65,7 +64,6 @@ import java.util.stream.Stream;
  * run.
  */
 public final class SimulationRun {
-  private static final int DETERMINISM_CHECK_INTERVAL = 7;
   private static final int LAST_COMMANDS = 3;
 
   private record Sent(long session, long sequence) {}
@@ -383,11 +381,7 @@ public final class SimulationRun {
   private static StateMachine workloadMachine(
       final SimulationPlan plan, final UnaryOperator<StateMachine> versions) {
     final StateMachine workload = plan.workload().machine();
-    final StateMachine machine =
-        versions.apply(plan.isEventful() ? new EventfulMachine(workload, plan) : workload);
-    return plan.checksDeterminism()
-        ? new DeterminismChecker(machine, DETERMINISM_CHECK_INTERVAL)
-        : machine;
+    return versions.apply(plan.isEventful() ? new EventfulMachine(workload, plan) : workload);
   }
 
   /** Three long replies overflow the buffer that a node has for a slow client. */

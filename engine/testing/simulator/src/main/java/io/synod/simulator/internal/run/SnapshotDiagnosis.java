@@ -2,7 +2,7 @@ package io.synod.simulator.internal.run;
 
 import io.synod.api.StateMachine;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
-import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.replica.rsm.SnapshotDigest;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.history.AppliedCommand;
 import io.synod.simulator.internal.history.AppliedEvent;
@@ -135,7 +135,7 @@ final class SnapshotDiagnosis {
     return thrown != null
         ? "loadSnapshot cannot load what saveSnapshot wrote: " + thrown
         : "a restored state differs from the saved one; saveSnapshot and loadSnapshot must cover"
-            + " every field, in a fixed order";
+            + " every field";
   }
 
   /** Returns the observations before and after each load, up to the first load that throws. */
@@ -186,7 +186,7 @@ final class SnapshotDiagnosis {
     return new Observation(
         instance,
         replay.outputHash(),
-        SnapshotHash.of(machine, replay.applicationVersion()),
+        SnapshotDigest.of(machine, replay.applicationVersion()),
         invariant.apply(machine));
   }
 }

@@ -556,8 +556,7 @@ class SnapshotManagerTest {
             1,
             "",
             1,
-            1,
-            false),
+            1),
         state::saveSnapshot,
         systemState::save);
   }
