@@ -5,7 +5,6 @@ import io.synod.cli.Synod;
 import io.synod.cli.UserException;
 import io.synod.cli.process.LoopbackCluster;
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -80,8 +79,7 @@ final class SynodLargeStateTrial extends LargeStateTrial {
     for (final int id : survivors) {
       do {
         period(SNAPSHOT, 0, () -> snapshot(id));
-      } while (system.cluster().metric(id, Metric.SNAPSHOTS_RETAINED)
-          < NodeSettings.SNAPSHOT_RETAIN_COUNT.defaultValue());
+      } while (system.cluster().metric(id, Metric.SNAPSHOTS_RETAINED) < 2);
     }
     period(
         "transfer of leadership",

@@ -257,7 +257,7 @@ class FeedTest {
                 context
                     .set("segment.length", 64 * 1024)
                     .snapshotIntervalBytes(150_000)
-                    .set("snapshot.retain.count", 1))) {
+                    .set("history.max.bytes", 0))) {
       final SynodClient client = connect(cluster, 1, 2, 3);
       publish(cluster, client, 300, 1000);
       final int away = cluster.leader() % 3 + 1;

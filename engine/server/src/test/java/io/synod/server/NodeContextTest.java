@@ -190,7 +190,7 @@ class NodeContextTest {
     final NodeContext context =
         valid()
             .snapshotIntervalBytes(1_000_000)
-            .set("snapshot.retain.count", 2)
+            .set("history.max.bytes", 1)
             .set("segment.length", 65_536);
     assertContains(
         problems(context.set("journal.max.bytes", 3_131_071)),

@@ -170,7 +170,7 @@ class MovingClusterTest {
                   .set("disk.reserve.bytes", 1 << 20)
                   .set("segment.length", 128 << 10)
                   .snapshotIntervalBytes(300_000)
-                  .set("snapshot.retain.count", 1);
+                  .set("history.max.bytes", 0);
             },
             "server",
             "server",

@@ -92,7 +92,7 @@ final class ArchivedCluster implements AutoCloseable {
 
   ArchivedCluster(final Path work, final int size) {
     this.work = work;
-    nodes = LocalCluster.start(size, Tally::new, node -> node.set("snapshot.retain.count", 1));
+    nodes = LocalCluster.start(size, Tally::new, node -> node.set("history.max.bytes", 0));
     client = SynodClient.connect(nodes.clientContext());
   }
 

@@ -155,7 +155,7 @@ class ApplicationVersionTest {
               context
                   .applicationName("account")
                   .set("state.hash.interval.ms", 1)
-                  .set("snapshot.retain.count", 1);
+                  .set("history.max.bytes", 0);
               directories.put(context.nodeId(), context.dataDirectory());
             })) {
       final Path oldBackup;

@@ -74,7 +74,7 @@ record Fixtures(Path directory) {
         .set("durability", "durable")
         .set("http.port", "auto")
         .set("segment.length", 64 << 10)
-        .set("snapshot.retain.count", 1);
+        .set("history.max.bytes", 0);
   }
 
   SbeSchema schema(final String name) throws IOException {

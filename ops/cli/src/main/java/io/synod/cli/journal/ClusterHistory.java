@@ -28,7 +28,12 @@ public interface ClusterHistory extends AutoCloseable {
   /** Returns the cluster's first configuration, or null if it is lost. */
   Configuration origin();
 
-  /** Whether the log begins with instance 1, as it does until it is compacted or pruned. */
+  /** Returns an instance before which no replay can start, because the log has a gap there. */
+  default long unbrokenAfter() {
+    return 0;
+  }
+
+  /** Whether the log is unbroken from instance 1, as it is until history is dropped or pruned. */
   boolean hasFirstInstance();
 
   /** Returns the snapshots, newest first. */

@@ -37,6 +37,7 @@ public final class DirectoryHistory implements ClusterHistory {
   private final boolean includesUnchosen;
   private final StoredMembership membership;
   private Scan last;
+  private long unbrokenAfter = ABSENT;
 
   /**
    * Opens a directory.
@@ -66,14 +67,26 @@ public final class DirectoryHistory implements ClusterHistory {
   }
 
   @Override
+  public long unbrokenAfter() {
+    if (unbrokenAfter == ABSENT) {
+      unbrokenAfter = journal.unbrokenAfter();
+    }
+    return unbrokenAfter;
+  }
+
+  @Override
   public boolean hasFirstInstance() {
+    if (unbrokenAfter() > 0) {
+      return false;
+    }
+    // A node that started late may have voted for later instances before it learned the first.
     final MutableLong first = new MutableLong();
     journal.read(
         new JournalVisitor() {
           @Override
           public boolean onRecord(final JournalRecord record) {
             first.set(record.kind().hasValue() ? record.instance() : 0);
-            return first.get() == 0;
+            return first.get() != 1;
           }
 
           @Override
@@ -84,17 +97,17 @@ public final class DirectoryHistory implements ClusterHistory {
 
   @Override
   public List<Snapshot> snapshots() {
-    return files.snapshots().stream().map(DirectoryHistory::describe).toList();
+    return files.snapshots().stream().map(this::describe).toList();
   }
 
-  private static Snapshot describe(final Path file) {
+  private Snapshot describe(final Path file) {
     try {
-      final SnapshotMetadata head = SnapshotReader.head(file);
-      return new Snapshot(head.instance(), head.clusterTimeNs(), () -> file);
+      final SnapshotMetadata head = SnapshotReader.head(files.located(file));
+      return new Snapshot(head.instance(), head.clusterTimeNs(), () -> files.located(file));
     } catch (final SnapshotException e) {
       // It stays in the list, so that its verification reports the damage.
       final String digits = file.getFileName().toString().replaceAll("[^0-9]", "");
-      return new Snapshot(Long.parseLong(digits), 0, () -> file);
+      return new Snapshot(Long.parseLong(digits), 0, () -> files.located(file));
     }
   }
 
@@ -102,7 +115,7 @@ public final class DirectoryHistory implements ClusterHistory {
   public void read(final ReplayStart start, final ValueVisitor visitor) {
     try (TaskProgress progress = new TaskProgress("replay", journal.totalBytes())) {
       last = new Scan(start, visitor, progress);
-      journal.read(last);
+      journal.readAfter(start.instance(), last);
       last.finish();
     }
   }

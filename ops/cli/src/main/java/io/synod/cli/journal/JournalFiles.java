@@ -5,6 +5,7 @@ import io.synod.cli.SettingsSources;
 import io.synod.cli.UserException;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.StoredMembership;
+import io.synod.server.internal.storage.journal.HistoryFiles;
 import io.synod.server.internal.storage.journal.tools.JournalReader;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import java.io.IOException;
@@ -46,7 +47,7 @@ final class JournalFiles {
                   : Files.notExists(directory) ? " does not exist" : ": permission denied"));
     }
     try {
-      return new JournalReader(directory);
+      return JournalReader.withHistory(directory);
     } catch (final JournalException e) {
       throw new UserException(e.getMessage(), e);
     }
@@ -64,11 +65,17 @@ final class JournalFiles {
   /** The directory's snapshots, newest first. */
   List<Path> snapshots() {
     try {
-      return SnapshotDirectory.list(directory().resolve("snapshots"));
+      return SnapshotDirectory.listWithHistory(directory());
     } catch (final IOException e) {
       throw new UserException(
           "the snapshots in " + directory + " cannot be listed: " + FileProblem.describe(e), e);
     }
+  }
+
+  /** Follows a snapshot that a running node has moved to the history. */
+  Path located(final Path snapshot) {
+    final Path moved = directory().resolve(HistoryFiles.DIRECTORY).resolve(snapshot.getFileName());
+    return Files.exists(moved) ? moved : snapshot;
   }
 
   /** Returns a file's path relative to the data directory. */

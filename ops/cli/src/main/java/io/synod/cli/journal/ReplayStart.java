@@ -34,6 +34,7 @@ public record ReplayStart(Path file, SnapshotMetadata head) {
       return EMPTY;
     }
     final List<ClusterHistory.Snapshot> snapshots = new ArrayList<>(history.snapshots());
+    snapshots.removeIf(each -> each.instance() < history.unbrokenAfter());
     Collections.reverse(snapshots);
     final ReplayStart start = firstUsable(history, snapshots, "a newer", err);
     err.println(

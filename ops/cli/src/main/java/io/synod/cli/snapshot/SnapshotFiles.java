@@ -46,7 +46,10 @@ final class SnapshotFiles {
     }
     try {
       final Path inside = path.resolve("snapshots");
-      final List<Path> files = SnapshotDirectory.list(Files.isDirectory(inside) ? inside : path);
+      final List<Path> files =
+          Files.isDirectory(inside)
+              ? SnapshotDirectory.listWithHistory(path)
+              : SnapshotDirectory.list(path);
       if (files.isEmpty()) {
         throw new UserException("there are no snapshots in " + path);
       }

@@ -201,7 +201,7 @@ class JournalExampleTest {
               .maxCommandLength(COMMAND_LENGTH)
               .set("idle.strategy", "sleep")
               .set("segment.length", 65_536)
-              .set("snapshot.retain.count", 1),
+              .set("history.max.bytes", 0),
           new Node());
     }
 

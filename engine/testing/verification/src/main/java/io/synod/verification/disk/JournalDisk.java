@@ -43,7 +43,7 @@ final class JournalDisk implements SimulatedDisk {
   private static final int BOUNDARIES_OF_A_CUT = 8;
   private static final int BOUNDARIES_OF_A_SEAL = 16;
   private static final int BOUNDARIES_OF_A_SEGMENT = 40;
-  private static final DiskQuota BOUNDS = new DiskQuota(0, 0, 1);
+  private static final DiskQuota BOUNDS = new DiskQuota(0, 0, 1, 0);
   private static final long CLUSTER_ID = 7;
   private static final long RESTART_DELAY_NS = 5_000_000;
   private static final String MANIFEST = "manifest";

@@ -167,14 +167,11 @@ final class JournalMutants {
                   "state.promised = Math.max(state.promised, record.promised());",
                   ""),
           mutant("segments deleted before the mark", "the truncation mark precedes the deletion")
+              .edit("Truncation", "mark.write(disk, directory);", "")
               .edit(
                   "Truncation",
-                  "mark.write(disk, directory);\n      for (final Path file : files) {\n        if (",
-                  "for (final Path file : files) {\n        if (")
-              .edit(
-                  "Truncation",
-                  "deleteUnused(files);\n    } catch",
-                  "deleteUnused(files);\n      mark.write(disk, directory);\n    } catch"),
+                  "deleteUnused(files);",
+                  "deleteUnused(files); mark.write(disk, directory);"),
           mutant("unsynced mark trusted", "a start syncs the truncation mark before it deletes")
               .failsTest(
                   JOURNAL + "TruncationTest",

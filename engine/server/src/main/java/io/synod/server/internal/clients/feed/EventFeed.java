@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -78,13 +79,27 @@ public final class EventFeed implements AutoCloseable {
   private boolean isWaitingForSpace;
   private long outOfSpaceNs;
 
-  /** Opens the queue and starts the feed's thread, or does so later if that is not possible now. */
+  /**
+   * Opens the queue and starts the feed's thread, or does so later if that is not possible now.
+   *
+   * @param makeRoom frees disk space for so many bytes, if it can.
+   */
   public EventFeed(
       final FeedSettings settings,
       final Listener listener,
       final FeedAdmission admission,
+      final LongConsumer makeRoom,
       final ErrorLogger logger) {
-    this(settings, listener, admission, FreeSpaceProbe.SYSTEM, Disk.SYSTEM, logger);
+    this(
+        settings,
+        listener,
+        admission,
+        directory -> {
+          makeRoom.accept(settings.maxBytes() / EventQueue.FILES);
+          return FreeSpaceProbe.SYSTEM.freeBytes(directory);
+        },
+        Disk.SYSTEM,
+        logger);
   }
 
   EventFeed(

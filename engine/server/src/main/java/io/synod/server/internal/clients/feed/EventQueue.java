@@ -52,7 +52,7 @@ final class EventQueue implements AutoCloseable {
   }
 
   /** The number of full files that fit the limit. */
-  private static final int FILES = 8;
+  static final int FILES = 8;
 
   /** Covers the queue's small files, and the header and index that an event may add to a file. */
   private static final int OVERHEAD_BYTES = 256 << 10;

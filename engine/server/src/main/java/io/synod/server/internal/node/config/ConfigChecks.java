@@ -163,13 +163,13 @@ final class ConfigChecks {
     }
     // With a smaller journal, all nodes would stop voting before a snapshot lets them compact it.
     final double minJournalBytes =
-        (config.snapshotRetainCount() + 1.0) * config.snapshotIntervalBytes()
+        (config.keptSnapshots() + 1.0) * config.snapshotIntervalBytes()
             + 2.0 * config.segmentLength();
     if (config.journalMaxBytes() > 0 && config.journalMaxBytes() < minJournalBytes) {
       report(
           "journal.max.bytes=%d must be at least %d, or 0: the journal must hold"
-              + " snapshot.retain.count + 1 times snapshot.interval.bytes, and two segments",
-          config.journalMaxBytes(), (long) minJournalBytes);
+              + " %d times snapshot.interval.bytes, and two segments",
+          config.journalMaxBytes(), (long) minJournalBytes, config.keptSnapshots() + 1);
     }
   }
 

@@ -763,8 +763,14 @@ public final class NodeConfig {
     return get(NodeSettings.JOURNAL_MAX_BYTES);
   }
 
-  public int snapshotRetainCount() {
-    return getInt(NodeSettings.SNAPSHOT_RETAIN_COUNT);
+  /** Returns the budget of the history. This may ask the file system for its size. */
+  public long historyMaxBytes() {
+    return HistoryBudget.bytes(get(NodeSettings.HISTORY_MAX_BYTES), dataDirectory());
+  }
+
+  /** Returns the number of snapshots from which the node must be able to start. */
+  public int keptSnapshots() {
+    return HistoryBudget.isZero(get(NodeSettings.HISTORY_MAX_BYTES)) ? 1 : 2;
   }
 
   public int sessionLimit() {

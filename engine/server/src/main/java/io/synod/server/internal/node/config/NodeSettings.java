@@ -338,11 +338,15 @@ public final class NodeSettings {
           number("snapshot.interval.ms", "milliseconds", 0L, 0, 366L * 24 * 3600 * 1000),
           "The elapsed cluster time that triggers a snapshot, or 0 for no such trigger.");
 
-  public static final Setting<Long> SNAPSHOT_RETAIN_COUNT =
+  public static final Setting<String> HISTORY_MAX_BYTES =
       add(
-          number("snapshot.retain.count", "snapshots", 2L, 1, 1000),
-          "The number of snapshots that the node keeps. The log before the oldest of them is"
-              + " deleted.");
+          Setting.text(
+              "history.max.bytes", "bytes, or auto", HistoryBudget.AUTO, HistoryBudget::check),
+          "The disk space for older snapshots and log, from which corrected code can rebuild the"
+              + " state and a lagging member can catch up. They yield if anything else needs the"
+              + " space. The two newest snapshots and their log do not count. If 0, the node keeps"
+              + " only the newest snapshot. The default is a quarter of the file system, but at"
+              + " most 256 MiB on tmpfs.");
 
   public static final Setting<Long> ARCHIVE_MAX_LAG_MS =
       add(

@@ -20,6 +20,7 @@ public enum Profile {
       "segment.length=16MiB",
       "disk.reserve.bytes=32MiB",
       "snapshot.interval.bytes=32MiB",
+      "history.max.bytes=128MiB",
       "session.limit=64",
       "reply.cache.bytes=4MiB",
       "reply.buffer.length=256KiB");

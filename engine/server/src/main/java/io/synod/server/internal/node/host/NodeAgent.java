@@ -49,6 +49,7 @@ import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotDisk;
 import io.synod.server.internal.storage.snapshot.SnapshotManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -177,7 +178,13 @@ public final class NodeAgent implements Agent {
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
       warmUp.run();
-      feed = new NodeFeed(config, listener, stateMachine.eventFilter().orElse(null), logger);
+      feed =
+          new NodeFeed(
+              config,
+              listener,
+              stateMachine.eventFilter().orElse(null),
+              journal.history().orElseThrow(),
+              logger);
       final SnapshotDirectory snapshots = openSnapshots();
       final TransportSettings transport = PackageSettings.transport(config);
       runtime = AeronRuntime.launch(transport, logger);
@@ -543,7 +550,8 @@ public final class NodeAgent implements Agent {
         new SnapshotDirectory(
             config.dataDirectory().resolve(SnapshotManager.DIRECTORY),
             config.clusterId(),
-            config.snapshotRetainCount());
+            config.keptSnapshots(),
+            SnapshotDisk.withHistory(SnapshotDisk.SYSTEM, journal.history().orElseThrow()));
     directory.findNewest(logger::onWarning);
     return directory;
   }

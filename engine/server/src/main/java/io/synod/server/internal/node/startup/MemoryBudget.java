@@ -51,8 +51,7 @@ public final class MemoryBudget {
           NodeSettings.WINDOW_INSTANCES,
           NodeSettings.MAX_COMMAND_LENGTH,
           NodeSettings.JOURNAL_MAX_BYTES,
-          NodeSettings.SNAPSHOT_INTERVAL_BYTES,
-          NodeSettings.SNAPSHOT_RETAIN_COUNT);
+          NodeSettings.SNAPSHOT_INTERVAL_BYTES);
 
   private record Item(String name, long bytes) {}
 
@@ -134,7 +133,7 @@ public final class MemoryBudget {
         new Item(
             config.journalMaxBytes() > 0
                 ? "the index of journal.max.bytes"
-                : "the journal's index (snapshot.interval.bytes, snapshot.retain.count)",
+                : "the journal's index (snapshot.interval.bytes)",
             (long) (logBytes(values) * indexPerLogByte())));
   }
 
@@ -173,8 +172,7 @@ public final class MemoryBudget {
   }
 
   private double minLogBytes(final Values values) {
-    return (values.applyAsLong(NodeSettings.SNAPSHOT_RETAIN_COUNT) + 1.0)
-            * values.applyAsLong(NodeSettings.SNAPSHOT_INTERVAL_BYTES)
+    return (config.keptSnapshots() + 1.0) * values.applyAsLong(NodeSettings.SNAPSHOT_INTERVAL_BYTES)
         + 2.0 * config.segmentLength();
   }
 

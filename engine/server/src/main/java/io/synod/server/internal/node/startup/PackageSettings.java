@@ -57,7 +57,8 @@ public final class PackageSettings {
         new DiskQuota(
             config.diskReserveBytes(),
             config.journalLimitBytes(),
-            config.profile() == Profile.SMALL ? 1 : DiskQuota.DEFAULT.recycledSegments()),
+            config.profile() == Profile.SMALL ? 1 : DiskQuota.DEFAULT.recycledSegments(),
+            config.historyMaxBytes()),
         config.applicationName());
   }
 

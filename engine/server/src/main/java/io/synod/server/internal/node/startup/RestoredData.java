@@ -133,9 +133,7 @@ public final class RestoredData {
           origin.inNewCluster(config.clusterId(), config.applicationName());
       try (SnapshotReader reader = SnapshotReader.open(snapshot, origin.clusterId())) {
         new SnapshotDirectory(
-                part.resolve(SnapshotManager.DIRECTORY),
-                config.clusterId(),
-                config.snapshotRetainCount())
+                part.resolve(SnapshotManager.DIRECTORY), config.clusterId(), config.keptSnapshots())
             .save(
                 head,
                 output ->

@@ -4,6 +4,7 @@ import io.synod.server.internal.node.config.Remedies;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +93,11 @@ public final class DataDirectory {
     for (final Path incarnation : incarnations(directory)) {
       try (Stream<Path> paths = Files.list(incarnation)) {
         paths.filter(path -> path.toString().endsWith(SEGMENT_SUFFIX)).forEach(files::add);
+      } catch (final NoSuchFileException ex) {
+        // A running node has compacted the last segment of this incarnation.
+        if (Files.isSymbolicLink(incarnation)) {
+          throw ex;
+        }
       }
     }
     return files;

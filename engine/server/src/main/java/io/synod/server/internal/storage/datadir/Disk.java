@@ -108,4 +108,9 @@ public interface Disk {
   default String origin(final Path file) throws IOException {
     return "";
   }
+
+  /** Returns the disk space that a file occupies, or 0 if it is missing. */
+  default long usedBytes(final Path file) {
+    return Fallocate.allocatedBytes(file);
+  }
 }

@@ -3,6 +3,8 @@ package io.synod.server.internal.storage.datadir;
 import io.synod.server.internal.node.runtime.Libc;
 import io.synod.server.internal.node.runtime.NativeLibraries;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -19,6 +21,11 @@ public final class Fallocate {
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
 
+  private static final int AT_FDCWD = -100;
+  private static final int STATX_BLOCKS = 0x400;
+  private static final int STATX_LENGTH = 256;
+  private static final int STATX_BLOCKS_OFFSET = 48;
+  private static final int STATX_BLOCK_LENGTH = 512;
   private static final int MAX_AT_ONCE = 4 * 1024 * 1024;
   private static final int PIECE = 128 * 1024;
 
@@ -89,6 +96,21 @@ public final class Fallocate {
     } finally {
       libc.close(descriptor);
     }
+  }
+
+  /** Returns the length of a file's blocks, or the file's own length if the host does not tell. */
+  static long allocatedBytes(final Path file) {
+    final ByteBuffer statx = ByteBuffer.allocate(STATX_LENGTH).order(ByteOrder.nativeOrder());
+    try {
+      if (NativeLibraries.load().statx(AT_FDCWD, file.toString(), 0, STATX_BLOCKS, statx.array())
+              == 0
+          && (statx.getInt(0) & STATX_BLOCKS) != 0) {
+        return statx.getLong(STATX_BLOCKS_OFFSET) * STATX_BLOCK_LENGTH;
+      }
+    } catch (final UnsatisfiedLinkError ex) {
+      // An old C library lacks the function.
+    }
+    return file.toFile().length();
   }
 
   /**

@@ -84,6 +84,11 @@ public final class TimedDisk implements Disk {
     return disk.origin(file);
   }
 
+  @Override
+  public long usedBytes(final Path file) {
+    return disk.usedBytes(file);
+  }
+
   private int begin() {
     // Setting the lowest bit keeps the time apart from FREE.
     final long startNs = clock.nanoTime() | 1;

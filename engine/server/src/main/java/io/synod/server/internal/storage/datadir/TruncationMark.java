@@ -17,12 +17,14 @@ import java.util.regex.Pattern;
  * @param firstRecord the number of that segment's first record.
  * @param through the highest instance of any deleted record. All instances up to it are chosen.
  * @param promised an upper bound of the ballots of the deleted records.
+ * @param gapThrough the last chosen instance whose value the node has only in a snapshot, or 0.
  */
-public record TruncationMark(long firstSegment, long firstRecord, long through, long promised) {
+public record TruncationMark(
+    long firstSegment, long firstRecord, long through, long promised, long gapThrough) {
   public static final String FILE_NAME = "truncated";
 
   /** The mark of a journal that has never been compacted. */
-  static final TruncationMark NONE = new TruncationMark(0, 1, 0, 0);
+  static final TruncationMark NONE = new TruncationMark(0, 1, 0, 0, 0);
 
   private static final int MAX_LENGTH = 1024;
 
@@ -30,7 +32,7 @@ public record TruncationMark(long firstSegment, long firstRecord, long through, 
   private static final Pattern TEXT =
       Pattern.compile(
           "(firstSegment=(\\d{1,18}) firstRecord=(\\d{1,18}) through=(\\d{1,18})"
-              + " promised=(\\d{1,19})(?: \\w+=\\S*)*) crc32c=([0-9a-f]{8})\n");
+              + " promised=(\\d{1,19})(?: gapThrough=(\\d{1,18}))?(?: \\w+=\\S*)*) crc32c=([0-9a-f]{8})\n");
 
   /** Whether compaction has deleted the segment that the manifest names as synced. */
   public boolean isBehind(final NodeManifest manifest) {
@@ -53,7 +55,7 @@ public record TruncationMark(long firstSegment, long firstRecord, long through, 
               Files.size(file) > MAX_LENGTH
                   ? ""
                   : Files.readString(file, StandardCharsets.ISO_8859_1));
-      if (!text.matches() || !text.group(6).equals(Checksum.of(text.group(1)))) {
+      if (!text.matches() || !text.group(7).equals(Checksum.of(text.group(1)))) {
         throw new JournalException(
             "the truncation mark is corrupt, so the start of the journal is unknown and the"
                 + " node cannot start; "
@@ -65,7 +67,8 @@ public record TruncationMark(long firstSegment, long firstRecord, long through, 
           Long.parseLong(text.group(2)),
           Long.parseLong(text.group(3)),
           Long.parseLong(text.group(4)),
-          Long.parseLong(text.group(5)));
+          Long.parseLong(text.group(5)),
+          text.group(6) == null ? 0 : Long.parseLong(text.group(6)));
     } catch (final NumberFormatException ex) {
       throw new JournalException(
           "the truncation mark holds an impossible ballot: file=" + file, ex);
@@ -90,7 +93,9 @@ public record TruncationMark(long firstSegment, long firstRecord, long through, 
             + " through="
             + through
             + " promised="
-            + promised;
+            + promised
+            + " gapThrough="
+            + gapThrough;
     Directories.replace(
         disk, directory.resolve(FILE_NAME), text + " crc32c=" + Checksum.of(text) + "\n");
   }

@@ -35,6 +35,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -320,6 +321,25 @@ public final class Journal implements LogStore, AutoCloseable {
     awaitSpace();
     chosenThrough(instance);
     appendMarker(InstalledEncoder.TEMPLATE_ID);
+    state.installedThrough = instance;
+  }
+
+  @Override
+  public void recordChosen() {
+    checkUsable();
+    if (ensureSpace(lengths.promiseReserve())) {
+      appendMarker(ChosenThroughEncoder.TEMPLATE_ID);
+    }
+  }
+
+  @Override
+  public long gapThrough() {
+    return state.gapThrough();
+  }
+
+  @Override
+  public Optional<History> history() {
+    return Optional.of(directory.history());
   }
 
   /** Lowers the chosen prefix for an unsafe recovery. Later instances count as mere votes again. */
@@ -428,7 +448,7 @@ public final class Journal implements LogStore, AutoCloseable {
 
   /**
    * Releases the oldest segments that hold no instance above {@code through}. They are no longer
-   * read, and {@link Truncation#run} deletes them.
+   * read, and {@link Truncation#run} removes them.
    *
    * @param through a chosen instance that a durable, verified snapshot covers.
    * @return the pending deletion. It is empty while a later instance is faulty, because an old
@@ -442,9 +462,15 @@ public final class Journal implements LogStore, AutoCloseable {
     if (isNextWanted) {
       wantNext();
     }
-    final TruncationMark mark = retained.mark(state.promised);
+    final TruncationMark mark = retained.mark(state.promised, state.gapThrough());
     return new Truncation(
-        host.disk(), settings.directory(), mark, files, preallocator.pool(), queueView);
+        host.disk(),
+        settings.directory(),
+        mark,
+        files,
+        preallocator.pool(),
+        queueView,
+        directory.history());
   }
 
   /** Returns the highest instance in any released segment, also before a restart, or 0 if none. */
@@ -461,7 +487,8 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public long spareBytes() {
     final DiskQuota quota = settings.quota();
-    final long onDisk = outOfSpaceReason().isEmpty() ? freeBytes() - quota.reserveBytes() : 0;
+    final long onDisk =
+        outOfSpaceReason().isEmpty() ? preallocator.availableBytes() - quota.reserveBytes() : 0;
     final long inQuota = quota.maxBytes() > 0 ? quota.maxBytes() - maxBytes() : Long.MAX_VALUE;
     return Math.max(0, Math.min(onDisk, inQuota));
   }
@@ -595,7 +622,7 @@ public final class Journal implements LogStore, AutoCloseable {
     final long segment = Math.max(last + 1, directory.truncated().firstSegment());
     final Path incarnation = directory.createIncarnation();
     syncer = Syncer.start(host, settings, directory, state.nextRecord - 1);
-    preallocator = new SegmentPreallocator(settings, incarnation, host);
+    preallocator = new SegmentPreallocator(settings, incarnation, host, directory.history());
     final SegmentAppender first = preallocator.first(segment, segments);
     appender = new RecordAppender(settings, state, directory.manifest(), host.workers());
     begin(first);

@@ -38,6 +38,7 @@ public final class JournalDirectory implements AutoCloseable {
   private final SealFile seal;
   private final List<Segment> segments;
   private final String bootId;
+  private final History history;
   private NodeManifest manifest;
 
   /** Validates a directory that the caller has locked. */
@@ -56,6 +57,8 @@ public final class JournalDirectory implements AutoCloseable {
     checkSalts(segments, previous);
     seal = SealFile.read(directory, previous);
     lock.checkPlace(disk);
+    history = new History(settings, host, truncated);
+    history.makeRoom(0);
     deleteTruncated();
     final boolean mayHaveLostVotes =
         previous.mayHaveLostVotes()
@@ -108,6 +111,10 @@ public final class JournalDirectory implements AutoCloseable {
     final NodeManifest next = changed.with(changed.membership().withSealed(seal.durableNumber()));
     next.write(disk, directory);
     manifest = next;
+  }
+
+  History history() {
+    return history;
   }
 
   SealFile seal() {
@@ -376,7 +383,7 @@ public final class JournalDirectory implements AutoCloseable {
     }
   }
 
-  /** Finishes a compaction that a crash interrupted, by deleting the segments below the mark. */
+  /** Finishes a compaction that a crash interrupted, by removing the segments below the mark. */
   private void deleteTruncated() throws IOException {
     final List<Segment> old =
         segments.stream().filter(each -> each.number() < truncated.firstSegment()).toList();
@@ -387,6 +394,8 @@ public final class JournalDirectory implements AutoCloseable {
     // A host crash would then lose the mark, and the deleted segments would look like corruption.
     disk.sync(directory);
     segments.removeAll(old);
-    Truncation.delete(old.stream().map(Segment::file).toList());
+    final List<Path> files = old.stream().map(Segment::file).toList();
+    history.addSegments(files, truncated.through());
+    Truncation.delete(files);
   }
 }

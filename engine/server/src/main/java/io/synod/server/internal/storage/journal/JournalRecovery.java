@@ -336,6 +336,7 @@ final class JournalRecovery {
    * not hold the chosen values, so they are marked as faulty.
    */
   private void onInstalled(final long chosenBefore) {
+    state.installedThrough = Math.max(state.installedThrough, state.chosenThrough);
     final long last = Math.min(state.chosenThrough, state.highestInstance);
     if (last > chosenBefore) {
       onFaulty(chosenBefore + 1, last, state.promised);

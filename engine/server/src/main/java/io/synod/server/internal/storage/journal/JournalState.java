@@ -30,6 +30,12 @@ final class JournalState {
   /** The number of the last synced record. */
   long syncedThrough;
 
+  /** The last instance that an installed snapshot has replaced. */
+  long installedThrough;
+
+  /** The value of {@link TruncationMark#through} at the start. */
+  private long begunAfter;
+
   /** The instances whose newest record is corrupt or may have been lost. */
   final VoteRanges faulty = new VoteRanges();
 
@@ -47,9 +53,21 @@ final class JournalState {
     highestInstance = mark.through();
     chosenThrough = mark.through();
     promised = mark.promised();
+    installedThrough = mark.gapThrough();
+    begunAfter = mark.through();
     if (mark.through() > 0) {
       faulty.record(1, mark.through(), mark.promised(), VoteRanges.FAULTY);
     }
+  }
+
+  /** See {@link LogSpace#gapThrough}. Instances that are faulty only by truncation do not count. */
+  long gapThrough() {
+    for (int i = faulty.size() - 1; i >= 0 && faulty.last(i) > begunAfter; i--) {
+      if (faulty.state(i) == VoteRanges.FAULTY && faulty.first(i) <= chosenThrough) {
+        return Math.max(installedThrough, Math.min(faulty.last(i), chosenThrough));
+      }
+    }
+    return installedThrough;
   }
 
   /** Whether any instance above the given one is faulty. */

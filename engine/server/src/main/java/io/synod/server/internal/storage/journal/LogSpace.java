@@ -1,5 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
+import java.util.Optional;
+
 /** The disk space of a log, which compaction frees. Only the node's thread may use it. */
 public interface LogSpace {
   /** The deletion of records that {@link #truncate} has released. */
@@ -17,7 +19,23 @@ public interface LogSpace {
   /** An upper bound of the store's size in bytes. */
   long maxBytes();
 
-  /** The number of bytes by which the store may still grow. */
+  /** Returns the place to which released records go, unless the store has none. */
+  default Optional<History> history() {
+    return Optional.empty();
+  }
+
+  /** Returns the last chosen instance whose value the store never held or has lost, or 0. */
+  default long gapThrough() {
+    return 0;
+  }
+
+  /**
+   * Records how far the log is chosen, if there is space. A start that finds a snapshot beyond the
+   * recorded prefix must distrust the votes in between, which breaks the history.
+   */
+  default void recordChosen() {}
+
+  /** The number of bytes by which the store may still grow, if need be at the history's cost. */
   default long spareBytes() {
     return outOfSpaceReason().isEmpty() ? Long.MAX_VALUE : 0;
   }

@@ -56,9 +56,9 @@ final class RetainedSegments {
   }
 
   /** Returns the mark that describes the released segments to a later incarnation. */
-  TruncationMark mark(final long promised) {
+  TruncationMark mark(final long promised, final long gapThrough) {
     final Segment first = segments.get(oldest);
     return new TruncationMark(
-        first.number(), first.index().firstRecord(), truncatedThrough, promised);
+        first.number(), first.index().firstRecord(), truncatedThrough, promised, gapThrough);
   }
 }

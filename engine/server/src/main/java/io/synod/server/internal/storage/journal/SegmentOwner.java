@@ -11,8 +11,10 @@ import java.nio.file.Path;
  * The data directory that wrote a segment, according to the segment's own header. A node uses this
  * only to refuse a foreign segment, which would otherwise look like garbage. The offline tools also
  * use it to read a directory that has lost its manifest.
+ *
+ * @param highestBefore the highest instance in any earlier segment.
  */
-public record SegmentOwner(long clusterId, int nodeId, long salt) {
+public record SegmentOwner(long clusterId, int nodeId, long salt, long highestBefore) {
   /** The header follows Chronicle's own metadata, within the first page. */
   private static final int MAX_HEADER_END = 4096;
 
@@ -71,6 +73,7 @@ public record SegmentOwner(long clusterId, int nodeId, long salt) {
       return null;
     }
     final SegmentHeaderDecoder header = view.segmentHeader();
-    return new SegmentOwner(header.clusterId(), header.nodeId(), page.tag(0));
+    return new SegmentOwner(
+        header.clusterId(), header.nodeId(), page.tag(0), view.record().highestInstance());
   }
 }

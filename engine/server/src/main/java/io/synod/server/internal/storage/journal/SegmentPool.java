@@ -16,9 +16,9 @@ import java.util.Deque;
  * frees disk blocks. On a file system that discards freed blocks, deleting a segment can stall all
  * writers for seconds.
  *
- * <p>The pool takes files only from this process, and hands one out only after it has been zeroed
- * and synced. No crash can therefore expose an old record in a new segment. Files that a crash
- * leaves in the pool are deleted at start-up. This class is thread-safe.
+ * <p>The pool hands a file out only after it has been zeroed and synced. No crash can therefore
+ * expose an old record in a new segment. Files that a crash leaves in the pool are deleted at
+ * start-up. This class is thread-safe.
  */
 final class SegmentPool {
   private static final String DIRECTORY = "spare";

@@ -31,6 +31,7 @@ final class SegmentPreallocator implements AutoCloseable {
   private final SegmentPool pool;
   private final Path directory;
   private final Host host;
+  private final History history;
   private final Queue<AutoCloseable> released = new ConcurrentLinkedQueue<>();
   private final AtomicReference<SegmentAppender> next = new AtomicReference<>();
   private final AtomicLong cycles = new AtomicLong();
@@ -39,6 +40,7 @@ final class SegmentPreallocator implements AutoCloseable {
   private volatile int retainedSegments;
   private volatile String outOfSpaceReason;
   private volatile long freeBytes;
+  private volatile long availableBytes;
   private volatile boolean isCheckRequested;
   private volatile boolean isClosed;
   private long prepared;
@@ -50,11 +52,13 @@ final class SegmentPreallocator implements AutoCloseable {
    * @param directory the directory for this incarnation's segments.
    * @throws IOException if the recycled files of an earlier incarnation cannot be deleted.
    */
-  SegmentPreallocator(final JournalSettings settings, final Path directory, final Host host)
+  SegmentPreallocator(
+      final JournalSettings settings, final Path directory, final Host host, final History history)
       throws IOException {
     this.settings = settings;
     this.directory = directory;
     this.host = host;
+    this.history = history;
     lengths = SegmentLengths.of(settings);
     pool =
         new SegmentPool(
@@ -62,6 +66,7 @@ final class SegmentPreallocator implements AutoCloseable {
             settings.directory(),
             lengths.allocated(),
             settings.quota().recycledSegments());
+    history.recycleInto(pool);
     worker = host.workers().create("synod-segments");
   }
 
@@ -138,6 +143,11 @@ final class SegmentPreallocator implements AutoCloseable {
     return freeBytes;
   }
 
+  /** Returns the sum of {@link #freeBytes} and the space that the history would yield. */
+  long availableBytes() {
+    return availableBytes;
+  }
+
   /** Wakes the background thread, and returns its number of cycles. Any thread may call this. */
   long ping() {
     worker.wake();
@@ -184,7 +194,7 @@ final class SegmentPreallocator implements AutoCloseable {
         prepareNext();
       } else if (isCheckRequested) {
         isCheckRequested = false;
-        measureFreeSpace();
+        pollDisk();
         prepareNext();
       } else {
         worker.idle();
@@ -238,7 +248,7 @@ final class SegmentPreallocator implements AutoCloseable {
 
   /** Checks that another segment leaves the disk's reserve free and fits the journal's limit. */
   private void checkSpace() throws IOException {
-    freeBytes = host.freeSpace().freeBytes(directory);
+    measureFreeSpace();
     final DiskQuota quota = settings.quota();
     if (pool.size() == 0 && freeBytes - lengths.allocated() < quota.reserveBytes()) {
       throw new IOException(
@@ -266,9 +276,18 @@ final class SegmentPreallocator implements AutoCloseable {
     }
   }
 
-  private void measureFreeSpace() {
+  private void measureFreeSpace() throws IOException {
+    history.makeRoom(0);
+    // In the other order, a file that is dropped meanwhile would count as neither.
+    final long historyBytes = history.bytes();
+    freeBytes = host.freeSpace().freeBytes(directory);
+    availableBytes = freeBytes + Math.min(historyBytes, Long.MAX_VALUE - freeBytes);
+  }
+
+  private void pollDisk() {
     try {
-      freeBytes = host.freeSpace().freeBytes(directory);
+      history.poll();
+      measureFreeSpace();
     } catch (final IOException ex) {
       // An error does not mean that the disk is full. Preparing the next segment reports it.
     }

@@ -5,6 +5,7 @@ import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.TruncationMark;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,9 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * The pending deletion of segments that log compaction has released. It first syncs a {@link
- * TruncationMark} with the new start of the journal, and then recycles or deletes the files, oldest
- * first. If the node crashes in between, its next start deletes them. Any single thread may run it
- * while the journal is open.
+ * TruncationMark} with the new start of the journal, and then moves the files to the {@link
+ * History}, or else recycles or deletes them. If the node crashes in between, its next start
+ * finishes the work. Any single thread may run it while the journal is open.
  */
 public final class Truncation implements LogSpace.Deletion {
   private final Disk disk;
@@ -23,6 +24,7 @@ public final class Truncation implements LogSpace.Deletion {
   private final List<Path> files;
   private final SegmentPool pool;
   private final QueueView view;
+  private final History history;
 
   Truncation(
       final Disk disk,
@@ -30,13 +32,15 @@ public final class Truncation implements LogSpace.Deletion {
       final TruncationMark mark,
       final List<Path> files,
       final SegmentPool pool,
-      final QueueView view) {
+      final QueueView view,
+      final History history) {
     this.disk = disk;
     this.directory = directory;
     this.mark = mark;
     this.files = files;
     this.pool = pool;
     this.view = view;
+    this.history = history;
   }
 
   /** Whether no segment was released. */
@@ -59,16 +63,49 @@ public final class Truncation implements LogSpace.Deletion {
     view.removeBefore(mark.firstSegment());
     try {
       mark.write(disk, directory);
+      moveToHistory();
       for (final Path file : files) {
         if (Files.exists(file) && !pool.offer(file)) {
           Files.deleteIfExists(file);
         }
       }
       deleteUnused(files);
+      history.onTruncated(mark);
     } catch (final IOException ex) {
       throw new JournalException(
           "old segments cannot be deleted: directory=" + directory + " reason=" + ex.getMessage(),
           ex);
+    }
+  }
+
+  /** A segment's own fsync may still be pending, and no recovery repairs the history. */
+  private void moveToHistory() throws IOException {
+    if (!history.isEnabled()) {
+      return;
+    }
+    final List<Path> left = files.stream().filter(Files::exists).toList();
+    for (final Path file : left) {
+      syncOrDelete(file);
+    }
+    history.addSegments(left, mark.through());
+    if (Files.isReadable(history.directory())) {
+      disk.sync(history.directory());
+    }
+    for (final Path incarnation : left.stream().map(Path::getParent).distinct().toList()) {
+      disk.sync(incarnation);
+    }
+  }
+
+  /** A second fsync would hide the loss. */
+  private void syncOrDelete(final Path file) throws IOException {
+    try {
+      disk.sync(file);
+    } catch (final FileSystemException ex) {
+      // A failure to open the file loses no data.
+      throw ex;
+    } catch (final IOException ex) {
+      Files.delete(file);
+      throw ex;
     }
   }
 

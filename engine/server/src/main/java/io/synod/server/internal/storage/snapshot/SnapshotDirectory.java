@@ -1,6 +1,7 @@
 package io.synod.server.internal.storage.snapshot;
 
 import io.synod.api.SnapshotOutput;
+import io.synod.server.internal.storage.journal.HistoryFiles;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.agrona.CloseHelper;
@@ -74,6 +77,18 @@ public final class SnapshotDirectory {
    */
   public static List<Path> list(final Path directory) throws IOException {
     return list(SnapshotDisk.SYSTEM, directory);
+  }
+
+  /** Returns the snapshot files of a data directory, including its history, newest first. */
+  public static List<Path> listWithHistory(final Path dataDirectory) throws IOException {
+    // A running node may move a file between the two listings.
+    final Map<Path, Path> byName = new TreeMap<>(Comparator.reverseOrder());
+    list(dataDirectory.resolve(SnapshotManager.DIRECTORY))
+        .forEach(file -> byName.put(file.getFileName(), file));
+    HistoryFiles.list(dataDirectory)
+        .snapshots()
+        .forEach(old -> byName.put(old.file().getFileName(), old.file()));
+    return List.copyOf(byName.values());
   }
 
   private static List<Path> list(final SnapshotDisk disk, final Path directory) throws IOException {
@@ -214,7 +229,7 @@ public final class SnapshotDirectory {
   }
 
   /**
-   * Syncs a complete snapshot, verifies it, gives it its final name and deletes the snapshots
+   * Syncs a complete snapshot, verifies it, gives it its final name and retires the snapshots
    * beyond the retained number. The snapshot is durable when this returns.
    *
    * @param part either {@link #outgoing} or {@link #incoming}.
@@ -279,7 +294,7 @@ public final class SnapshotDirectory {
       count = files.size();
       for (final Path file : files) {
         if (file.compareTo(file(coveredThrough())) < 0 && !file.equals(file(pinned))) {
-          disk.delete(file);
+          disk.retire(file);
           count--;
         }
       }

@@ -3,6 +3,7 @@ package io.synod.server.internal.storage.snapshot;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
+import io.synod.server.internal.storage.journal.History;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
@@ -62,5 +63,37 @@ public interface SnapshotDisk {
   /** Deletes a file if it exists. */
   default void delete(final Path file) throws IOException {
     Files.deleteIfExists(file);
+  }
+
+  /** Removes a snapshot that newer ones have replaced. */
+  default void retire(final Path file) throws IOException {
+    delete(file);
+  }
+
+  /** Frees space for so many bytes, if the disk lacks it and holds something less important. */
+  default void makeRoom(final long bytes) {}
+
+  /**
+   * Returns a disk of real files whose old snapshots become history, and whose new ones displace
+   * it.
+   */
+  static SnapshotDisk withHistory(final SnapshotDisk syncs, final History history) {
+    return new SnapshotDisk() {
+      @Override
+      public void sync(final Path path) throws IOException {
+        syncs.sync(path);
+      }
+
+      @Override
+      public void retire(final Path file) throws IOException {
+        history.addSnapshot(file);
+        delete(file);
+      }
+
+      @Override
+      public void makeRoom(final long bytes) {
+        history.makeRoom(bytes);
+      }
+    };
   }
 }

@@ -372,6 +372,7 @@ final class SnapshotFetcher implements AutoCloseable {
   }
 
   private void checkSpace(final long neededBytes) throws IOException {
+    disk.makeRoom(neededBytes);
     if (reserveBytes > 0 && disk.freeBytes(file.getParent()) - neededBytes < reserveBytes) {
       throw new IOException(
           "the disk is full: neededBytes=" + neededBytes + " reserveBytes=" + reserveBytes);
@@ -381,6 +382,7 @@ final class SnapshotFetcher implements AutoCloseable {
   private void write(final long transferId, final ByteBuffer bytes, final long position)
       throws IOException {
     final long through = position + bytes.remaining();
+    disk.makeRoom(bytes.remaining());
     channel.position(position);
     while (bytes.hasRemaining()) {
       channel.write(bytes);

@@ -28,6 +28,7 @@ final class SnapshotWriter implements SnapshotOutput {
   /** A state of up to this many bytes is written without a buffer for a full chunk. */
   private static final int SMALL_STATE_LENGTH = 8 * 1024;
 
+  private final SnapshotDisk disk;
   private final SeekableByteChannel channel;
   private final ByteBuffer bytes = ByteBuffer.allocate(CHUNK_HEAD_LENGTH);
   private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
@@ -39,7 +40,9 @@ final class SnapshotWriter implements SnapshotOutput {
   private Section section = Section.STATE;
   private long position;
 
-  private SnapshotWriter(final SeekableByteChannel channel, final int applicationVersion) {
+  private SnapshotWriter(
+      final SnapshotDisk disk, final SeekableByteChannel channel, final int applicationVersion) {
+    this.disk = disk;
     this.channel = channel;
     this.applicationVersion = applicationVersion;
   }
@@ -57,13 +60,14 @@ final class SnapshotWriter implements SnapshotOutput {
       final Consumer<SnapshotOutput> state,
       final Consumer<SnapshotOutput> sessions)
       throws IOException {
+    disk.makeRoom(0);
     try (SeekableByteChannel channel =
         disk.open(
             file,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      final SnapshotWriter writer = new SnapshotWriter(channel, head.applicationVersion());
+      final SnapshotWriter writer = new SnapshotWriter(disk, channel, head.applicationVersion());
       writer.append(ByteBuffer.wrap(SnapshotHeaders.encode(head)));
       state.accept(writer);
       writer.flush();
@@ -108,6 +112,7 @@ final class SnapshotWriter implements SnapshotOutput {
   }
 
   private void chunk(final ByteBuffer part) throws IOException {
+    disk.makeRoom(part.remaining());
     final SnapshotChunkEncoder encoder =
         new SnapshotChunkEncoder()
             .wrapAndApplyHeader(buffer, 0, messageHeader)

@@ -137,7 +137,7 @@ class ExportClientTest {
 
   @Test
   void shouldKeepTheLogForTheArchiverAndOtherwiseSendASnapshot() throws Exception {
-    start(1, false, context -> context.set("snapshot.retain.count", 1));
+    start(1, false, context -> context.set("history.max.bytes", 0));
     final ExportClient subscriber = subscribe(null);
     send(5, 100);
     subscriber.report(2, 0);
@@ -157,7 +157,7 @@ class ExportClientTest {
 
   @Test
   void shouldKeepTheLogForTheArchiverAcrossARestart() throws Exception {
-    start(1, false, context -> context.set("snapshot.retain.count", 1));
+    start(1, false, context -> context.set("history.max.bytes", 0));
     final ExportClient subscriber = subscribe(null);
     send(5, 100);
     subscriber.report(2, 0);

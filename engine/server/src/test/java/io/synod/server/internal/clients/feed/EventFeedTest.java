@@ -65,6 +65,7 @@ class EventFeedTest {
             settings(),
             port.listener,
             admission,
+            bytes -> {},
             errorLog(
                 (message, thrown) -> {
                   paused.complete(null);
@@ -85,7 +86,11 @@ class EventFeedTest {
     // The feed's thread logs the lost events before it skips them, and this log blocks it.
     try (EventFeed feed =
         new EventFeed(
-            settings(), port.listener, admission, errorLog((message, thrown) -> resumed.join()))) {
+            settings(),
+            port.listener,
+            admission,
+            bytes -> {},
+            errorLog((message, thrown) -> resumed.join()))) {
       final EventSink events = feed.events();
       try {
         assertFalse(events.isIncomplete(0));

@@ -383,7 +383,9 @@ class FeedServerTest {
             0,
             LIMIT,
             new FeedMembers(0, Map.of(), Map.of()));
-    nodes.add(new Node(port, admission, new EventFeed(settings, port.listener, admission, port)));
+    nodes.add(
+        new Node(
+            port, admission, new EventFeed(settings, port.listener, admission, bytes -> {}, port)));
     return nodes.get(id - 1);
   }
 

@@ -189,7 +189,8 @@ class ChronicleCompatibilityTest {
   void shouldShowTheHighestSegmentNumberAndRefuseAHigherOne() throws IOException {
     Held.bootstrap(data()).close();
     final long nextRecord = NodeManifest.read(data()).nextRecord();
-    new TruncationMark(SegmentCycle.MAX_SEGMENT - 1, nextRecord, 0, 0).write(Disk.SYSTEM, data());
+    new TruncationMark(SegmentCycle.MAX_SEGMENT - 1, nextRecord, 0, 0, 0)
+        .write(Disk.SYSTEM, data());
     try (Journal journal = Held.reopen(data(), new Held())) {
       vote(journal, 40_000);
       vote(journal, 40_001);

@@ -30,7 +30,7 @@ final class Held implements VoteStore.Recovery {
         .withSegmentLengthBytes(SMALL_SEGMENT)
         .withMaxValueLength(64 * 1024)
         .withRecentInstances(64)
-        .withQuota(new DiskQuota(0, 0, 2));
+        .withQuota(new DiskQuota(0, 0, 2, 0));
   }
 
   static Journal bootstrap(final Path directory) {

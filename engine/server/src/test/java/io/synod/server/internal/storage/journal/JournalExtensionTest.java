@@ -60,7 +60,7 @@ class JournalExtensionTest {
 
   @Test
   void shouldIgnoreANewKeyOfTheTruncationMark() throws IOException {
-    final TruncationMark mark = new TruncationMark(4, 5, 6, 7);
+    final TruncationMark mark = new TruncationMark(4, 5, 6, 7, 3);
     mark.write(Disk.SYSTEM, directory);
     addKey(TruncationMark.FILE_NAME, " ", " newKey=8");
     assertEquals(mark, TruncationMark.read(directory));

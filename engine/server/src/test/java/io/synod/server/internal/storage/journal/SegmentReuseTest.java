@@ -292,7 +292,7 @@ class SegmentReuseTest {
     final TestSettings bounded =
         settings(directory)
             .withBootstrap(true)
-            .withQuota(new DiskQuota(0, 3L * Held.SMALL_SEGMENT, 0));
+            .withQuota(new DiskQuota(0, 3L * Held.SMALL_SEGMENT, 0, 0));
     try (Journal journal = Held.opened(bounded, new Held())) {
       journal.promise(BALLOT);
       long instance = 1;

@@ -12,6 +12,7 @@ import io.synod.server.internal.storage.datadir.StoredMembership;
 import io.synod.server.internal.storage.datadir.SyncWatermark;
 import io.synod.server.internal.storage.datadir.TruncationMark;
 import io.synod.server.internal.storage.journal.BlockIndex;
+import io.synod.server.internal.storage.journal.HistoryFiles;
 import io.synod.server.internal.storage.journal.JournalDirectory;
 import io.synod.server.internal.storage.journal.RecordKind;
 import io.synod.server.internal.storage.journal.RecordView;
@@ -32,7 +33,10 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.agrona.collections.MutableLong;
 
 /**
  * Reads a data directory for the offline tools, such as {@code synod journal verify}. It takes no
@@ -56,6 +60,8 @@ public final class JournalReader implements AutoCloseable {
   private final TruncationMark truncated;
   private final SyncWatermark synced;
   private final long totalBytes;
+  private final boolean includesHistory;
+  private final HistoryFiles history;
   private JournalVisitor visitor;
   private long readBytes;
   private Long salt;
@@ -65,11 +71,21 @@ public final class JournalReader implements AutoCloseable {
   private boolean isForeign;
 
   /**
-   * Lists the segments of a data directory.
+   * Lists the segments of the journal, which are those that a start reads.
    *
    * @throws JournalException if the path is not a data directory or cannot be read.
    */
   public JournalReader(final Path directory) {
+    this(directory, false);
+  }
+
+  /** Like the constructor, but the records of the history precede those of the journal. */
+  public static JournalReader withHistory(final Path directory) {
+    return new JournalReader(directory, true);
+  }
+
+  private JournalReader(final Path directory, final boolean includesHistory) {
+    this.includesHistory = includesHistory;
     RequiredJvmFlags.check();
     NativeLibraries.load();
     this.directory = directory;
@@ -88,14 +104,21 @@ public final class JournalReader implements AutoCloseable {
       long total = 0;
       DataDirectory.segmentFiles(directory).forEach(this::addSegment);
       findRefusal();
-      // A node that crashed during compaction leaves obsolete segments.
-      segments.removeIf(segment -> segment.number() < truncated.firstSegment());
+      // Segments move only into the history, so none escapes the listings in this order.
+      history =
+          includesHistory ? HistoryFiles.list(directory) : new HistoryFiles(List.of(), List.of());
+      if (includesHistory) {
+        addHistory();
+      } else {
+        // A node that crashed during compaction leaves obsolete segments.
+        segments.removeIf(segment -> segment.number() < truncated.firstSegment());
+      }
       segments.sort(Comparator.comparingLong(Segment::number));
       segments.replaceAll(this::withKnownSalt);
       removeDuplicates();
       removeBlankEnd();
       for (final Segment segment : segments) {
-        final long end = Math.min(Files.size(segment.file()), Fallocate.endOfData(segment.file()));
+        final long end = end(segment);
         ends.add(end);
         total += end;
       }
@@ -149,12 +172,54 @@ public final class JournalReader implements AutoCloseable {
 
   /** Passes every record and every problem to the visitor, in journal order. */
   public void read(final JournalVisitor newVisitor) {
+    readFrom(0, newVisitor);
+  }
+
+  /** Like {@link #read}, but skips the history that holds nothing after an instance. */
+  public void readAfter(final long instance, final JournalVisitor newVisitor) {
+    long first = 0;
+    for (final HistoryFiles.OldSegment old : history.segments()) {
+      if (old.after() <= instance) {
+        first = old.number();
+      }
+    }
+    readFrom(truncated.through() <= instance ? truncated.firstSegment() : first, newVisitor);
+  }
+
+  /**
+   * Returns the instance after which no segment is missing and no snapshot has replaced the log. It
+   * reads the journal but not the history, and does not consider corrupt records.
+   */
+  public long unbrokenAfter() {
+    final MutableLong after = new MutableLong(history.unbrokenAfter(truncated));
+    readAfter(
+        Long.MAX_VALUE,
+        new JournalVisitor() {
+          @Override
+          public boolean onRecord(final JournalRecord record) {
+            if (record.kind() == RecordKind.INSTALLED) {
+              after.set(Math.max(after.get(), record.chosenThrough()));
+            }
+            return true;
+          }
+
+          @Override
+          public void onCorruption(final JournalCorruption corruption) {}
+        });
+    return after.get();
+  }
+
+  private void readFrom(final long firstSegment, final JournalVisitor newVisitor) {
+    final int first = (int) segments.stream().filter(each -> each.number() < firstSegment).count();
     visitor = newVisitor;
-    nextRecord = truncated.firstRecord();
-    readBytes = 0;
+    nextRecord =
+        first < segments.size() && isHistory(segments.get(first))
+            ? UNKNOWN
+            : truncated.firstRecord();
+    readBytes = ends.stream().limit(first).mapToLong(Long::longValue).sum();
     found.forEach(visitor::onCorruption);
     boolean isWanted = true;
-    for (int i = 0; i < segments.size() && isWanted; i++) {
+    for (int i = first; i < segments.size() && isWanted; i++) {
       isWanted = readSegment(i);
       readBytes += ends.get(i);
       visitor.onProgress(readBytes, totalBytes);
@@ -173,7 +238,7 @@ public final class JournalReader implements AutoCloseable {
    * @return false if the record is no longer intact.
    */
   public boolean value(final long place, final ValueView view) {
-    final SegmentMemory memory = valueMaps.map(segments.get(JournalRecord.segmentIndex(place)));
+    final SegmentMemory memory = map(valueMaps, segments.get(JournalRecord.segmentIndex(place)));
     if (!value.tryWrap(memory, JournalRecord.offset(place), memory.capacity())
         || !value.isBodyIntact()) {
       return false;
@@ -191,7 +256,7 @@ public final class JournalReader implements AutoCloseable {
   private boolean readSegment(final int index) {
     final Segment segment = segments.get(index);
     try {
-      return walk(index, segment, maps.map(segment));
+      return walk(index, segment, map(maps, segment));
     } catch (final JournalException ex) {
       final boolean isMissing = !Files.isReadable(segment.file());
       report(
@@ -297,7 +362,7 @@ public final class JournalReader implements AutoCloseable {
               + record.incarnation());
       return true;
     }
-    if (number > nextRecord) {
+    if (number > nextRecord && nextRecord != UNKNOWN) {
       if (isTruncatedMeanwhile(segment)) {
         isForeign = true;
         return true;
@@ -361,7 +426,7 @@ public final class JournalReader implements AutoCloseable {
       return UNKNOWN;
     }
     try {
-      return scanner.firstRecordNumber(maps.map(segments.get(index + 1)));
+      return scanner.firstRecordNumber(map(maps, segments.get(index + 1)));
     } catch (final JournalException | InternalError ex) {
       // The problem is reported when that segment is read.
       return UNKNOWN;
@@ -369,7 +434,7 @@ public final class JournalReader implements AutoCloseable {
   }
 
   private void lostBefore(final int index, final long successor) {
-    if (nextRecord < successor) {
+    if (nextRecord < successor && nextRecord != UNKNOWN) {
       final Segment segment = segments.get(index);
       final boolean isSegmentMissing =
           index + 1 < segments.size() && segments.get(index + 1).number() > segment.number() + 1;
@@ -432,6 +497,73 @@ public final class JournalReader implements AutoCloseable {
                 0,
                 "the node would refuse to start: " + ex.getMessage()));
       }
+    }
+  }
+
+  /** Also counts as history the segments that a compaction has released, but not moved yet. */
+  private void addHistory() {
+    final Set<Long> moved = new HashSet<>();
+    history.segments().forEach(old -> moved.add(old.number()));
+    segments.removeIf(
+        each -> moved.contains(each.number()) && (isHistory(each) || Files.notExists(each.file())));
+    final List<Segment> released = segments.stream().filter(this::isHistory).toList();
+    for (final HistoryFiles.OldSegment old : history.segments()) {
+      segments.add(
+          new Segment(old.number(), old.incarnation(), UNKNOWN, old.file(), new BlockIndex(0)));
+    }
+    for (final Segment segment : released) {
+      history
+          .segments()
+          .add(
+              new HistoryFiles.OldSegment(
+                  segment.file(), segment.number(), segment.incarnation(), highestBefore(segment)));
+    }
+    history.segments().sort(Comparator.comparingLong(HistoryFiles.OldSegment::number));
+  }
+
+  private long highestBefore(final Segment segment) {
+    try {
+      final SegmentOwner header = SegmentOwner.read(located(segment).file());
+      return header == null ? truncated.through() : header.highestBefore();
+    } catch (final IOException | JournalException ex) {
+      return truncated.through();
+    }
+  }
+
+  private boolean isHistory(final Segment segment) {
+    return segment.number() < truncated.firstSegment();
+  }
+
+  /** Follows a segment that a running node has moved to the history. */
+  private Segment located(final Segment segment) {
+    if (includesHistory && Files.notExists(segment.file())) {
+      for (final HistoryFiles.OldSegment old : HistoryFiles.list(directory).segments()) {
+        if (old.number() == segment.number()) {
+          return new Segment(
+              old.number(), old.incarnation(), segment.salt(), old.file(), segment.index());
+        }
+      }
+    }
+    return segment;
+  }
+
+  private SegmentMemory map(final SegmentMaps cache, final Segment segment) {
+    try {
+      return cache.map(segment);
+    } catch (final JournalException ex) {
+      return cache.map(located(segment));
+    }
+  }
+
+  private long end(final Segment segment) throws IOException {
+    try {
+      return Math.min(Files.size(segment.file()), Fallocate.endOfData(segment.file()));
+    } catch (final IOException ex) {
+      if (!isReleased(segment)) {
+        throw ex;
+      }
+      // The file has moved, or its problem is reported when it is read.
+      return located(segment).file().toFile().length();
     }
   }
 
@@ -522,6 +654,10 @@ public final class JournalReader implements AutoCloseable {
 
   /** Whether a running node has compacted this segment away and may be recycling its file. */
   private boolean isTruncatedMeanwhile(final Segment segment) {
+    return isReleased(segment) && (!includesHistory || Files.notExists(located(segment).file()));
+  }
+
+  private boolean isReleased(final Segment segment) {
     return TruncationMark.read(directory).firstSegment() > segment.number();
   }
 

@@ -74,7 +74,9 @@ public final class UnsafeRecovery implements AutoCloseable {
                 SEGMENT_LENGTH_BYTES,
                 JournalSettings.STANDALONE_MAX_VALUE_LENGTH,
                 JournalSettings.RECENT_INSTANCES,
-                DiskQuota.DEFAULT,
+                // The node's limits are unknown here, and other limits must not cost it its
+                // history.
+                new DiskQuota(0, 0, 0, Long.MAX_VALUE),
                 manifest.application()),
             progress);
     final UnsafeRecovery recovery =

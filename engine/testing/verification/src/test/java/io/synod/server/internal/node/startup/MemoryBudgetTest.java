@@ -48,8 +48,7 @@ class MemoryBudgetTest {
     "reply.buffer.length, 536870912",
     "session.limit, 65536",
     "journal.max.bytes, 9223372036854775807",
-    "snapshot.interval.bytes, 9223372036854775807",
-    "snapshot.retain.count, 1000"
+    "snapshot.interval.bytes, 9223372036854775807"
   })
   void shouldNameTheSettingAndAValueThatFits(final String name, final String value) {
     final String message = refusal(context().set(name, value), new EchoMachine(), HEAP);

@@ -362,7 +362,7 @@ class CompactionTest {
                 .withBootstrap(true)
                 .withSegmentLengthBytes(SEGMENT_LENGTH)
                 .withMaxValueLength(VALUE_LENGTH)
-                .withQuota(new DiskQuota(0, (long) maxSegments * SEGMENT_LENGTH, 0))
+                .withQuota(new DiskQuota(0, (long) maxSegments * SEGMENT_LENGTH, 0, 0))
                 .build());
     truncations = journal::truncate;
     replica = SnapshotManagerTest.replica(configuration, journal);
