@@ -321,22 +321,6 @@ tests:
           - {labels: '{alertname="SynodCertificateExpiring",cluster="a",instance="1"}', value: 1}
           - {labels: '{alertname="SynodAuthorityExpiring",cluster="a",instance="2"}', value: 1}
 
-  - name: A snapshot cannot be loaded, and one log is held back for long
-    interval: 1m
-    input_series:
-      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x90}
-      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x90}
-      - {series: 'synod_snapshot_unloadable{job="synod",cluster="a",instance="1"}', values: 0x90}
-      - {series: 'synod_snapshot_unloadable{job="synod",cluster="a",instance="3"}', values: 1x90}
-      - {series: 'synod_journal_is_held_back{job="synod",cluster="a",instance="1"}', values: 1x90}
-      - {series: 'synod_journal_is_held_back{job="synod",cluster="a",instance="2"}', values: 1x30 0 1x58}
-    promql_expr_test:
-      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
-        eval_time: 70m
-        exp_samples:
-          - {labels: '{alertname="SynodSnapshotUnloadable",cluster="a",instance="3"}', value: 1}
-          - {labels: '{alertname="SynodLogHeldBack",cluster="a",instance="1"}', value: 1}
-
   - name: One heap is nearly full, and collectors pause two nodes
     interval: 1m
     input_series:

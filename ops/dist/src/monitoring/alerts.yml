@@ -189,27 +189,6 @@ groups:
           description: "{{ $labels.instance }} cannot write or fetch a snapshot, so it cannot compact its journal."
           runbook_url: file:///opt/synod/doc/operations/alerts.md#synodsnapshotsfailing
 
-      - alert: SynodSnapshotUnloadable
-        expr: |
-          synod_snapshot_unloadable == 1
-        labels:
-          severity: critical
-        annotations:
-          summary: The service cannot load its own snapshot.
-          description: "{{ $labels.instance }} only votes, and the log is not compacted. Do not restart the other nodes."
-          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodsnapshotunloadable
-
-      - alert: SynodLogHeldBack
-        expr: |
-          synod_journal_is_held_back == 1
-        for: 1h
-        labels:
-          severity: warning
-        annotations:
-          summary: A journal is not compacted.
-          description: "{{ $labels.instance }} keeps its log, because no node has loaded a recent snapshot."
-          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodlogheldback
-
       - alert: SynodArchiveLagging
         expr: |
           max by (job, cluster) (synod_archive_lag_seconds) > 60

@@ -1,17 +1,18 @@
 package io.synod.paxos;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
  * Detects replicas whose state has diverged, for example because the state machine is not
  * deterministic. It follows the database checksums of "Paxos Made Live" (Chandra, Griesemer and
  * Redstone, 6.2).
  *
- * <p>All learners hash their state whenever cluster time passes a multiple of an interval, and at
- * the last instance if the log is idle. They send the hashes to each other. Each node then decides
- * about itself:
+ * <p>All learners hash their state at each checkpoint in the log. They send the hashes to each
+ * other. Each node then decides about itself:
  *
  * <ul>
  *   <li>If a majority of the nodes that can lead share a hash that differs from its own, the node
@@ -29,8 +30,8 @@ import java.util.Locale;
  * compares the system hashes, and the state machines' own hashes if those agree. During an upgrade,
  * a machine hash of another version than this node's counts neither for nor against it. A node
  * stops without a majority against it only if the round could have had one: all hashes have its
- * version, the configuration is still the latest, the node is a member, and no learner can have
- * skipped the round. Otherwise a later round decides.
+ * version, the configuration is still the latest, and the node is a member. Otherwise a later round
+ * decides.
  */
 public final class DivergenceDetector implements StateHashHandler {
   private static final int ROUNDS = 16;
@@ -42,7 +43,6 @@ public final class DivergenceDetector implements StateHashHandler {
   private final Listener listener;
   private final int nodeId;
   private final int hashVersion;
-  private final long intervalNs;
   private final long resendNs;
   private final long graceNs;
 
@@ -59,8 +59,7 @@ public final class DivergenceDetector implements StateHashHandler {
 
   private List<Member> members;
   private int allMembers;
-  private long idleInstance;
-  private long idleSinceNs;
+  private StateOrigin origin;
   private long newest;
   private long newestSystemHash;
   private long newestMachineHash;
@@ -72,6 +71,16 @@ public final class DivergenceDetector implements StateHashHandler {
 
   /** The newest instance at which a majority shared this node's hashes. */
   private long confirmedThrough;
+
+  /** The hashes that a majority of the nodes that can lead share with this node. */
+  public enum Agreement {
+    /** There is no such majority, or not yet. */
+    NONE,
+    /** The majority runs different versions, whose machine hashes are not comparable. */
+    SYSTEM_HASH,
+    /** The majority shares the system hash and the machine hash. */
+    BOTH_HASHES
+  }
 
   /** Receives the result of a comparison that found different hashes, at most once per instance. */
   public interface Listener {
@@ -88,8 +97,8 @@ public final class DivergenceDetector implements StateHashHandler {
     void onDiverged(long instance, String description);
 
     /**
-     * Called if the hashes differ, but an upgrade, a membership change or a skipped round prevents
-     * a majority. The node continues.
+     * Called if the hashes differ, but an upgrade or a membership change prevents a majority. The
+     * node continues.
      */
     void onUndecided(long instance, String description);
   }
@@ -103,6 +112,8 @@ public final class DivergenceDetector implements StateHashHandler {
     private final int[] versions = new int[Long.SIZE];
     private final long[] systemHashes = new long[Long.SIZE];
     private final long[] machineHashes = new long[Long.SIZE];
+    private final long[] snapshots = new long[Long.SIZE];
+    private final int[] builds = new int[Long.SIZE];
     private long instance;
     private int size;
 
@@ -115,7 +126,6 @@ public final class DivergenceDetector implements StateHashHandler {
     /** The hashes that decide the round: either the system hashes or the machine hashes. */
     private long[] hashes;
 
-    private boolean isPeriodic;
     private boolean hasHeardLaggard;
     private long graceStartNs;
     private long differsSinceNs;
@@ -153,6 +163,46 @@ public final class DivergenceDetector implements StateHashHandler {
         }
       }
       return 0;
+    }
+
+    StateOrigin origin(final int report) {
+      return new StateOrigin(snapshots[report], builds[report]);
+    }
+
+    /** Returns the origin with the oldest snapshot on this node's side, or on the other side. */
+    StateOrigin oldestOrigin(final long among, final boolean isOwnSide) {
+      return IntStream.range(0, size)
+          .filter(i -> (among & (1L << i)) != 0 && (hashes[i] == hashes[own]) == isOwnSide)
+          .mapToObj(this::origin)
+          .min(Comparator.comparingLong(StateOrigin::snapshot))
+          .orElseThrow();
+    }
+
+    /** Counts the members that can lead and have this node's hashes. */
+    Agreement agreement() {
+      final List<Member> judges = configuration.members();
+      int leaders = 0;
+      int identical = 0;
+      int ofOtherVersion = 0;
+      for (int i = 0; i < judges.size(); i++) {
+        final Member member = judges.get(i);
+        if (member.isLearner() && member.isProposer()) {
+          leaders++;
+          final int report = Long.numberOfTrailingZeros(reportOf(member.id()));
+          if (report >= size || systemHashes[report] != systemHashes[own]) {
+            continue;
+          }
+          if (versions[report] != versions[own]) {
+            ofOtherVersion++;
+          } else if (machineHashes[report] == machineHashes[own]) {
+            identical++;
+          }
+        }
+      }
+      if (identical > leaders / 2) {
+        return Agreement.BOTH_HASHES;
+      }
+      return identical + ofOtherVersion > leaders / 2 ? Agreement.SYSTEM_HASH : Agreement.NONE;
     }
 
     boolean hasReported(final int id) {
@@ -193,8 +243,6 @@ public final class DivergenceDetector implements StateHashHandler {
    *
    * @param configuration the latest configuration, of which the node need not be a member.
    * @param hashVersion identifies this node's hash function.
-   * @param intervalNs the cluster time between state hashes, or 0 to disable them. It must be the
-   *     same on every node.
    * @param resendNs the interval at which the newest hash is resent, because messages may be lost.
    * @param graceNs how long to wait for missing hashes after a difference is found.
    */
@@ -202,7 +250,6 @@ public final class DivergenceDetector implements StateHashHandler {
       final Configuration configuration,
       final int nodeId,
       final int hashVersion,
-      final long intervalNs,
       final long resendNs,
       final long graceNs,
       final StateHashSender peers,
@@ -213,7 +260,6 @@ public final class DivergenceDetector implements StateHashHandler {
     this.graceNs = graceNs;
     this.nodeId = nodeId;
     this.hashVersion = hashVersion;
-    this.intervalNs = intervalNs;
     for (int i = 0; i < ROUNDS; i++) {
       rounds[i] = new Round();
     }
@@ -228,46 +274,35 @@ public final class DivergenceDetector implements StateHashHandler {
     unsent = newest > 0 ? allMembers : 0;
   }
 
-  /** Returns true if every learner hashes an instance that advances cluster time like this. */
-  public boolean isDue(final long fromClusterNs, final long toClusterNs) {
-    return intervalNs > 0 && fromClusterNs / intervalNs != toClusterNs / intervalNs;
-  }
-
-  /**
-   * Returns true if the last applied instance must be hashed, because none has followed it for an
-   * interval. Call this periodically.
-   */
-  public boolean isIdleAt(final long instance, final long nowNs) {
-    if (instance != idleInstance) {
-      idleInstance = instance;
-      idleSinceNs = nowNs;
-    }
-    return intervalNs > 0 && instance > newest && nowNs - idleSinceNs >= intervalNs;
-  }
-
   /**
    * Records this node's hashes, which {@link StateHashSender#stateHash} describes.
    *
    * @param applied the configuration after the instance has been applied.
-   * @param isPeriodic true if {@link #isDue} selected the instance, and false for {@link
-   *     #isIdleAt}.
    */
   public void record(
       final long instance,
       final long systemHash,
       final long machineHash,
       final Configuration applied,
-      final boolean isPeriodic) {
+      final StateOrigin ownOrigin) {
     comparisons++;
+    origin = ownOrigin;
     newest = instance;
     newestSystemHash = systemHash;
     newestMachineHash = machineHash;
     unsent = allMembers;
-    final Round round = storeHash(nodeId, instance, systemHash, machineHash, hashVersion);
+    final Round round =
+        storeHash(
+            nodeId,
+            instance,
+            systemHash,
+            machineHash,
+            hashVersion,
+            origin.snapshot(),
+            origin.build());
     if (round != null) {
       round.configuration = applied;
       round.own = round.size - 1;
-      round.isPeriodic = isPeriodic;
     }
   }
 
@@ -277,8 +312,10 @@ public final class DivergenceDetector implements StateHashHandler {
       final long instance,
       final long systemHash,
       final long machineHash,
-      final int version) {
-    if (from == nodeId || intervalNs == 0) {
+      final int version,
+      final long snapshot,
+      final int build) {
+    if (from == nodeId) {
       return;
     }
     boolean isUseful = instance > newest;
@@ -287,7 +324,9 @@ public final class DivergenceDetector implements StateHashHandler {
     }
     // The hashes of a peer that replays an old log must not displace the current rounds.
     final Round round =
-        isUseful ? storeHash(from, instance, systemHash, machineHash, version) : null;
+        isUseful
+            ? storeHash(from, instance, systemHash, machineHash, version, snapshot, build)
+            : null;
     if (round == null || round.configuration == null) {
       return;
     }
@@ -295,7 +334,7 @@ public final class DivergenceDetector implements StateHashHandler {
     final long ownMachineHash = round.machineHashes[round.own];
     if (ownSystemHash != systemHash || ownMachineHash != machineHash) {
       // The sender may need this node's hash of an older instance, which is no longer resent.
-      peers.stateHash(from, instance, ownSystemHash, ownMachineHash, hashVersion);
+      peers.stateHash(from, instance, ownSystemHash, ownMachineHash, hashVersion, origin);
     }
   }
 
@@ -351,6 +390,16 @@ public final class DivergenceDetector implements StateHashHandler {
     return agreedThrough;
   }
 
+  /** Returns the agreement about a checkpoint, which is known only for the recent ones. */
+  public Agreement agreementAt(final long instance) {
+    for (final Round round : rounds) {
+      if (round.instance == instance && round.configuration != null) {
+        return round.agreement();
+      }
+    }
+    return Agreement.NONE;
+  }
+
   /** Returns how many times this node has hashed its state. */
   public long comparisons() {
     return comparisons;
@@ -362,13 +411,17 @@ public final class DivergenceDetector implements StateHashHandler {
       final long instance,
       final long systemHash,
       final long machineHash,
-      final int version) {
+      final int version,
+      final long snapshot,
+      final int build) {
     final Round round = roundOf(instance);
     if (round.hasReported(id) || round.size == round.ids.length) {
       return null;
     }
     round.ids[round.size] = id;
     round.versions[round.size] = version;
+    round.snapshots[round.size] = snapshot;
+    round.builds[round.size] = build;
     round.systemHashes[round.size] = systemHash;
     round.machineHashes[round.size++] = machineHash;
     needsComparison = true;
@@ -421,7 +474,7 @@ public final class DivergenceDetector implements StateHashHandler {
     } else if (confirmedThrough >= round.instance) {
       listener.onPeersDiverged(round.instance, describe(round, reports));
     } else if (isComplete || isGraceOver(round, nowNs)) {
-      decideWithoutMajority(round, reports, isComplete);
+      decideWithoutMajority(round, reports);
     } else {
       round.isSettled = false;
       disputed = disputed == null || disputed.isSettled ? round : disputed;
@@ -438,17 +491,16 @@ public final class DivergenceDetector implements StateHashHandler {
         || nowNs - round.differsSinceNs >= MAX_GRACE_PERIODS * graceNs;
   }
 
-  private void decideWithoutMajority(
-      final Round round, final long reports, final boolean isComplete) {
+  private void decideWithoutMajority(final Round round, final long reports) {
     final boolean isUpgrading = (reports & ~round.ofOwnVersion()) != 0;
-    final boolean mayBeSkipped = !isComplete && !round.isPeriodic;
-    if (isUpgrading || !isCurrentMember(round) || mayBeSkipped) {
+    if (isUpgrading || !isCurrentMember(round)) {
       listener.onUndecided(round.instance, describe(round, reports));
     } else if (round.agreeing(reports) * 2 > Long.bitCount(reports)) {
       listener.onPeersDiverged(round.instance, describe(round, reports));
     } else {
       listener.onDiverged(
-          round.instance, describe(round, reports) + "; no majority says which is right");
+          round.instance,
+          describe(round, reports) + ". There is no majority that says which is right");
     }
   }
 
@@ -463,7 +515,12 @@ public final class DivergenceDetector implements StateHashHandler {
       if ((unsent & (1 << i)) != 0
           && (!isReceiver(members.get(i))
               || peers.stateHash(
-                  members.get(i).id(), newest, newestSystemHash, newestMachineHash, hashVersion))) {
+                  members.get(i).id(),
+                  newest,
+                  newestSystemHash,
+                  newestMachineHash,
+                  hashVersion,
+                  origin))) {
         unsent &= ~(1 << i);
         work++;
       }
@@ -485,12 +542,16 @@ public final class DivergenceDetector implements StateHashHandler {
         final int i = Long.numberOfTrailingZeros(round.reportOf(id));
         description.append(id == nodeId ? " this node " : " node ").append(id);
         description.append('=').append(String.format(Locale.ROOT, "%016x", round.hashes[i]));
+        description.append(" (").append(round.origin(i)).append(')');
         if (round.versions[i] != hashVersion) {
           description.append(" (version ").append(round.versions[i]);
           description.append(round.hashes == round.machineHashes ? ", not compared)" : ")");
         }
       }
     }
-    return description.toString();
+    final StateOrigin others = round.oldestOrigin(reports, false);
+    return description
+        + ". The likely causes are "
+        + round.oldestOrigin(reports, true).suspects(others);
   }
 }

@@ -24,9 +24,6 @@ public interface SnapshotHandler {
 
         @Override
         public void onRetainLog(final int from, final long after) {}
-
-        @Override
-        public void onSnapshotLoaded(final int from, final long instance) {}
       };
 
   /** Handles {@link SnapshotSender#fetchSnapshot}. */
@@ -47,7 +44,4 @@ public interface SnapshotHandler {
 
   /** Handles {@link SnapshotSender#retainLog}. */
   void onRetainLog(int from, long after);
-
-  /** Handles {@link SnapshotSender#snapshotLoaded}. */
-  void onSnapshotLoaded(int from, long instance);
 }

@@ -7,8 +7,6 @@ import org.agrona.DirectBuffer;
  * the transport is back-pressured, and a message that was sent may still be lost.
  */
 public interface SnapshotSender {
-  /** Stands for the instance in {@link #snapshotLoaded} if the load has failed. */
-  long LOAD_FAILED = 0;
 
   /**
    * Requests the part of a snapshot that starts at a byte position. The receiver decides the part's
@@ -38,7 +36,4 @@ public interface SnapshotSender {
    * up from a snapshot. The request expires unless it is repeated.
    */
   boolean retainLog(int to, long after);
-
-  /** Tells a node that this node's state machine has loaded the snapshot of an instance. */
-  boolean snapshotLoaded(int to, long instance);
 }

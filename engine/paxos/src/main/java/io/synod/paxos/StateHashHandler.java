@@ -6,8 +6,22 @@ package io.synod.paxos;
 @FunctionalInterface
 public interface StateHashHandler {
   /** Ignores state hashes. */
-  StateHashHandler NONE = (from, instance, systemHash, machineHash, hashVersion) -> {};
+  StateHashHandler NONE =
+      (from, instance, systemHash, machineHash, hashVersion, snapshot, build) -> {};
 
-  /** Handles {@link StateHashSender#stateHash}. The instance and the version are at least 1. */
-  void onStateHash(int from, long instance, long systemHash, long machineHash, int hashVersion);
+  /**
+   * Handles {@link StateHashSender#stateHash}. The instance and the version are at least 1. The
+   * last two parameters are the sender's {@link StateOrigin}.
+   */
+  void onStateHash(
+      int from,
+      long instance,
+      long systemHash,
+      long machineHash,
+      int hashVersion,
+      long snapshot,
+      int build);
+
+  /** Handles {@link StateHashSender#requestCheckpoint}. By default the request is ignored. */
+  default void onRequestCheckpoint(final int from, final long after) {}
 }

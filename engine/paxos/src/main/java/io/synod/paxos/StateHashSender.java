@@ -10,5 +10,14 @@ public interface StateHashSender {
    * @param machineHash the state machine's own hash.
    * @param hashVersion identifies the function of {@code machineHash}.
    */
-  boolean stateHash(int to, long instance, long systemHash, long machineHash, int hashVersion);
+  boolean stateHash(
+      int to,
+      long instance,
+      long systemHash,
+      long machineHash,
+      int hashVersion,
+      StateOrigin origin);
+
+  /** Asks the leader for a checkpoint, unless its log has one after the given instance. */
+  boolean requestCheckpoint(int to, long after);
 }

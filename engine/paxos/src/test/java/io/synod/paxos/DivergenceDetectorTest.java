@@ -1,9 +1,9 @@
 package io.synod.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.paxos.DivergenceDetector.Agreement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class DivergenceDetectorTest {
   private static final long RIGHT = 0xA;
   private static final long WRONG = 0xB;
+  private static final StateOrigin ORIGIN = new StateOrigin(0, 0xC0DE);
   private static final long INTERVAL = 10;
   private static final long RARELY = 1_000_000;
   private static final long RESEND_NS = 100;
@@ -38,15 +39,30 @@ class DivergenceDetectorTest {
   private long nowNs = 1;
 
   @Test
-  void shouldBeDueIfClusterTimePassesAMultipleOfTheInterval() {
-    start(Configuration.servers(1, 2));
-    assertFalse(nodes.get(1).isDue(1, 9));
-    assertTrue(nodes.get(1).isDue(9, 10));
-    assertFalse(nodes.get(1).isDue(10, 10));
-    assertTrue(nodes.get(1).isDue(11, 35));
-    final DivergenceDetector off = divergence(Configuration.servers(1), 1, 0);
-    assertFalse(off.isDue(0, INTERVAL));
-    assertFalse(off.isIdleAt(1, GRACE_NS));
+  void shouldReportAnAgreementOnlyToTheMajority() {
+    start(Configuration.servers(1, 2, 3));
+    record(10, WRONG, RIGHT);
+    work();
+    nodes.values().forEach(node -> assertEquals(Agreement.NONE, node.agreementAt(10)));
+
+    nodes.get(3).record(10, 0, RIGHT, applied, ORIGIN);
+    work();
+
+    assertEquals(Agreement.NONE, nodes.get(1).agreementAt(10));
+    assertEquals(Agreement.BOTH_HASHES, nodes.get(2).agreementAt(10));
+  }
+
+  @Test
+  void shouldAgreeOnlyOnTheOutputWithAnotherVersion() {
+    versions.put(3, 2);
+    start(Configuration.servers(1, 2, 3));
+    record(10, RIGHT, RIGHT, WRONG);
+    work();
+    nodes.forEach((id, node) -> node.record(20, of(3, id), 0, applied, ORIGIN));
+    work();
+
+    assertEquals(Agreement.SYSTEM_HASH, nodes.get(3).agreementAt(10));
+    assertEquals(Agreement.NONE, nodes.get(3).agreementAt(20));
   }
 
   @Test
@@ -89,8 +105,8 @@ class DivergenceDetectorTest {
   void shouldNotStopInTheCycleInWhichItSendsItsHash() {
     start(Configuration.servers(1, 2));
     final DivergenceDetector divergence = nodes.get(1);
-    divergence.record(10, 0, RIGHT, applied, true);
-    divergence.onStateHash(2, 10, 0, WRONG, 1);
+    divergence.record(10, 0, RIGHT, applied, ORIGIN);
+    divergence.onStateHash(2, 10, 0, WRONG, 1, 0, 0);
     divergence.doWork(nowNs);
     assertEquals(List.of("1>2"), sent.subList(sent.size() - 1, sent.size()));
     assertEquals(Set.of(), diverged.keySet());
@@ -102,17 +118,17 @@ class DivergenceDetectorTest {
   void shouldWaitForATieBreakerUntilTheGracePeriodEnds() {
     start(Configuration.servers(1, 2, 3));
     deaf.add(3);
-    nodes.get(1).record(10, 0, RIGHT, applied, true);
-    nodes.get(2).record(10, 0, WRONG, applied, true);
+    nodes.get(1).record(10, 0, RIGHT, applied, ORIGIN);
+    nodes.get(2).record(10, 0, WRONG, applied, ORIGIN);
     work();
     assertEquals(Set.of(), diverged.keySet());
-    nodes.get(3).record(10, 0, RIGHT, applied, true);
+    nodes.get(3).record(10, 0, RIGHT, applied, ORIGIN);
     work();
     assertEquals(Set.of(2), diverged.keySet());
 
     start(Configuration.servers(1, 2, 3));
-    nodes.get(1).record(10, 0, RIGHT, applied, true);
-    nodes.get(2).record(10, 0, WRONG, applied, true);
+    nodes.get(1).record(10, 0, RIGHT, applied, ORIGIN);
+    nodes.get(2).record(10, 0, WRONG, applied, ORIGIN);
     work();
     nowNs += GRACE_NS;
     work();
@@ -131,9 +147,9 @@ class DivergenceDetectorTest {
                 new Member(4, EnumSet.of(Role.LEARNER))),
             Quorums.majority(3));
     start(configuration);
-    nodes.get(1).record(10, 0, RIGHT, applied, true);
-    nodes.get(2).record(10, 0, RIGHT, applied, true);
-    nodes.get(4).record(10, 0, WRONG, applied, true);
+    nodes.get(1).record(10, 0, RIGHT, applied, ORIGIN);
+    nodes.get(2).record(10, 0, RIGHT, applied, ORIGIN);
+    nodes.get(4).record(10, 0, WRONG, applied, ORIGIN);
     work();
     assertEquals(Set.of(4), diverged.keySet());
     assertTrue(sent.stream().noneMatch(each -> each.endsWith(">3")), sent::toString);
@@ -173,7 +189,7 @@ class DivergenceDetectorTest {
     record(20, RIGHT, RIGHT);
     work();
     deaf.clear();
-    nodes.get(3).record(10, 0, WRONG, applied, true);
+    nodes.get(3).record(10, 0, WRONG, applied, ORIGIN);
     work();
     assertEquals(Set.of(3), diverged.keySet());
     assertTrue(diverged.get(3).contains("instance=10"), diverged.get(3));
@@ -202,7 +218,7 @@ class DivergenceDetectorTest {
     work();
     assertEquals(Map.of(), diverged);
     assertEquals(Map.of(), right);
-    nodes.get(4).record(10, 0, RIGHT, applied, true);
+    nodes.get(4).record(10, 0, RIGHT, applied, ORIGIN);
     work();
     assertEquals(Set.of(3), diverged.keySet());
     assertEquals(Set.of(1, 2, 4), right.keySet());
@@ -213,8 +229,8 @@ class DivergenceDetectorTest {
     start(Configuration.servers(1, 2, 3, 4, 5));
     record(10, WRONG, WRONG, RIGHT);
     work();
-    nodes.get(4).record(10, 0, RIGHT, applied, true);
-    nodes.get(5).record(10, 0, RIGHT, applied, true);
+    nodes.get(4).record(10, 0, RIGHT, applied, ORIGIN);
+    nodes.get(5).record(10, 0, RIGHT, applied, ORIGIN);
     work();
     assertEquals(Set.of(1, 2), diverged.keySet());
   }
@@ -223,13 +239,13 @@ class DivergenceDetectorTest {
   void shouldNotTakeAnOldStateForADifferentOne() {
     start(Configuration.servers(1, 2, 3));
     final DivergenceDetector divergence = nodes.get(1);
-    divergence.record(90, 0, RIGHT, applied, true);
-    divergence.onStateHash(2, 10, 0, WRONG, 1);
+    divergence.record(90, 0, RIGHT, applied, ORIGIN);
+    divergence.onStateHash(2, 10, 0, WRONG, 1, 0, 0);
     divergence.doWork(nowNs);
     assertEquals(Map.of(), right);
-    divergence.onStateHash(2, 90, 0, RIGHT, 1);
-    divergence.onStateHash(3, 10, 0, WRONG, 1);
-    divergence.onStateHash(3, 90, 0, WRONG, 1);
+    divergence.onStateHash(2, 90, 0, RIGHT, 1, 0, 0);
+    divergence.onStateHash(3, 10, 0, WRONG, 1, 0, 0);
+    divergence.onStateHash(3, 90, 0, WRONG, 1, 0, 0);
     divergence.doWork(nowNs);
     assertEquals(Set.of(1), right.keySet());
     assertTrue(right.get(1).contains("instance=90"), right.get(1));
@@ -249,12 +265,12 @@ class DivergenceDetectorTest {
   @Test
   void shouldIgnoreHashesOfOtherInstancesOrNonMembers() {
     start(Configuration.servers(1, 2, 3));
-    nodes.get(1).onStateHash(1, 10, 0, WRONG, 1);
-    nodes.get(1).record(10, 0, RIGHT, applied, true);
-    nodes.get(1).onStateHash(2, 11, 0, WRONG, 1);
-    nodes.get(1).onStateHash(9, 10, 0, WRONG, 1);
-    nodes.get(1).onStateHash(2, 10, 0, RIGHT, 1);
-    nodes.get(1).onStateHash(3, 10, 0, RIGHT, 1);
+    nodes.get(1).onStateHash(1, 10, 0, WRONG, 1, 0, 0);
+    nodes.get(1).record(10, 0, RIGHT, applied, ORIGIN);
+    nodes.get(1).onStateHash(2, 11, 0, WRONG, 1, 0, 0);
+    nodes.get(1).onStateHash(9, 10, 0, WRONG, 1, 0, 0);
+    nodes.get(1).onStateHash(2, 10, 0, RIGHT, 1, 0, 0);
+    nodes.get(1).onStateHash(3, 10, 0, RIGHT, 1, 0, 0);
     work();
     assertEquals(10, nodes.get(1).agreedThrough());
     assertEquals(Map.of(), right);
@@ -279,9 +295,9 @@ class DivergenceDetectorTest {
     start(Configuration.servers(1, 2));
     final DivergenceDetector detector = nodes.get(1);
     for (long instance = INTERVAL; instance <= 8 * INTERVAL; instance += INTERVAL) {
-      detector.record(instance, 0, RIGHT, applied, true);
+      detector.record(instance, 0, RIGHT, applied, ORIGIN);
     }
-    detector.onStateHash(2, INTERVAL, 0, RIGHT, 1);
+    detector.onStateHash(2, INTERVAL, 0, RIGHT, 1, 0, 0);
     work();
     assertEquals(INTERVAL, detector.agreedThrough());
   }
@@ -348,14 +364,14 @@ class DivergenceDetectorTest {
     final Configuration first = Configuration.servers(1, 2, 3);
     final Configuration second = successor(first, 1, 4);
     start(second);
-    nodes.get(1).record(10, 0, RIGHT, first, true);
-    nodes.get(4).record(10, 0, WRONG, first, true);
+    nodes.get(1).record(10, 0, RIGHT, first, ORIGIN);
+    nodes.get(4).record(10, 0, WRONG, first, ORIGIN);
     outwait();
     assertEquals(Map.of(), diverged);
     assertEquals(Set.of(4), undecided.keySet());
 
-    nodes.get(1).record(20, 0, RIGHT, second, true);
-    nodes.get(4).record(20, 0, WRONG, second, true);
+    nodes.get(1).record(20, 0, RIGHT, second, ORIGIN);
+    nodes.get(4).record(20, 0, WRONG, second, ORIGIN);
     outwait();
     assertEquals(Set.of(1, 4), diverged.keySet());
   }
@@ -373,56 +389,39 @@ class DivergenceDetectorTest {
   }
 
   @Test
-  void shouldCompareOnceAfterTheStartOfAnIdleCluster() {
-    startAt(3, 1, 2, 3);
-    run(20, 0, 0);
-    nodes.values().forEach(node -> assertEquals(3, node.agreedThrough()));
-    nodes.values().forEach(node -> assertEquals(1, node.comparisons()));
-  }
-
-  @Test
   void shouldStopANodeThatRestartsWithAnotherStateAtAnyLoad() {
-    for (final int load : new int[] {0, 1, 7}) {
+    for (final int load : new int[] {1, 7}) {
       startAt(3, 1, 2, 3);
       run(3, load, 0);
-      nodes.put(2, divergence(applied, 2, INTERVAL));
+      nodes.put(2, divergence(applied, 2));
       run(2, load, 2);
       assertEquals(Set.of(2), diverged.keySet(), "load=" + load);
     }
   }
 
   @Test
-  void shouldCompareAgainAfterASnapshot() {
-    startAt(3, 1, 2, 3);
-    run(3, 0, 0);
-    chosen += 5;
-    run(2, 0, 3);
-    assertEquals(Set.of(3), diverged.keySet());
-  }
+  void shouldSuspectTheSnapshotOfAMajorityThatHasAppliedLessOfTheLog() {
+    start(Configuration.servers(1, 2, 3));
+    nodes.get(1).record(10, WRONG, 0, applied, new StateOrigin(5, 0xC0DE));
+    nodes.get(2).record(10, WRONG, 0, applied, new StateOrigin(7, 0xC0DE));
+    nodes.get(3).record(10, RIGHT, 0, applied, ORIGIN);
+    work();
 
-  @Test
-  void shouldNotStopACorrectNodeBecauseTheTieBreakerSkippedAnIdleRound() {
-    startAt(3, 1, 2, 3);
-    final DivergenceDetector third = nodes.remove(3);
-    deaf.add(3);
-    run(20, 0, 2);
-    assertEquals(Map.of(), diverged);
-    assertEquals(Set.of(1, 2), undecided.keySet());
-
-    nodes.put(3, third);
-    deaf.clear();
-    run(20, 1, 2);
-    assertEquals(Set.of(2), diverged.keySet());
+    for (final String report : List.of(diverged.get(3), right.get(1), right.get(2))) {
+      assertTrue(report.contains("a (build 0000c0de from the beginning of the log)"), report);
+      assertTrue(report.contains("b (build 0000c0de from the snapshot of instance 7)"), report);
+      assertTrue(report.contains("causes are a fault in the snapshot of instance 5"), report);
+    }
   }
 
   @Test
   void shouldCompareAfterAReportForADistantInstance() {
     startAt(3, 1, 2, 3);
     for (int i = 0; i < 100; i++) {
-      nodes.get(3).onStateHash(1, (1L << 30) * RARELY + i * RARELY, 0, RIGHT, 1);
+      nodes.get(3).onStateHash(1, (1L << 30) * RARELY + i * RARELY, 0, RIGHT, 1, 0, 0);
     }
 
-    run(2, 0, 3);
+    run(2, 1, 3);
     assertEquals(Set.of(3), diverged.keySet());
   }
 
@@ -430,7 +429,7 @@ class DivergenceDetectorTest {
   void shouldCompareTheOutputOfDifferentVersions() {
     versions.put(3, 2);
     start(Configuration.servers(1, 2, 3));
-    nodes.forEach((id, node) -> node.record(10, of(3, id), 0, applied, true));
+    nodes.forEach((id, node) -> node.record(10, of(3, id), 0, applied, ORIGIN));
     work();
     assertEquals(Set.of(3), diverged.keySet());
   }
@@ -467,11 +466,11 @@ class DivergenceDetectorTest {
   @Test
   void shouldKeepItsRoundsWhileAPeerReplaysAnOldLog() {
     start(Configuration.servers(1, 2, 3));
-    nodes.get(1).record(1_000, 0, RIGHT, applied, true);
+    nodes.get(1).record(1_000, 0, RIGHT, applied, ORIGIN);
     for (int instance = 1; instance < 100; instance++) {
-      nodes.get(1).onStateHash(3, instance, 0, RIGHT, 1);
+      nodes.get(1).onStateHash(3, instance, 0, RIGHT, 1, 0, 0);
     }
-    nodes.get(1).onStateHash(2, 1_000, 0, RIGHT, 1);
+    nodes.get(1).onStateHash(2, 1_000, 0, RIGHT, 1, 0, 0);
     work();
     assertEquals(1_000, nodes.get(1).agreedThrough());
   }
@@ -499,13 +498,10 @@ class DivergenceDetectorTest {
       for (int j = 0; j < load; j++) {
         chosen++;
         if (chosen % INTERVAL == 0) {
-          nodes.forEach((id, node) -> node.record(chosen, 0, of(odd, id), applied, true));
+          nodes.forEach((id, node) -> node.record(chosen, 0, of(odd, id), applied, ORIGIN));
         }
       }
       for (final int id : nodes.keySet()) {
-        if (nodes.get(id).isIdleAt(chosen, nowNs)) {
-          nodes.get(id).record(chosen, 0, of(odd, id), applied, false);
-        }
         nodes.get(id).doWork(nowNs);
       }
     }
@@ -535,22 +531,20 @@ class DivergenceDetectorTest {
     sent.clear();
     for (final Member member : configuration.members()) {
       if (member.isLearner()) {
-        nodes.put(member.id(), divergence(configuration, member.id(), INTERVAL));
+        nodes.put(member.id(), divergence(configuration, member.id()));
       }
     }
   }
 
-  private DivergenceDetector divergence(
-      final Configuration configuration, final int id, final long interval) {
+  private DivergenceDetector divergence(final Configuration configuration, final int id) {
     applied = configuration;
     return new DivergenceDetector(
         configuration,
         id,
         versions.getOrDefault(id, 1),
-        interval,
         RESEND_NS,
         GRACE_NS,
-        (to, instance, systemHash, hash, version) -> send(id, to, instance, systemHash, hash),
+        new Sender(id),
         new DivergenceDetector.Listener() {
           @Override
           public void onPeersDiverged(final long instance, final String description) {
@@ -569,21 +563,43 @@ class DivergenceDetectorTest {
         });
   }
 
-  private boolean send(
-      final int from, final int to, final long instance, final long systemHash, final long hash) {
-    if (isRefused) {
-      return false;
+  private final class Sender implements StateHashSender {
+    private final int from;
+
+    Sender(final int from) {
+      this.from = from;
     }
-    sent.add(from + ">" + to);
-    if (!deaf.contains(to) && nodes.containsKey(to)) {
-      nodes.get(to).onStateHash(from, instance, systemHash, hash, versions.getOrDefault(from, 1));
+
+    @Override
+    public boolean stateHash(
+        final int to,
+        final long instance,
+        final long systemHash,
+        final long hash,
+        final int version,
+        final StateOrigin origin) {
+      if (isRefused) {
+        return false;
+      }
+      sent.add(from + ">" + to);
+      if (!deaf.contains(to) && nodes.containsKey(to)) {
+        nodes
+            .get(to)
+            .onStateHash(
+                from, instance, systemHash, hash, version, origin.snapshot(), origin.build());
+      }
+      return true;
     }
-    return true;
+
+    @Override
+    public boolean requestCheckpoint(final int to, final long after) {
+      throw new AssertionError("the detector asks for no checkpoint");
+    }
   }
 
   private void record(final long instance, final long... hashes) {
     for (int i = 0; i < hashes.length; i++) {
-      nodes.get(i + 1).record(instance, 0, hashes[i], applied, true);
+      nodes.get(i + 1).record(instance, 0, hashes[i], applied, ORIGIN);
     }
   }
 

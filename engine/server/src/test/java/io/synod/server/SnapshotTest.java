@@ -208,57 +208,6 @@ class SnapshotTest {
   }
 
   @Test
-  void shouldKeepTheLogAndServeUntilAFaultyLoadIsCorrected() {
-    try (TestCluster cluster = prepare(SERVERS)) {
-      for (int id = 1; id <= 3; id++) {
-        cluster.start(
-            id,
-            cluster
-                .context(id)
-                .bootstrap(true)
-                .set("election.timeout.ms", TestCluster.LONG_ELECTION_TIMEOUT_MS),
-            new EchoMachine().forgetting());
-      }
-      final SynodClient client = connect(cluster);
-      final int leader = cluster.awaitLeader();
-      final int checker = leader == 3 ? 2 : 3;
-      final int other = 6 - leader - checker;
-      runUntil(
-          cluster,
-          client,
-          "many snapshots",
-          () -> cluster.metric(other, Metric.SNAPSHOTS_TAKEN) >= 4);
-
-      // A backup would now ask the other follower, which must not lose its state too.
-      final Exception refusal =
-          assertThrows(
-              CompletionException.class,
-              () -> cluster.awaitResult("a snapshot", cluster.node(other).takeSnapshot()));
-      assertTrue(refusal.getMessage().contains("another node could not"), refusal::getMessage);
-
-      assertTrue(cluster.node(checker).notReadyReason().contains("could not load"));
-      assertEquals(1, cluster.metric(other, Metric.JOURNAL_IS_HELD_BACK));
-      for (int id = 1; id <= 3; id++) {
-        assertEquals(id == checker ? 1 : 0, cluster.metric(id, Metric.SNAPSHOT_UNLOADABLE));
-        assertEquals(0, cluster.metric(id, Metric.JOURNAL_COMPACTED_INSTANCE));
-      }
-      cluster.stop(other);
-      run(cluster, client, 10);
-
-      cluster.start(other, false, new EchoMachine());
-      cluster.stop(checker);
-      cluster.start(checker, false, new EchoMachine());
-      runUntil(cluster, client, "a truncated log", () -> allTruncated(cluster, 0, checker, other));
-      runUntil(
-          cluster,
-          client,
-          "the release of the log",
-          () -> cluster.metric(other, Metric.JOURNAL_IS_HELD_BACK) == 0);
-      assertSameState(cluster, checker, other);
-    }
-  }
-
-  @Test
   void shouldLetTheLogGrowRatherThanPauseTheLeader() {
     try (TestCluster cluster = cluster("server", "server", "witness")) {
       final SynodClient client = connect(cluster);
@@ -267,28 +216,6 @@ class SnapshotTest {
       run(cluster, client, 2_000);
       cluster.awaitHashes(leader);
       assertEquals(0, cluster.metric(leader, Metric.SNAPSHOTS_TAKEN));
-    }
-  }
-
-  @Test
-  void shouldKeepTheLastSnapshotThatWasLoaded() {
-    try (TestCluster cluster = cluster(SERVERS)) {
-      final SynodClient client = connect(cluster);
-      run(cluster, client, 10);
-      final int leader = cluster.awaitLeader();
-      final int checker = leader == 3 ? 2 : 3;
-      final int other = 6 - leader - checker;
-      cluster.awaitHashes(1, 2, 3);
-      final long loaded = cluster.awaitResult("a snapshot", cluster.node(other).takeSnapshot());
-      cluster.machine(checker).forgetting();
-
-      runUntil(
-          cluster,
-          client,
-          "many snapshots",
-          () -> cluster.metric(other, Metric.SNAPSHOTS_TAKEN) >= 4);
-
-      assertTrue(Files.exists(cluster.snapshotFile(other, loaded)));
     }
   }
 

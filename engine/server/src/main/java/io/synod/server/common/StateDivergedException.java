@@ -1,9 +1,9 @@
 package io.synod.server.common;
 
 /**
- * The failure with which a node stops if its state hash differs from that of the other nodes, or if
- * the nodes disagree and no majority shows which state is correct. The message names the instance,
- * all hashes and the location of the saved evidence.
+ * The failure with which a node stops if its state hash differs from one that the log records or
+ * from that of the other nodes, or if the nodes disagree and there is no majority. The message
+ * names the instances, the hashes, the likely causes and the next step.
  */
 public final class StateDivergedException extends IllegalStateException {
   private static final long serialVersionUID = 1L;

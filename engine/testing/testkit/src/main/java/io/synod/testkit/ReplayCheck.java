@@ -117,7 +117,7 @@ final class ReplayCheck {
       applier = new CommandApplier(forwarder, this, maxReplyLength);
       applier.restore(configuration);
       SnapshotBytes.load(applier.systemState()::load, firstSystemState);
-      applier.restore(firstTimeNs);
+      applier.restore(0, firstTimeNs, 0);
       queries = new QueryInvoker(forwarder, applier, maxReplyLength);
       if (firstSnapshot != null) {
         SnapshotBytes.load(current, applier.applicationVersion(), firstSnapshot);

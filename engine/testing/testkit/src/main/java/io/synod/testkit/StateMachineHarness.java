@@ -495,7 +495,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     lifecycle.stop();
     attach(restored, version);
     SnapshotBytes.load(applier.systemState()::load, systemState);
-    applier.restore(timeNs);
+    applier.restore(instance, timeNs, 0);
     applyLeaderMessages();
     rethrow();
   }

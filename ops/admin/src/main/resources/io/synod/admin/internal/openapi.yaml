@@ -289,7 +289,7 @@ paths:
                 properties:
                   instance: {type: integer, format: int64}
         "202":
-          description: The snapshot is still being saved or loaded back. Repeat the request.
+          description: The snapshot is still being saved. Repeat the request.
           content:
             application/json:
               schema: {type: object}

@@ -8,6 +8,7 @@ import io.synod.cli.Choice;
 import io.synod.cli.Json;
 import io.synod.cli.MessageText;
 import io.synod.codec.log.EntryKind;
+import io.synod.codec.log.RecordedHashDecoder;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
@@ -19,6 +20,7 @@ import io.synod.server.internal.storage.journal.tools.JournalVisitor;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -301,9 +303,31 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
 
     @Override
     public void onTime(final long batchTimeNs) {
+      addOfCluster(batchTimeNs, Map.of("entry", "time"));
+    }
+
+    @Override
+    public void onCheckpoint(final long batchTimeNs) {
+      addOfCluster(batchTimeNs, Map.of("entry", "checkpoint"));
+    }
+
+    @Override
+    public void onRecordedHash(final long batchTimeNs, final RecordedHashDecoder recorded) {
+      final Map<String, Object> entry = new LinkedHashMap<>();
+      entry.put("entry", "recorded_hash");
+      entry.put("checkpoint", recorded.instance());
+      entry.put("systemHash", HexFormat.of().toHexDigits(recorded.systemHash()));
+      entry.put("machineHash", HexFormat.of().toHexDigits(recorded.machineHash()));
+      entry.put("build", HexFormat.of().toHexDigits(recorded.build()));
+      entry.put("snapshot", recorded.snapshot());
+      addOfCluster(batchTimeNs, entry);
+    }
+
+    /** Adds an entry that belongs to no session. */
+    private void addOfCluster(final long batchTimeNs, final Map<String, Object> entry) {
       clusterTimeNs = batchTimeNs;
       if (!filter.isOfSession()) {
-        commands.add(Map.of("entry", "time"));
+        commands.add(entry);
       }
     }
 

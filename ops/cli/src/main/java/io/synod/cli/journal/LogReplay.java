@@ -5,7 +5,6 @@ import io.synod.api.StateMachine;
 import io.synod.archive.ValueVisitor;
 import io.synod.cli.SnapshotVerifier;
 import io.synod.cli.UserException;
-import io.synod.paxos.Configuration;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.replica.rsm.MalformedBatchException;
@@ -14,7 +13,6 @@ import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.replica.rsm.UnsupportedVersionException;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
-import io.synod.server.internal.storage.snapshot.SnapshotSchedule;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.agrona.DirectBuffer;
@@ -43,7 +41,6 @@ public final class LogReplay implements ValueVisitor {
   private final StateMachine machine;
   private final CommandApplier applier;
   private long appliedThrough;
-  private long logBytes;
   private long failures;
   private String lastFailedCall;
   private Throwable lastFailure;
@@ -84,10 +81,9 @@ public final class LogReplay implements ValueVisitor {
     final SnapshotMetadata head = start.head();
     if (head != null) {
       SnapshotVerifier.load(start.file(), head, application, machine, applier.systemState());
-      applier.restore(head.clusterTimeNs());
+      applier.restore(head.instance(), head.clusterTimeNs(), head.logBytes());
       applier.restore(head.configuration(applier.configuration()));
       appliedThrough = head.instance();
-      logBytes = head.logBytes();
     } else if (history.origin() != null) {
       applier.restore(history.origin());
     } else if (machine.maxVersion() > 1) {
@@ -107,7 +103,6 @@ public final class LogReplay implements ValueVisitor {
       throw new UserException(e.getMessage(), e);
     }
     appliedThrough = instance;
-    logBytes += SnapshotSchedule.INSTANCE_OVERHEAD + length;
     return true;
   }
 
@@ -142,18 +137,7 @@ public final class LogReplay implements ValueVisitor {
 
   /** Describes the state that has been reached. */
   SnapshotMetadata head() {
-    final Configuration applied = applier.configuration();
-    return new SnapshotMetadata(
-        clusterId,
-        applied.instance() == 0 ? null : applied,
-        appliedThrough,
-        applier.clusterTimeNs(),
-        logBytes,
-        applier.stateHash(),
-        machine.maxVersion(),
-        application,
-        applier.applicationVersion(),
-        applied.agreed().formatVersion());
+    return SnapshotMetadata.of(clusterId, application, appliedThrough, machine, applier);
   }
 
   /** Writes the snapshot that a node would take now into a new directory, and returns its file. */

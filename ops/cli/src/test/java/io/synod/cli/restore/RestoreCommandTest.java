@@ -29,7 +29,6 @@ import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.RedoFile;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
-import io.synod.server.internal.storage.snapshot.SnapshotSchedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -112,7 +111,7 @@ class RestoreCommandTest {
         }
         applier.apply(instance, batch.buffer(), 0, batch.length());
         hashes.add(String.format("%016x", applier.stateHash()));
-        logBytes += SnapshotSchedule.INSTANCE_OVERHEAD + batch.length();
+        logBytes += CommandApplier.INSTANCE_OVERHEAD + batch.length();
         if (instance <= CHOSEN) {
           journal.chosenThrough(instance);
           writer.append(instance, batch.buffer(), 0, batch.length());

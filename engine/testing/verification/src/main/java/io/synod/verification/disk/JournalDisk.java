@@ -524,7 +524,6 @@ final class JournalDisk implements SimulatedDisk {
   public Truncation truncate(final long through) {
     final int required = through <= soleSnapshot ? 1 : keptSnapshots;
     snapshotFiles.truncating(files, directory(), through, required, snapshotObserver);
-    observer.onTruncating(through);
     reachBoundary();
     ledger.truncated(through);
     final Truncation truncation = journal.truncate(through);

@@ -163,7 +163,7 @@ public final class ExportClient implements AutoCloseable {
 
   /**
    * Writes a verified snapshot to a file that only its owner can read. A node takes a snapshot if
-   * its newest is before {@code minInstance}, or has not proved loadable.
+   * its newest is before {@code minInstance}.
    *
    * @param progress receives the number of bytes that have arrived.
    * @return the snapshot's instance.

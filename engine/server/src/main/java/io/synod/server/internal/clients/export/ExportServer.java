@@ -195,12 +195,11 @@ public final class ExportServer implements AutoCloseable {
         "its instance " + (cursor.position() + 1) + " is compacted or corrupt");
   }
 
-  /** A snapshot that is newer than all that were loaded might be useless as a backup. */
   private long awaitSnapshot(final ExportConnection connection, final long minInstance)
       throws IOException {
     final long wanted = Math.max(1, minInstance);
     final long newest = group.newestSnapshot();
-    if (newest >= wanted && newest <= group.loadedSnapshot()) {
+    if (newest >= wanted) {
       return newest;
     }
     awaitApplied(connection, wanted);
@@ -209,9 +208,6 @@ public final class ExportServer implements AutoCloseable {
       keepWaiting(connection);
     }
     try {
-      if (taken.join() > group.loadedSnapshot()) {
-        throw new ProtocolException("it has not loaded its snapshot back");
-      }
       return taken.join();
     } catch (final CompletionException e) {
       throw new ProtocolException(String.valueOf(e.getCause().getMessage()));

@@ -42,6 +42,7 @@ final class EventBuffer implements EventSink {
           new UnsafeBuffer(
               ByteBuffer.allocateDirect(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH)));
   private final EventMessage message = new EventMessage();
+  private final EventGate gate;
   private final LongPredicate lacks;
   private final Consumer<BooleanSupplier> syncer;
 
@@ -53,6 +54,7 @@ final class EventBuffer implements EventSink {
   private boolean isFull;
   private long reportedThrough;
   private long skipped;
+  private long messages;
 
   /** The last reported event that did not pass through this buffer, and has to be fetched. */
   private long bypassedThrough;
@@ -63,7 +65,9 @@ final class EventBuffer implements EventSink {
    * @param lacks tells whether the feed has yet to store the events through a given number.
    * @param syncer syncs the feed once a condition holds, which says that it has read far enough.
    */
-  EventBuffer(final LongPredicate lacks, final Consumer<BooleanSupplier> syncer) {
+  EventBuffer(
+      final LongPredicate lacks, final Consumer<BooleanSupplier> syncer, final EventSpill spill) {
+    gate = new EventGate(ring, spill, lacks);
     this.lacks = lacks;
     this.syncer = syncer;
   }
@@ -82,6 +86,7 @@ final class EventBuffer implements EventSink {
     }
     message.encode(ring.buffer(), index, number, clusterTimeNs, buffer, offset, length);
     ring.commit(index);
+    messages++;
     if (number > reportedThrough + 1) {
       bypassedThrough = number - 1;
     }
@@ -98,6 +103,7 @@ final class EventBuffer implements EventSink {
       if (index > 0) {
         ring.buffer().putLong(index, through);
         ring.commit(index);
+        messages++;
         bypassedThrough = through;
         reportedThrough = through;
       }
@@ -105,9 +111,22 @@ final class EventBuffer implements EventSink {
   }
 
   @Override
+  public void holdAfter(final long number) {
+    gate.holdAfter(number);
+  }
+
+  @Override
+  public void discardHeld() {
+    if (reportedThrough > gate.heldAfter()) {
+      gate.discardHeld(messages);
+      reportedThrough = gate.heldAfter();
+    }
+  }
+
+  @Override
   public void sync() {
     final long end = ring.producerPosition();
-    syncer.accept(() -> ring.consumerPosition() >= end);
+    syncer.accept(() -> gate.hasPassed(end));
   }
 
   @Override
@@ -122,7 +141,7 @@ final class EventBuffer implements EventSink {
 
   /** Passes buffered messages to a handler. Only the feed's thread may call this method. */
   int read(final ControlledMessageHandler handler, final int limit) {
-    return ring.controlledRead(handler, limit);
+    return gate.read(handler, limit);
   }
 
   /** Sets how long the node's thread waits for space. The feed's thread calls this method. */

@@ -62,6 +62,7 @@ public final class EventFeed implements AutoCloseable {
   private final Disk disk;
   private final EventMessage message = new EventMessage();
   private final EventBuffer buffer;
+  private final EventSpill spill;
   private final Listener listener;
   private final FeedAdmission admission;
   private final FeedNodes sources;
@@ -118,7 +119,8 @@ public final class EventFeed implements AutoCloseable {
             List.of(),
             new FeedAccess((node, id) -> listener.connect(node, Service.FEED), "", true));
     requests = new EventRequests(sources);
-    buffer = new EventBuffer(this::lacks, this::sync);
+    spill = new EventSpill(settings, freeSpace);
+    buffer = new EventBuffer(this::lacks, this::sync, spill);
     members = settings.members();
     storage =
         new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
@@ -207,7 +209,7 @@ public final class EventFeed implements AutoCloseable {
     if (order != null) {
       worker.join();
     }
-    CloseHelper.closeAll(server, requests, queue);
+    CloseHelper.closeAll(server, requests, queue, spill);
   }
 
   /** A feed that has failed or has no disk space cannot take the place of another, either. */

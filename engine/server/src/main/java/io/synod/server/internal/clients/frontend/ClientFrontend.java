@@ -215,13 +215,9 @@ public final class ClientFrontend implements AutoCloseable {
     admission.isCatchingUp(value);
   }
 
-  /**
-   * Reports whether queries must wait for a snapshot. Call this regularly.
-   *
-   * @param isUnloadable true if they would wait until the node is restarted.
-   */
-  public void onSnapshotStatus(final boolean isInProgress, final boolean isUnloadable) {
-    diversion.update(isInProgress && hasOtherLearner, isUnloadable);
+  /** Reports whether queries must wait for a snapshot or a replay. Call this regularly. */
+  public void isStateBusy(final boolean value) {
+    diversion.update(value && hasOtherLearner);
   }
 
   /**

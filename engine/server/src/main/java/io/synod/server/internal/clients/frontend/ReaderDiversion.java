@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Sends read-only clients to other nodes while a snapshot occupies the state machine, because their
- * queries would wait for a time that grows with the state. A client that keeps coming back has
- * found no other node, so it is admitted and waits.
+ * Sends read-only clients to other nodes while a snapshot or a replay occupies the state machine,
+ * because their queries would wait for a time that grows with the state. A client that keeps coming
+ * back has found no other node, so it is admitted and waits.
  */
 final class ReaderDiversion {
   /** A shorter wait costs less than a new connection. */
@@ -27,7 +27,6 @@ final class ReaderDiversion {
   private final int maxClients;
   private boolean isBusy;
   private boolean isDiverting;
-  private boolean isUnloadable;
   private long busySinceNs;
 
   ReaderDiversion(
@@ -41,15 +40,14 @@ final class ReaderDiversion {
     maxClients = settings.maxConnections();
   }
 
-  void update(final boolean busy, final boolean unloadable) {
+  void update(final boolean busy) {
     busySinceNs = isBusy ? busySinceNs : clock.nanoTime();
     isBusy = busy;
-    final boolean diverting = unloadable || (busy && clock.nanoTime() - busySinceNs >= GRACE_NS);
-    if (diverting == isDiverting && unloadable == isUnloadable) {
+    final boolean diverting = busy && clock.nanoTime() - busySinceNs >= GRACE_NS;
+    if (diverting == isDiverting) {
       return;
     }
     isDiverting = diverting;
-    isUnloadable = unloadable;
     divertedNs.clear();
     for (final ClientConnection connection : connections.all()) {
       if (connection.state == ClientConnection.State.READ_ONLY && mustDivert(connection)) {
@@ -60,8 +58,7 @@ final class ReaderDiversion {
 
   boolean mustDivert(final ClientConnection connection) {
     final Long sinceNs = divertedNs.get(connection.request.client());
-    return isDiverting
-        && (isUnloadable || sinceNs == null || clock.nanoTime() - sinceNs < SEARCH_NS);
+    return isDiverting && (sinceNs == null || clock.nanoTime() - sinceNs < SEARCH_NS);
   }
 
   void divert(final ClientConnection connection) {
@@ -71,8 +68,6 @@ final class ReaderDiversion {
     control.reject(
         connection,
         RejectCode.UNAVAILABLE,
-        isUnloadable
-            ? "it has no state, because it could not load its own snapshot; see its log"
-            : "it is saving or loading a snapshot");
+        "it is saving or loading a snapshot, or replaying its log");
   }
 }

@@ -357,9 +357,9 @@ public final class NodeSettings {
   public static final Setting<Long> STATE_HASH_INTERVAL_MS =
       add(
           number("state.hash.interval.ms", "milliseconds", 1_000L, 0, HOUR_MS),
-          "The interval at which the nodes compare the running hashes of their states, or 0 for"
-              + " never. A node that has diverged stops. Use the same value on every node. A rolling"
-              + " restart changes it safely; meanwhile the nodes compare only at common multiples.");
+          "The time from a change of the state until the nodes compare their hashes and record them in"
+              + " the log. A node that differs from its peers or from a recorded hash stops. The shortest"
+              + " interval of any node applies. If it is 0 on every node, no hashes are recorded.");
 
   public static final Setting<String> TLS_CERTIFICATE_FILE =
       add(

@@ -57,6 +57,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -84,6 +85,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 public final class NodeAgent implements Agent {
   private static final int MIN_CYCLES_AFTER_RESIGNING = 64;
   private static final long VOTE_AFTER_RESIGNING_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long LAST_HASH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
   private static final String COUNTERS_FILE_NAME = "counters.dat";
 
   private final NodeConfig config;
@@ -96,6 +98,7 @@ public final class NodeAgent implements Agent {
   private final NodeLatency latency;
   private final ApplicationMetrics applicationMetrics;
   private final boolean isDurable;
+  private final int build;
 
   private Journal journal;
   private Founding founding;
@@ -149,6 +152,7 @@ public final class NodeAgent implements Agent {
     this.config = config;
     this.journals = journals;
     this.stateMachine = stateMachine;
+    build = ServiceBuild.of(stateMachine);
     applicationMetrics = ApplicationMetrics.of(stateMachine);
     this.logger = logger;
     safetyStop = new SafetyStop(config.dataDirectory());
@@ -246,12 +250,26 @@ public final class NodeAgent implements Agent {
     } catch (final AeronException e) {
       throw runtime.explained(e);
     } catch (final DivergenceException e) {
-      throw stopForDivergence(e);
+      throw e.isInReplay() ? refuseReplay(e) : stopForDivergence(e);
     } catch (final RuntimeException | Error e) {
       onFailure(e);
       throw e;
     } finally {
       isFailed = !isDone;
+    }
+  }
+
+  /**
+   * Keeps running before a planned stop until the log has a hash of all that this node has stored,
+   * so that the next start can check its whole replay. Followers wait too, because the leader needs
+   * their hashes and votes if all nodes stop together.
+   */
+  void recordLastHash() {
+    group.prepareToStop(nowNs);
+    final IdleStrategy idle = config.idleStrategy().create();
+    final long deadlineNs = System.nanoTime() + LAST_HASH_TIMEOUT_NS;
+    while (group.awaitsLastHash() && nowNs - deadlineNs < 0) {
+      idle.idle(doWork());
     }
   }
 
@@ -463,12 +481,13 @@ public final class NodeAgent implements Agent {
     logger.onInfo(
         Kind.RECOVERY,
         "started in {} ms: the recovered log is chosen through instance {} and ends"
-            + " at {}; configuration {}: {}",
+            + " at {}; configuration {}: {}; the service is build {}",
         TimeUnit.NANOSECONDS.toMillis(nowNs - startNs),
         group.replica().status().chosenThrough(),
         group.replica().status().tail(),
         group.replica().status().configuration().number(),
-        new ConfigurationDiff(null, group.replica().status().configuration()));
+        new ConfigurationDiff(null, group.replica().status().configuration()),
+        HexFormat.of().toHexDigits(build));
   }
 
   /** Serves Aeron while a long journal is read, because Aeron closes an inactive client. */
@@ -481,6 +500,21 @@ public final class NodeAgent implements Agent {
   }
 
   /**
+   * No file holds the wrong state, so nothing is persisted, and other code can simply be started.
+   */
+  private StateDivergedException refuseReplay(final DivergenceException cause) {
+    return new StateDivergedException(
+        cause.getMessage()
+            + ". This node has not saved the replayed state. If you have changed the code, start the former"
+            + " build again. Otherwise restart no other node, and run: "
+            + replayCommand());
+  }
+
+  private String replayCommand() {
+    return "synod journal replay " + config.dataDirectory() + " --from-beginning";
+  }
+
+  /**
    * Persists the stop, because the node's snapshots may hold the wrong state, and saves evidence.
    */
   private StateDivergedException stopForDivergence(final DivergenceException cause) {
@@ -488,17 +522,17 @@ public final class NodeAgent implements Agent {
     final Path evidence = config.dataDirectory().resolve("evidence-" + cause.instance());
     // Saving the state can take long, and the process may be killed meanwhile.
     safetyStop.record(
-        SafetyStop.Reason.DIVERGENCE, cause.getMessage() + "; evidence in " + evidence);
-    String outcome = "evidence in " + evidence;
+        SafetyStop.Reason.DIVERGENCE, cause.getMessage() + ". The evidence is in " + evidence);
+    String outcome = "Read " + evidence.resolve("report.txt");
     try {
       Directories.createForOwner(evidence);
       Files.writeString(evidence.resolve("report.txt"), divergenceReport(cause));
       group.saveState(new SnapshotDirectory(evidence, config.clusterId(), 1));
     } catch (final IOException | RuntimeException e) {
-      outcome = "the evidence could not be saved: " + e;
+      outcome = "The evidence could not be saved: " + e;
     }
     final StateDivergedException failure =
-        new StateDivergedException(cause.getMessage() + "; " + outcome);
+        new StateDivergedException(cause.getMessage() + ". " + outcome);
     onFailure(failure);
     return failure;
   }
@@ -509,16 +543,19 @@ public final class NodeAgent implements Agent {
         """
         %s
         node=%d appliedThrough=%d agreedThrough=%d
-        The snapshot beside this file is the node's state when it stopped. The hashes above are system
-        hashes, or machine hashes if those agree. `synod journal replay DATA_DIR --to %d` prints both.
-        Any snapshot of this node may hold the wrong state. To start the node again, fix the cause,
-        replace the files in snapshots/ with a new snapshot of a healthy node, and delete the file
-        safety-stop. See "A replica diverged" in the recovery runbook.
+        The snapshot beside this file is the node's state when it stopped. Replicas share their bugs, so
+        this node may be the one that is right. Keep its files, restart no other node, and run:
+
+          %s --to %d
+
+        The correct side has the system hash or the machine hash that this replay prints.
+        Continue with "A replica diverged" in the recovery runbook.
         """,
         cause.getMessage(),
         config.nodeId(),
         group.replica().status().appliedThrough(),
         cause.agreedThrough(),
+        replayCommand(),
         cause.instance());
   }
 
@@ -568,6 +605,7 @@ public final class NodeAgent implements Agent {
         snapshots,
         ThreadWorker::startedForTasks,
         feed.events(),
+        build,
         metrics,
         latency.tracer(),
         logger,

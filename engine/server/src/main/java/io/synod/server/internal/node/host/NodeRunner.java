@@ -556,6 +556,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       }
       hasLeft = agent.hasLeft();
       logStop();
+      if (!hasLeft) {
+        agent.recordLastHash();
+      }
       agent.resign();
     } catch (final RuntimeException | Error e) {
       failed = e;

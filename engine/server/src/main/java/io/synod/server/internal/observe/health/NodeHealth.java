@@ -38,7 +38,6 @@ public final class NodeHealth {
   private long snapshotStalledNs;
   private boolean isRecovering;
   private boolean isCorrupt;
-  private boolean isUnloadable;
   private boolean isCertificateRefused;
   private boolean isPortUnreachable;
   private boolean hasCapacity = true;
@@ -97,11 +96,6 @@ public final class NodeHealth {
     }
   }
 
-  /** Sets whether the state machine has failed to load its own snapshot. */
-  public void isUnloadable(final boolean value) {
-    isUnloadable = value;
-  }
-
   /** Sets whether new connections fail because of this node's own certificate. */
   public void isCertificateRefused(final boolean value) {
     isCertificateRefused = value;
@@ -139,7 +133,6 @@ public final class NodeHealth {
         || !outOfSpaceReason.isEmpty()
         || !readiness.storageFault().isEmpty()
         || isCorrupt
-        || isUnloadable
         || isSnapshotStuck()) {
       return Fitness.FAULTY;
     }
@@ -282,9 +275,6 @@ public final class NodeHealth {
       }
       if (serviceFault() != Readiness.State.READY) {
         return serviceFault();
-      }
-      if (isUnloadable) {
-        return Readiness.State.UNLOADABLE;
       }
       if (isLoading.getAsBoolean()) {
         return Readiness.State.LOADING;

@@ -45,7 +45,6 @@ public final class Readiness {
     CERTIFICATE_REFUSED("has a certificate that clients and peers refuse: its warnings say why"),
     PORT_UNREACHABLE(
         "cannot be reached by TCP, although its datagrams get through: check the firewalls"),
-    UNLOADABLE("only votes, because it could not load its own snapshot: its log says why"),
     LOADING("is loading a snapshot"),
     SNAPSHOT_STUCK(
         "is saving a snapshot that makes no progress: take a thread dump to see where it is blocked"),

@@ -212,6 +212,9 @@ public enum Metric {
   STATE_HASHES(COUNTER, "State hashes that this node computed for divergence detection."),
   STATE_AGREED_INSTANCE(
       GAUGE, "Last instance at which all reporting nodes had this node's state hash, or 0."),
+  STATE_RECORDED_INSTANCE(
+      GAUGE,
+      "Newest instance whose hash is recorded in the log and has matched the state of this node."),
   PEER_DIVERGED_INSTANCE(
       GAUGE, "Last instance at which another node's state differed from the majority's, or 0."),
 
@@ -225,7 +228,6 @@ public enum Metric {
   JOURNAL_HAS_CAPACITY(
       GAUGE, "1 if the journal has room for more votes. If 0, the log gives the cause."),
   JOURNAL_COMPACTED_INSTANCE(GAUGE, "All instances up to this one were removed from the journal."),
-  JOURNAL_IS_HELD_BACK(GAUGE, "1 if compaction waits until some node has loaded a newer snapshot."),
   JOURNAL_WRITTEN_BYTES(COUNTER, "Size of the records appended to the journal."),
   JOURNAL_SIZE_BYTES(GAUGE, "Upper bound of the disk space that the journal's segments occupy."),
   JOURNAL_SEGMENTS(GAUGE, "Segments of the journal."),
@@ -239,10 +241,6 @@ public enum Metric {
   SNAPSHOTS_FETCHED(COUNTER, "Snapshots that this node has fetched from other nodes."),
   SNAPSHOTS_INSTALLED(COUNTER, "Snapshots that replaced a part of the log which this node lacked."),
   SNAPSHOTS_FAILED(COUNTER, "Attempts to write or fetch a snapshot that failed."),
-  SNAPSHOT_LOADED_INSTANCE(
-      GAUGE, "Newest snapshot that any node is known to have loaded. The log after it is kept."),
-  SNAPSHOT_UNLOADABLE(
-      GAUGE, "1 if the state machine could not load its own snapshot, so it applies nothing."),
   SNAPSHOT_FETCH_BYTES(GAUGE, "Received part of the snapshot that is being fetched."),
   SNAPSHOT_SAVE_MAX_NANOSECONDS(
       GAUGE, "Longest time that the state machine took to save a snapshot."),

@@ -20,11 +20,11 @@ import io.synod.codec.peer.PromiseDecoder;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
 import io.synod.codec.peer.RejectDecoder;
+import io.synod.codec.peer.RequestCheckpointDecoder;
 import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
-import io.synod.codec.peer.SnapshotLoadedDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
 import io.synod.paxos.VoteRanges;
@@ -75,7 +75,8 @@ public enum MessageKind {
   /** The hash of a node's state. */
   STATE_HASH(StateHashDecoder.TEMPLATE_ID, StateHashDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Reports that a snapshot has proved loadable. */
-  SNAPSHOT_LOADED(SnapshotLoadedDecoder.TEMPLATE_ID, SnapshotLoadedDecoder.BLOCK_LENGTH, Tail.NONE),
+  REQUEST_CHECKPOINT(
+      RequestCheckpointDecoder.TEMPLATE_ID, RequestCheckpointDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Asks for a node's progress and capabilities. */
   MEMBER_PROBE(MemberProbeDecoder.TEMPLATE_ID, MemberProbeDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Answers a member probe. */

@@ -24,12 +24,12 @@ import io.synod.codec.peer.PromiseDecoder;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
 import io.synod.codec.peer.RejectDecoder;
+import io.synod.codec.peer.RequestCheckpointDecoder;
 import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
 import io.synod.codec.peer.SenderDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
-import io.synod.codec.peer.SnapshotLoadedDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
 import io.synod.paxos.AgreedSettings;
@@ -109,7 +109,7 @@ public final class PeerDecoder {
   private final FetchSnapshotDecoder fetchSnapshot = new FetchSnapshotDecoder();
   private final SnapshotChunkDecoder snapshotChunk = new SnapshotChunkDecoder();
   private final StateHashDecoder stateHash = new StateHashDecoder();
-  private final SnapshotLoadedDecoder snapshotLoaded = new SnapshotLoadedDecoder();
+  private final RequestCheckpointDecoder requestCheckpoint = new RequestCheckpointDecoder();
   private final ClockProbeDecoder clockProbe = new ClockProbeDecoder();
   private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
   private final MemberProbeDecoder memberProbe = new MemberProbeDecoder();
@@ -323,7 +323,7 @@ public final class PeerDecoder {
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case PORT_UNREACHABLE -> onPortUnreachable(from);
       case STATE_HASH -> onStateHash(from, buffer, body);
-      case SNAPSHOT_LOADED -> onSnapshotLoaded(from, buffer, body);
+      case REQUEST_CHECKPOINT -> onRequestCheckpoint(from, buffer, body);
 
       case LATEST_CONFIGURATION -> onLatestConfiguration(from, buffer, body);
     };
@@ -610,7 +610,9 @@ public final class PeerDecoder {
 
   private boolean onStateHash(final int from, final DirectBuffer buffer, final int body) {
     stateHash.wrap(buffer, body, blockLength, version);
-    if (!isInstance(stateHash.instance()) || stateHash.hashVersion() < 1) {
+    if (!isInstance(stateHash.instance())
+        || stateHash.hashVersion() < 1
+        || !isThrough(stateHash.snapshot())) {
       return false;
     }
     stateHashes.onStateHash(
@@ -618,16 +620,18 @@ public final class PeerDecoder {
         stateHash.instance(),
         stateHash.systemHash(),
         stateHash.machineHash(),
-        stateHash.hashVersion());
+        stateHash.hashVersion(),
+        stateHash.snapshot(),
+        stateHash.build());
     return true;
   }
 
-  private boolean onSnapshotLoaded(final int from, final DirectBuffer buffer, final int body) {
-    snapshotLoaded.wrap(buffer, body, blockLength, version);
-    if (!isThrough(snapshotLoaded.instance())) {
+  private boolean onRequestCheckpoint(final int from, final DirectBuffer buffer, final int body) {
+    requestCheckpoint.wrap(buffer, body, blockLength, version);
+    if (!isThrough(requestCheckpoint.instance())) {
       return false;
     }
-    snapshots.onSnapshotLoaded(from, snapshotLoaded.instance());
+    stateHashes.onRequestCheckpoint(from, requestCheckpoint.instance());
     return true;
   }
 

@@ -25,12 +25,12 @@ import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexEncoder;
 import io.synod.codec.peer.ReadIndexRequestEncoder;
 import io.synod.codec.peer.RejectEncoder;
+import io.synod.codec.peer.RequestCheckpointEncoder;
 import io.synod.codec.peer.ResendEncoder;
 import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
 import io.synod.codec.peer.SenderEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
-import io.synod.codec.peer.SnapshotLoadedEncoder;
 import io.synod.codec.peer.StateHashEncoder;
 import io.synod.codec.peer.VotedValueEncoder;
 import io.synod.paxos.ClockSender;
@@ -39,6 +39,7 @@ import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.PeerSender;
 import io.synod.paxos.SnapshotSender;
 import io.synod.paxos.StateHashSender;
+import io.synod.paxos.StateOrigin;
 import io.synod.paxos.VoteRanges;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -73,7 +74,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   private final FetchSnapshotEncoder fetchSnapshot = new FetchSnapshotEncoder();
   private final SnapshotChunkEncoder snapshotChunk = new SnapshotChunkEncoder();
   private final StateHashEncoder stateHash = new StateHashEncoder();
-  private final SnapshotLoadedEncoder snapshotLoaded = new SnapshotLoadedEncoder();
+  private final RequestCheckpointEncoder requestCheckpoint = new RequestCheckpointEncoder();
   private final ClockProbeEncoder clockProbe = new ClockProbeEncoder();
   private final LatestConfigurationEncoder latestConfiguration = new LatestConfigurationEncoder();
 
@@ -414,7 +415,8 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
       final long instance,
       final long systemHash,
       final long machineHash,
-      final int hashVersion) {
+      final int hashVersion,
+      final StateOrigin origin) {
     if (!claim(to, MessageKind.STATE_HASH)) {
       return false;
     }
@@ -423,16 +425,18 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         .instance(instance)
         .systemHash(systemHash)
         .machineHash(machineHash)
-        .hashVersion(hashVersion);
+        .hashVersion(hashVersion)
+        .snapshot(origin.snapshot())
+        .build(origin.build());
     return commit();
   }
 
   @Override
-  public boolean snapshotLoaded(final int to, final long instance) {
-    if (!claim(to, MessageKind.SNAPSHOT_LOADED)) {
+  public boolean requestCheckpoint(final int to, final long instance) {
+    if (!claim(to, MessageKind.REQUEST_CHECKPOINT)) {
       return false;
     }
-    snapshotLoaded.wrapAndApplyHeader(buffer, offset, header).instance(instance);
+    requestCheckpoint.wrapAndApplyHeader(buffer, offset, header).instance(instance);
     return commit();
   }
 

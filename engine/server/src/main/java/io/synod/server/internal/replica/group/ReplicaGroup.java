@@ -35,9 +35,11 @@ import io.synod.server.internal.replica.rsm.ClusterClock;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.replica.rsm.HashMismatch;
 import io.synod.server.internal.replica.rsm.LifecycleInvoker;
 import io.synod.server.internal.replica.rsm.PeerClocks;
 import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.ReplayPhase;
 import io.synod.server.internal.replica.rsm.TimerService;
 import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
@@ -96,7 +98,9 @@ public final class ReplicaGroup implements AutoCloseable {
   private final LogReaders logReaders;
   private final ArchiveProgress archive;
   private final QueryApplier queries;
+  private final ReplayGuard replay;
   private final DivergenceDetector divergence;
+  private final HashRecorder hashes;
   private final TransferCoordinator transfer;
   private final ChangeCoordinator changes;
   private final NodeHealth health;
@@ -153,11 +157,23 @@ public final class ReplicaGroup implements AutoCloseable {
     proposer = createProposer();
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
     lifecycle = createLifecycle(stateMachine);
+    replay =
+        new ReplayGuard(replica, store, applier, env.build(), config.replica().electionTimeoutNs());
     snapshots = createSnapshotManager(stateMachine, env);
     logReaders = new LogReaders(replica);
     archive = new ArchiveProgress(env.wallClock());
     queries = createQueries(stateMachine, env);
     divergence = createDivergenceDetector(members, encoder, listener);
+    hashes =
+        new HashRecorder(
+            replica.status(),
+            applier,
+            proposer,
+            divergence,
+            replay,
+            encoder,
+            isLearner ? config.stateHashIntervalNs() : 0);
+    applier.checkpoints().mismatchListener(listener::onMismatch);
     health = createHealth();
     roles = new RoleLogger(replica.status(), config.replica().electionTimeoutNs(), logger);
     crashes =
@@ -167,7 +183,7 @@ public final class ReplicaGroup implements AutoCloseable {
             config.wire(),
             replica.inbox(),
             snapshots,
-            divergence,
+            hashes,
             this::onClockProbe,
             peers.decoderListener());
     port = new PortCheck(replica.status(), env.clients(), frontend, encoder);
@@ -222,6 +238,7 @@ public final class ReplicaGroup implements AutoCloseable {
       applier.supportedVersions().check(version, "the log");
     }
     snapshots.start();
+    hashes.startInterval(nowNs);
     health.start(nowNs);
   }
 
@@ -230,11 +247,13 @@ public final class ReplicaGroup implements AutoCloseable {
    *
    * @param nowNs the time of {@link Environment#clock}.
    * @return the amount of work done; 0 if the host may idle.
+   * @throws DivergenceException if this node's state contradicts a hash that the log records.
    */
   public int doWork(final long nowNs) {
     frontend.tick(nowNs, replica.status().leaderId());
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
+    hashes.doWork();
     if (!snapshots.isSnapshotInProgress()) {
       // The leader's own messages precede those of its clients, which therefore cannot starve them.
       work += lifecycle.doWork(replica.status().appliedThrough(), nowNs);
@@ -250,6 +269,7 @@ public final class ReplicaGroup implements AutoCloseable {
     work += isIsolated ? 0 : replica.doWork(nowNs);
     selectPeers(nowNs);
     work += changes.doWork(nowNs);
+    replay.doWork(nowNs);
     work += answerQueries();
     work += snapshots.doWork(nowNs);
     work += frontend.doWork();
@@ -271,10 +291,10 @@ public final class ReplicaGroup implements AutoCloseable {
     replica.reachesQuorum(peerClocks.reachesQuorum());
     crashes.doSlowWork(nowNs);
     roles.update();
-    health.isUnloadable(snapshots.isUnloadable());
     port.doSlowWork(nowNs);
     health.isPortUnreachable(port.isUnreachable());
     health.update(nowNs);
+    hashes.doSlowWork(nowNs);
     compareStates(nowNs);
     answerStateHashes();
     archive.doSlowWork(replica.status().chosenThrough());
@@ -286,7 +306,7 @@ public final class ReplicaGroup implements AutoCloseable {
     peerSelection.doSlowWork(nowNs);
     membership.doSlowWork(nowNs);
     frontend.isCatchingUp(membership.isCatchingUp());
-    frontend.onSnapshotStatus(snapshots.isSnapshotInProgress(), snapshots.isUnloadable());
+    frontend.isStateBusy(isStateBusy());
     store.doSlowWork(nowNs);
   }
 
@@ -351,9 +371,18 @@ public final class ReplicaGroup implements AutoCloseable {
     return snapshots.newest();
   }
 
-  /** See {@link SnapshotManager#loadedThrough}. */
-  public long loadedSnapshot() {
-    return snapshots.loadedThrough();
+  /** Asks the cluster to record a hash that covers the log so far, before a planned stop. */
+  public void prepareToStop(final long nowNs) {
+    hashes.prepareToStop(nowNs);
+  }
+
+  /** After {@link #prepareToStop}, returns true while that hash can still be expected. */
+  public boolean awaitsLastHash() {
+    return hashes.awaitsLastRecord();
+  }
+
+  public ReplayPhase replayPhase() {
+    return replay.phase();
   }
 
   /** A number that changes while a snapshot is saved or loaded. Any thread may call this. */
@@ -473,25 +502,23 @@ public final class ReplicaGroup implements AutoCloseable {
   /** A comparison needs the state machine, because a divergence is followed by saving evidence. */
   private void compareStates(final long nowNs) {
     if (!snapshots.isSnapshotInProgress()) {
-      if (divergence.isIdleAt(replica.status().appliedThrough(), nowNs)) {
-        recordHashes(replica.status().appliedThrough(), false);
-      }
       divergence.doWork(nowNs);
     } else {
       divergence.sendHashes(nowNs);
     }
   }
 
-  private void recordHashes(final long instance, final boolean isPeriodic) {
-    divergence.record(
-        instance, applier.systemHash(), applier.machineHash(), applier.configuration(), isPeriodic);
+  private boolean isStateBusy() {
+    return snapshots.isSnapshotInProgress() || replay.phase() == ReplayPhase.REPLAYING;
+  }
+
+  private long agreedThrough() {
+    return Math.max(divergence.agreedThrough(), applier.checkpoints().matchedThrough());
   }
 
   private void answerStateHashes() {
     if (!isLearner) {
       refuseStateHashes("is a witness and has no state machine");
-    } else if (snapshots.isUnloadable()) {
-      refuseStateHashes("has no state, because it could not load its own snapshot");
     } else if (!snapshots.isSnapshotInProgress()) {
       final CompletableFuture<StateHash> running = stateHashRequests.poll();
       if (running != null) {
@@ -531,16 +558,11 @@ public final class ReplicaGroup implements AutoCloseable {
         applier,
         replica,
         store,
-        this::needsSubstitute,
+        replay,
         encoder,
         env.workers(),
         snapshotRequests::poll,
         logger);
-  }
-
-  /** A peer may have diverged because of a faulty load, which must not be repeated on this node. */
-  private boolean needsSubstitute(final int peerId) {
-    return peerDivergedInstance == 0 && health.contact().isDown(peerId);
   }
 
   private CommandApplier createApplier(final StateMachine stateMachine, final Environment env) {
@@ -588,7 +610,7 @@ public final class ReplicaGroup implements AutoCloseable {
         applier,
         replica,
         env.clock(),
-        snapshots::isSnapshotInProgress,
+        this::isStateBusy,
         config.frontend().maxCommandLength(),
         config.frontend().maxReplyLength());
   }
@@ -652,12 +674,10 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private DivergenceDetector createDivergenceDetector(
       final Configuration members, final PeerEncoder encoder, final Listener listener) {
-    final long intervalNs = isLearner ? config.stateHashIntervalNs() : 0;
     return new DivergenceDetector(
         members,
         nodeId,
         applier.supportedVersions().max(),
-        intervalNs,
         STATE_HASH_RESEND_NS,
         STATE_HASH_GRACE_NS,
         encoder,
@@ -693,7 +713,8 @@ public final class ReplicaGroup implements AutoCloseable {
         Metric.VOTERS_NEEDED, () -> health.isVoter() ? health.votersNeeded() : Metrics.ABSENT);
     metrics.register(Metric.CAN_TAKE_OVER, () -> health.canTakeOver() ? 1 : 0);
     metrics.register(Metric.STATE_HASHES, divergence::comparisons);
-    metrics.register(Metric.STATE_AGREED_INSTANCE, divergence::agreedThrough);
+    metrics.register(Metric.STATE_AGREED_INSTANCE, this::agreedThrough);
+    metrics.register(Metric.STATE_RECORDED_INSTANCE, applier.checkpoints()::matchedThrough);
     metrics.register(Metric.PEER_DIVERGED_INSTANCE, () -> peerDivergedInstance);
     metrics.register(Metric.EVENTS_PUBLISHED, this::publishedEvents);
   }
@@ -705,11 +726,11 @@ public final class ReplicaGroup implements AutoCloseable {
       peers.flush();
       tracer.onApplying(instance);
       lifecycle.update(instance - 1);
-      final long fromClusterNs = applier.clusterTimeNs();
       applier.apply(instance, value.buffer(), value.offset(), value.length());
       tracer.onApplied();
-      if (divergence.isDue(fromClusterNs, applier.clusterTimeNs())) {
-        recordHashes(instance, true);
+      replay.onApplied();
+      if (applier.checkpoints().newest().instance() == instance) {
+        hashes.onCheckpoint(clock.nanoTime());
       }
       snapshots.onApplied(instance, value.length());
     }
@@ -736,6 +757,7 @@ public final class ReplicaGroup implements AutoCloseable {
     public void onLeading(final long ballot) {
       tracer.onRole(true);
       window.reset();
+      hashes.onLeading();
       lifecycle.onLeading(ballot, replica.status().proposedThrough());
       frontend.onLeading(ballot);
       roles.onLeading(ballot);
@@ -766,7 +788,7 @@ public final class ReplicaGroup implements AutoCloseable {
     @Override
     public void onPeersDiverged(final long instance, final String description) {
       peerDivergedInstance = instance;
-      logger.onWarning(description + "; this node agrees with the majority and continues");
+      logger.onWarning(description + ". This node agrees with the majority and continues");
     }
 
     @Override
@@ -774,13 +796,21 @@ public final class ReplicaGroup implements AutoCloseable {
       peerDivergedInstance = instance;
       logger.onWarning(
           description
-              + "; an upgrade, a membership change or a missing hash prevents a majority,"
+              + ". An upgrade or a membership change prevents a majority,"
               + " so this node continues until a later comparison decides");
     }
 
     @Override
     public void onDiverged(final long instance, final String description) {
-      throw new DivergenceException(description, instance, divergence.agreedThrough());
+      throw new DivergenceException(description, instance, agreedThrough(), false);
+    }
+
+    private void onMismatch(final HashMismatch mismatch) {
+      throw new DivergenceException(
+          mismatch.describe(replay.origin()),
+          mismatch.last(),
+          agreedThrough(),
+          replay.phase() != ReplayPhase.LIVE);
     }
   }
 }

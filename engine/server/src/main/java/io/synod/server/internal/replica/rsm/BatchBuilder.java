@@ -5,8 +5,10 @@ import io.synod.codec.log.EntryEncoder;
 import io.synod.codec.log.EntryKind;
 import io.synod.codec.log.MessageHeaderEncoder;
 import io.synod.codec.log.OriginEncoder;
+import io.synod.codec.log.RecordedHashEncoder;
 import io.synod.codec.log.SessionEventEncoder;
 import io.synod.codec.log.SessionOpenEncoder;
+import io.synod.paxos.StateOrigin;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.agrona.BitUtil;
@@ -44,6 +46,10 @@ public final class BatchBuilder {
   /** The length in bytes of an entry that only advances cluster time. */
   static final int TIME_LENGTH = EntryEncoder.BLOCK_LENGTH;
 
+  /** The length in bytes of an entry that records the hashes of a checkpoint. */
+  static final int RECORDED_HASH_LENGTH =
+      EntryEncoder.BLOCK_LENGTH + RecordedHashEncoder.BLOCK_LENGTH;
+
   /** Every entry starts at a multiple of this many bytes from the first entry. */
   static final int ENTRY_ALIGNMENT = 8;
 
@@ -62,6 +68,7 @@ public final class BatchBuilder {
   private final OriginEncoder origin = new OriginEncoder();
   private final SessionOpenEncoder open = new SessionOpenEncoder();
   private final SessionEventEncoder sessionEvent = new SessionEventEncoder();
+  private final RecordedHashEncoder recordedHash = new RecordedHashEncoder();
   private final UnsafeBuffer text = new UnsafeBuffer(0, 0);
   private final UnsafeBuffer buffer;
   private final int batchLength;
@@ -307,6 +314,41 @@ public final class BatchBuilder {
     begin(EntryKind.LEADER_MESSAGE, entryLength, payloadLength);
     buffer.putBytes(length + EntryEncoder.BLOCK_LENGTH, payload, offset, payloadLength);
     end(entryLength, false);
+    return true;
+  }
+
+  /** Appends a checkpoint, and returns false if it does not fit into this batch. */
+  public boolean appendCheckpoint() {
+    if (!hasCapacity(EntryEncoder.BLOCK_LENGTH)) {
+      return false;
+    }
+    begin(EntryKind.CHECKPOINT, EntryEncoder.BLOCK_LENGTH, 0);
+    end(EntryEncoder.BLOCK_LENGTH, false);
+    return true;
+  }
+
+  /**
+   * Appends an entry that records the hashes of a checkpoint.
+   *
+   * @param hashVersion the version of the machine hash, or 0 if no replay may compare that hash.
+   * @return false if the entry does not fit into this batch.
+   */
+  public boolean appendHash(
+      final Checkpoint checkpoint, final int hashVersion, final StateOrigin origin) {
+    if (!hasCapacity(RECORDED_HASH_LENGTH)) {
+      return false;
+    }
+    begin(EntryKind.RECORDED_HASH, RECORDED_HASH_LENGTH, 0);
+    recordedHash
+        .wrap(buffer, length + EntryEncoder.BLOCK_LENGTH)
+        .instance(checkpoint.instance)
+        .logBytes(checkpoint.logBytes)
+        .systemHash(checkpoint.systemHash)
+        .machineHash(checkpoint.machineHash)
+        .hashVersion(hashVersion)
+        .build(origin.build())
+        .snapshot(origin.snapshot());
+    end(RECORDED_HASH_LENGTH, false);
     return true;
   }
 

@@ -5,6 +5,7 @@ import io.synod.codec.log.EntryDecoder;
 import io.synod.codec.log.EntryKind;
 import io.synod.codec.log.MessageHeaderDecoder;
 import io.synod.codec.log.OriginDecoder;
+import io.synod.codec.log.RecordedHashDecoder;
 import io.synod.codec.log.SessionEventDecoder;
 import io.synod.codec.log.SessionOpenDecoder;
 import io.synod.paxos.Configuration;
@@ -27,6 +28,7 @@ public final class BatchReader {
   private final OriginDecoder origin = new OriginDecoder();
   private final SessionOpenDecoder open = new SessionOpenDecoder();
   private final SessionEventDecoder sessionEvent = new SessionEventDecoder();
+  private final RecordedHashDecoder recordedHash = new RecordedHashDecoder();
   private long instance;
   private boolean hasOrigin;
   private long sessionId;
@@ -167,7 +169,12 @@ public final class BatchReader {
     if (kind == EntryKind.SESSION_OPEN.value()) {
       return BatchBuilder.SESSION_OPEN_LENGTH;
     }
-    if (kind == EntryKind.TIME.value() || kind == EntryKind.LEADER_MESSAGE.value()) {
+    if (kind == EntryKind.RECORDED_HASH.value()) {
+      return BatchBuilder.RECORDED_HASH_LENGTH;
+    }
+    if (kind == EntryKind.TIME.value()
+        || kind == EntryKind.CHECKPOINT.value()
+        || kind == EntryKind.LEADER_MESSAGE.value()) {
       return EntryDecoder.BLOCK_LENGTH;
     }
     require(
@@ -188,16 +195,31 @@ public final class BatchReader {
       final EntryHandler handler) {
     final int block = at + EntryDecoder.BLOCK_LENGTH;
     final EntryKind kind = entry.kind();
-    if (kind == EntryKind.TIME) {
-      handler.onTime(clusterTimeNs);
-      return;
+    switch (kind) {
+      case TIME -> handler.onTime(clusterTimeNs);
+      case CHECKPOINT -> handler.onCheckpoint(clusterTimeNs);
+      case RECORDED_HASH -> {
+        recordedHash.wrap(
+            buffer, block, RecordedHashDecoder.BLOCK_LENGTH, RecordedHashDecoder.SCHEMA_VERSION);
+        handler.onRecordedHash(clusterTimeNs, recordedHash);
+      }
+      case SESSION_OPEN -> readOpen(clusterTimeNs, index, buffer, at, payloadLength, handler);
+      default -> {
+        sessionEvent.wrap(
+            buffer, block, SessionEventDecoder.BLOCK_LENGTH, SessionEventDecoder.SCHEMA_VERSION);
+        handler.onSessionEvent(clusterTimeNs, kind, sessionEvent.sessionId(), sessionEvent.epoch());
+      }
     }
-    if (kind != EntryKind.SESSION_OPEN) {
-      sessionEvent.wrap(
-          buffer, block, SessionEventDecoder.BLOCK_LENGTH, SessionEventDecoder.SCHEMA_VERSION);
-      handler.onSessionEvent(clusterTimeNs, kind, sessionEvent.sessionId(), sessionEvent.epoch());
-      return;
-    }
+  }
+
+  private void readOpen(
+      final long clusterTimeNs,
+      final int index,
+      final DirectBuffer buffer,
+      final int at,
+      final int payloadLength,
+      final EntryHandler handler) {
+    final int block = at + EntryDecoder.BLOCK_LENGTH;
     require(index < 1 << SessionTable.INDEX_BITS, "too many entries: index=", index);
     open.wrap(buffer, block, SessionOpenDecoder.BLOCK_LENGTH, SessionOpenDecoder.SCHEMA_VERSION);
     require(open.window() >= 1, "invalid session window: window=", open.window());

@@ -5,6 +5,7 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.codec.log.EntryKind;
+import io.synod.codec.log.RecordedHashDecoder;
 import io.synod.codec.snapshot.Outcome;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
@@ -37,6 +38,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * passed. Its settings name the active application version.
  */
 public final class CommandApplier {
+  /**
+   * The approximate length in bytes that an instance takes in the journal, apart from its value.
+   */
+  public static final long INSTANCE_OVERHEAD = 128;
+
   /** A time in the year 2225. After it, the next deadline of a repeating timer could overflow. */
   private static final long MAX_CLUSTER_TIME_NS = Long.MAX_VALUE - EventContext.MAX_INTERVAL_NS - 1;
 
@@ -56,6 +62,7 @@ public final class CommandApplier {
   private final BatchReader reader = new BatchReader();
   private final EntryHandler entries = new Entries();
   private final SupportedVersions versions;
+  private final Checkpoints checkpoints;
   private SessionListener sessionListener = SessionListener.NONE;
   private Configuration configuration;
 
@@ -64,6 +71,8 @@ public final class CommandApplier {
 
   private long instance;
   private long clusterTimeNs;
+  private long logBytes;
+  private long checkpointInstance;
   private long commands;
   private long deduplicated;
   private long gaps;
@@ -99,6 +108,7 @@ public final class CommandApplier {
         new StateMachineInvoker(
             stateMachine, replies, pushes, events, systemState, gate, maxReplyLength);
     versions = SupportedVersions.of(stateMachine);
+    checkpoints = new Checkpoints(versions.max());
     restore(UNCONFIGURED);
   }
 
@@ -117,9 +127,12 @@ public final class CommandApplier {
     invoker.sessionListener(listener);
   }
 
-  /** Sets the listener for warnings about messages that are too long. By default there is none. */
+  /**
+   * Sets the listener for warnings, as about a message that is too long. By default there is none.
+   */
   public void warnings(final Consumer<String> listener) {
     invoker.warnings(listener);
+    checkpoints.warnings(listener);
   }
 
   /**
@@ -136,6 +149,7 @@ public final class CommandApplier {
     if (!isSupported) {
       versions.check(applicationVersion(), "instance " + instance + " of the log");
     }
+    logBytes += INSTANCE_OVERHEAD + length;
     if (length == 0) {
       return;
     }
@@ -146,6 +160,9 @@ public final class CommandApplier {
       reader.read(instance, buffer, offset, length, entries);
     }
     replies.onBatchApplied();
+    if (checkpointInstance == instance) {
+      checkpoints.add(this);
+    }
   }
 
   /**
@@ -175,10 +192,29 @@ public final class CommandApplier {
   }
 
   /**
-   * Restores the cluster time of a snapshot that the state machine and sessions were loaded from.
+   * Continues after the snapshot of an instance, with the cluster time and the log length in its
+   * header.
    */
-  public void restore(final long timeNs) {
+  public void restore(final long snapshotInstance, final long timeNs, final long snapshotLogBytes) {
     clusterTimeNs = Math.max(clusterTimeNs, timeNs);
+    logBytes = snapshotLogBytes;
+    checkpoints.restore(snapshotInstance);
+  }
+
+  /**
+   * Returns the length of all values so far, plus {@link #INSTANCE_OVERHEAD} for each, in bytes.
+   */
+  public long logBytes() {
+    return logBytes;
+  }
+
+  public Checkpoints checkpoints() {
+    return checkpoints;
+  }
+
+  /** Returns the last instance that has called the state machine in this process, or 0. */
+  public long lastCallInstance() {
+    return invoker.lastCallInstance();
   }
 
   /**
@@ -500,6 +536,18 @@ public final class CommandApplier {
 
     @Override
     public void onTime(final long batchTimeNs) {
+      advance(batchTimeNs);
+    }
+
+    @Override
+    public void onCheckpoint(final long batchTimeNs) {
+      advance(batchTimeNs);
+      checkpointInstance = instance;
+    }
+
+    @Override
+    public void onRecordedHash(final long batchTimeNs, final RecordedHashDecoder recorded) {
+      checkpoints.compare(recorded);
       advance(batchTimeNs);
     }
 

@@ -2,6 +2,7 @@ package io.synod.server.internal.replica.rsm;
 
 import io.synod.codec.log.EntryKind;
 import io.synod.paxos.Replica;
+import io.synod.paxos.StateOrigin;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochNanoClock;
 
@@ -185,6 +186,18 @@ public final class CommandProposer {
       final DirectBuffer buffer, final int offset, final int length) {
     return batch.appendLeaderMessage(buffer, offset, length)
         || (propose() > 0 && batch.appendLeaderMessage(buffer, offset, length));
+  }
+
+  /** Adds a checkpoint. */
+  public boolean appendCheckpoint() {
+    return batch.appendCheckpoint() || (propose() > 0 && batch.appendCheckpoint());
+  }
+
+  /** Adds the hashes of a checkpoint. {@link BatchBuilder#appendHash} describes the parameters. */
+  public boolean appendHash(
+      final Checkpoint checkpoint, final int hashVersion, final StateOrigin origin) {
+    return batch.appendHash(checkpoint, hashVersion, origin)
+        || (propose() > 0 && batch.appendHash(checkpoint, hashVersion, origin));
   }
 
   /** Returns true if no entry is waiting to be proposed. */

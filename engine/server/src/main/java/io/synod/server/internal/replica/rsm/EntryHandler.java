@@ -1,6 +1,7 @@
 package io.synod.server.internal.replica.rsm;
 
 import io.synod.codec.log.EntryKind;
+import io.synod.codec.log.RecordedHashDecoder;
 import org.agrona.DirectBuffer;
 
 /**
@@ -89,4 +90,10 @@ public interface EntryHandler {
 
   /** Handles an entry that only advances cluster time, because a timer is due. */
   default void onTime(final long clusterTimeNs) {}
+
+  /** Handles a checkpoint, which makes every learner hash its state at the end of the batch. */
+  default void onCheckpoint(final long clusterTimeNs) {}
+
+  /** Handles the hashes of an earlier checkpoint. The decoder is valid only during the call. */
+  default void onRecordedHash(final long clusterTimeNs, final RecordedHashDecoder recorded) {}
 }

@@ -20,8 +20,17 @@ public interface EventSink {
   void onEvent(long number, long clusterTimeNs, DirectBuffer buffer, int offset, int length);
 
   /**
-   * Blocks until the events that the sink has received so far are on disk, or until it is clear
-   * that they cannot be stored. Any thread but the node's may call this method.
+   * Holds back the events after a number, because they come from a replay that may still prove
+   * wrong. A later call releases more of them, and {@link Long#MAX_VALUE} releases all.
+   */
+  default void holdAfter(final long number) {}
+
+  /** Discards the events that are held back, because a snapshot has replaced their state. */
+  default void discardHeld() {}
+
+  /**
+   * Blocks until the events that the sink has received and does not hold back are on disk, or until
+   * it is clear that they cannot be stored. Any thread but the node's may call this method.
    */
   default void sync() {}
 

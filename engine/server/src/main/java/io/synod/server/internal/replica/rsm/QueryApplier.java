@@ -69,7 +69,7 @@ public final class QueryApplier {
   private final Sink sink;
   private final Replica replica;
   private final NanoClock clock;
-  private final BooleanSupplier isSnapshotInProgress;
+  private final BooleanSupplier isStateBusy;
   private final int queryCapacity;
   private final QueryInvoker invoker;
   private final ControlledMessageHandler waitingHandler = this::onWaiting;
@@ -103,8 +103,8 @@ public final class QueryApplier {
    * @param applier supplies the cluster time.
    * @param replica decides when the state may be read.
    * @param clock the same monotonic clock that the replica is given.
-   * @param isSnapshotInProgress tells whether another thread is saving or loading the state
-   *     machine.
+   * @param isStateBusy tells whether a snapshot or an unchecked replay keeps the state from being
+   *     read.
    * @param maxQueryLength the maximum length of a query in bytes.
    * @param maxReplyLength the maximum length of a result in bytes.
    */
@@ -114,13 +114,13 @@ public final class QueryApplier {
       final CommandApplier applier,
       final Replica replica,
       final NanoClock clock,
-      final BooleanSupplier isSnapshotInProgress,
+      final BooleanSupplier isStateBusy,
       final int maxQueryLength,
       final int maxReplyLength) {
     this.sink = sink;
     this.replica = replica;
     this.clock = clock;
-    this.isSnapshotInProgress = isSnapshotInProgress;
+    this.isStateBusy = isStateBusy;
     this.maxQueryLength = maxQueryLength;
     queryCapacity = maxQueryLength;
     invoker = new QueryInvoker(stateMachine, applier, maxReplyLength);
@@ -241,8 +241,7 @@ public final class QueryApplier {
   }
 
   private boolean isReadable() {
-    return !isSnapshotInProgress.getAsBoolean()
-        && replica.status().appliedThrough() >= replayedThrough;
+    return !isStateBusy.getAsBoolean() && replica.status().appliedThrough() >= replayedThrough;
   }
 
   private boolean enqueue(

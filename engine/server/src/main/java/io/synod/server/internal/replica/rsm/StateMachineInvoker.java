@@ -43,6 +43,7 @@ final class StateMachineInvoker implements CommandContext {
   private Consumer<String> warnings = text -> {};
   private long tooLong;
   private long instance;
+  private long lastCallInstance;
   private long clusterTimeNs;
   private int applicationVersion;
 
@@ -85,6 +86,10 @@ final class StateMachineInvoker implements CommandContext {
 
   void sessionListener(final SessionListener listener) {
     sessionListener = listener;
+  }
+
+  long lastCallInstance() {
+    return lastCallInstance;
   }
 
   int maxReplyLength() {
@@ -323,6 +328,7 @@ final class StateMachineInvoker implements CommandContext {
 
   private void finishCallback() {
     gate.exit();
+    lastCallInstance = instance;
     checkSinks();
     pending.drain(systemState, deliverer, false);
     failure = null;

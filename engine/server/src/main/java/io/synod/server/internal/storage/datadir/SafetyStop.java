@@ -38,8 +38,7 @@ public final class SafetyStop implements AutoCloseable {
             + Remedies.replace("ID")
             + ". Otherwise keep the directory and report a bug."),
     DIVERGENCE(
-        "Follow report.txt in the evidence directory: replace this node's snapshots with one"
-            + " of a healthy node."),
+        "Follow report.txt in the evidence directory, which begins with a replay that shows which side is right."),
     FAILED_FSYNC(
         "The page cache may hold data that the disk has lost. Check the kernel log, repair the disk"
             + " or free space on it, and reboot the host.");

@@ -98,11 +98,6 @@ final class LogCompactor {
     return isOutOfSpace && snapshotsWhileOutOfSpace < kept;
   }
 
-  /** Returns true if more could be deleted, had a node loaded a newer snapshot. */
-  boolean isHeldBack(final long loadedThrough) {
-    return loadedThrough < coveredThrough;
-  }
-
   /**
    * Returns by how many bytes the journal may grow before it drops log that is not archived, or
    * {@link Metrics#ABSENT} if it keeps nothing for the archive.
@@ -122,22 +117,17 @@ final class LogCompactor {
    * @param neededAfter the instance after which a peer or a reader needs the log, or {@link
    *     LogRetention#NONE}.
    * @param archivedThrough the same for the archive.
-   * @param loadedThrough see {@link LoadCheck#loadedThrough}. Not even a full disk overrides it.
    */
-  void doSlowWork(
-      final long neededAfter,
-      final long archivedThrough,
-      final long loadedThrough,
-      final long nowNs) {
+  void doSlowWork(final long neededAfter, final long archivedThrough, final long nowNs) {
+
     if (replica.status().hasCapacity()) {
       spaceCheckNs = nowNs;
       snapshotsWhileOutOfSpace = 0;
     }
     isOutOfSpace = nowNs - spaceCheckNs >= timeoutNs;
     // Even a tight disk gives the archive as much time as it gives a peer.
-    final long needed =
+    final long through =
         Math.min(limit(Math.min(neededAfter, archivedThrough)), limitForArchive(archivedThrough));
-    final long through = Math.min(needed, loadedThrough);
     final boolean isWaiting = through == triedThrough && nowNs - triedNs < timeoutNs;
     if (isDeleting || isWaiting || (pendingDeletion == null && !truncate(through))) {
       return;

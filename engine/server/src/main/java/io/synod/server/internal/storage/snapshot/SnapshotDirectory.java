@@ -36,7 +36,6 @@ public final class SnapshotDirectory {
   private final List<SnapshotMetadata> verified = new ArrayList<>();
   private long newestLength;
   private int count;
-  private long pinned;
 
   /**
    * Opens the directory, creating it if necessary, and deletes any partly written local snapshot.
@@ -264,11 +263,6 @@ public final class SnapshotDirectory {
     }
   }
 
-  /** Exempts one snapshot from deletion, because the newer ones may not be loadable. */
-  void pin(final long instance) {
-    pinned = instance;
-  }
-
   SnapshotDisk disk() {
     return disk;
   }
@@ -293,7 +287,7 @@ public final class SnapshotDirectory {
       final List<Path> files = list(disk, directory);
       count = files.size();
       for (final Path file : files) {
-        if (file.compareTo(file(coveredThrough())) < 0 && !file.equals(file(pinned))) {
+        if (file.compareTo(file(coveredThrough())) < 0) {
           disk.retire(file);
           count--;
         }

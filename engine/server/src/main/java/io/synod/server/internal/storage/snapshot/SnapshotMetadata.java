@@ -1,6 +1,8 @@
 package io.synod.server.internal.storage.snapshot;
 
+import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
+import io.synod.server.internal.replica.rsm.CommandApplier;
 
 /**
  * The contents of a snapshot's header. For a given instance, they are the same on all nodes that
@@ -29,6 +31,27 @@ public record SnapshotMetadata(
     String application,
     int applicationVersion,
     int formatVersion) {
+
+  /** Describes the state after an instance. The calling thread must own the state machine. */
+  public static SnapshotMetadata of(
+      final long clusterId,
+      final String application,
+      final long instance,
+      final StateMachine machine,
+      final CommandApplier applier) {
+    final Configuration applied = applier.configuration();
+    return new SnapshotMetadata(
+        clusterId,
+        applied.instance() == 0 ? null : applied,
+        instance,
+        applier.clusterTimeNs(),
+        applier.logBytes(),
+        CommandApplier.stateHash(machine.stateHash(), applier.systemHash()),
+        applier.supportedVersions().max(),
+        application,
+        applier.applicationVersion(),
+        applied.agreed().formatVersion());
+  }
 
   /** Whether the named application may load the snapshot. Any may, if it records no name. */
   public boolean isUsableBy(final String name) {

@@ -1,15 +1,13 @@
 package io.synod.server.internal.storage.snapshot;
 
+import io.synod.server.internal.replica.rsm.CommandApplier;
+
 /**
  * Decides when this node takes a snapshot. Each interval is divided into one turn per node, which
  * staggers the nodes' snapshots. The turns depend only on the log and the cluster time in it, so
  * the nodes agree on them without messages, and no two nodes share a turn.
  */
 public final class SnapshotSchedule {
-  /**
-   * The approximate length in bytes that an instance takes in the journal, apart from its value.
-   */
-  public static final long INSTANCE_OVERHEAD = 128;
 
   private final long intervalBytes;
   private final long intervalNs;
@@ -70,7 +68,7 @@ public final class SnapshotSchedule {
    * @param clusterTimeNs the cluster time after applying it, or 0 if the log has no time yet.
    */
   public boolean onApplied(final int length, final long clusterTimeNs) {
-    logBytes += INSTANCE_OVERHEAD + length;
+    logBytes += CommandApplier.INSTANCE_OVERHEAD + length;
     if (!hasTime && clusterTimeNs != 0) {
       // The first timestamp in the log starts the first turn, identically on every node.
       hasTime = true;

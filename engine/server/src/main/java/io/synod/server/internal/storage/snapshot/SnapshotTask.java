@@ -83,11 +83,6 @@ final class SnapshotTask implements AutoCloseable {
     return new PacedOutput(output, isThrottled);
   }
 
-  /** Never takes the state machine back, because its state is lost. Call this as a task returns. */
-  void quarantine() {
-    isInProgress = true;
-  }
-
   /** Notes that the task has advanced. Only the other thread may call this. */
   void onProgress() {
     steps.lazySet(steps.get() + 1);

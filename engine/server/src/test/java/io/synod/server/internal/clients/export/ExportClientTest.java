@@ -175,25 +175,6 @@ class ExportClientTest {
   }
 
   @Test
-  void shouldSendNoSnapshotIfNoneHasProvedLoadable() {
-    start(3, false, context -> context.set("snapshot.interval.bytes", 30_000));
-    IntStream.of(1, 2, 3).forEach(id -> cluster.machine(id).forgetting());
-    final int leader = cluster.awaitLeader();
-    final int checker = leader == 3 ? 2 : 3;
-    while (cluster.metric(checker, Metric.SNAPSHOT_UNLOADABLE) == 0
-        || cluster.metric(6 - leader - checker, Metric.SNAPSHOTS_TAKEN) < 2) {
-      send(5, 1_000);
-    }
-    final ExportClient subscriber = subscribe(null);
-    final Path file = directory.resolve("snapshot");
-
-    final IOException e =
-        assertThrows(IOException.class, () -> subscriber.downloadSnapshot(1, file, bytes -> {}));
-
-    assertTrue(e.getMessage().contains("another node could not load"), e.getMessage());
-  }
-
-  @Test
   void shouldTakeASnapshotOnTheLastSurvivingVoter() throws Exception {
     start(3, false, context -> {});
     send(20, 100);

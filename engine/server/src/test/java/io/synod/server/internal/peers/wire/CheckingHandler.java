@@ -33,12 +33,16 @@ public final class CheckingHandler
       final long instance,
       final long systemHash,
       final long machineHash,
-      final int hashVersion) {
-    check(from, hashVersion >= 1 && instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
+      final int hashVersion,
+      final long snapshot,
+      final int build) {
+    check(
+        from,
+        hashVersion >= 1 && snapshot >= 0 && instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
   }
 
   @Override
-  public void onSnapshotLoaded(final int from, final long instance) {
+  public void onRequestCheckpoint(final int from, final long instance) {
     check(from, instance >= 0 && instance <= PeerDecoder.MAX_INSTANCE);
   }
 

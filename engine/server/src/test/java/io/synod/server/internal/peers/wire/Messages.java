@@ -24,12 +24,12 @@ import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexEncoder;
 import io.synod.codec.peer.ReadIndexRequestEncoder;
 import io.synod.codec.peer.RejectEncoder;
+import io.synod.codec.peer.RequestCheckpointEncoder;
 import io.synod.codec.peer.ResendEncoder;
 import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
 import io.synod.codec.peer.SenderEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
-import io.synod.codec.peer.SnapshotLoadedEncoder;
 import io.synod.codec.peer.StateHashEncoder;
 import io.synod.codec.peer.VotedValueEncoder;
 import io.synod.paxos.Ballot;
@@ -193,14 +193,14 @@ public final class Messages {
           case MEMBER_REPORT -> memberReport();
           case PORT_UNREACHABLE ->
               new PortUnreachableEncoder().wrapAndApplyHeader(buffer, 0, header).encodedLength();
-          case SNAPSHOT_LOADED ->
-              new SnapshotLoadedEncoder()
+          case REQUEST_CHECKPOINT ->
+              new RequestCheckpointEncoder()
                   .wrapAndApplyHeader(buffer, 0, header)
                   .instance(3)
                   .encodedLength();
           case STATE_HASH -> {
             final var message = new StateHashEncoder().wrapAndApplyHeader(buffer, 0, header);
-            message.instance(3).systemHash(-5).machineHash(7).hashVersion(1);
+            message.instance(3).systemHash(-5).machineHash(7).hashVersion(1).snapshot(2).build(-9);
             yield message.encodedLength();
           }
         };

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.codec.peer.Durability;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
+import io.synod.paxos.StateOrigin;
 import io.synod.paxos.VoteRanges;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
@@ -159,8 +160,8 @@ class PeerEncoderTest {
       case MEMBER_PROBE -> encoder.memberProbe(2, -8);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
-      case SNAPSHOT_LOADED -> encoder.snapshotLoaded(2, 3);
-      case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1);
+      case REQUEST_CHECKPOINT -> encoder.requestCheckpoint(2, 3);
+      case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1, new StateOrigin(2, -9));
     };
   }
 

@@ -5,10 +5,6 @@ import org.agrona.DirectBuffer;
 
 /** Peers that accept every snapshot message and never respond. */
 class SilentSnapshotSender implements SnapshotSender {
-  @Override
-  public boolean snapshotLoaded(final int to, final long instance) {
-    return true;
-  }
 
   @Override
   public boolean fetchSnapshot(final int to, final long instance, final long position) {

@@ -195,11 +195,6 @@ public final class SafetyChecker {
     }
 
     @Override
-    public void onTruncating(final long through) {
-      snapshots.onTruncating(node.id(), through);
-    }
-
-    @Override
     public void onVotesRecovered() {
       require(
           Ballot.configuration(seen.get(node.id()).durablePromise) < node.sealedNumber()

@@ -3,6 +3,7 @@ package io.synod.simulator.internal.check;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.replica.group.ReplicaGroup;
+import io.synod.server.internal.replica.rsm.ReplayPhase;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 
@@ -48,6 +49,7 @@ public final class SaveCheck {
         && status.leaderId() != Replica.NO_LEADER
         && !status.isRecoveringLeader()
         && !group.isSnapshotInProgress()
+        && group.replayPhase() == ReplayPhase.LIVE
         && status.knownChosen() - status.appliedThrough() <= MAX_LAG) {
       throw new SimulationFailure("an abandoned save was not retried: node=" + node.id());
     }

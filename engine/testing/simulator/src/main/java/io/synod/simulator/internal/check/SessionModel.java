@@ -5,6 +5,7 @@ import io.synod.codec.log.EntryDecoder;
 import io.synod.codec.log.EntryKind;
 import io.synod.codec.log.MessageHeaderDecoder;
 import io.synod.codec.log.OriginDecoder;
+import io.synod.codec.log.RecordedHashDecoder;
 import io.synod.codec.log.SessionEventDecoder;
 import io.synod.codec.log.SessionOpenDecoder;
 import io.synod.server.internal.replica.rsm.ReplyCache;
@@ -161,7 +162,8 @@ final class SessionModel {
           switch (entry.kind()) {
             case COMMAND, NEXT_COMMAND, REJECTED_COMMAND -> command(block, due);
             case SESSION_OPEN -> open(instance << INDEX_BITS | index, block, due);
-            case TIME -> block;
+            case TIME, CHECKPOINT -> block;
+            case RECORDED_HASH -> block + RecordedHashDecoder.BLOCK_LENGTH;
             case LEADER_MESSAGE -> message(block, due);
             default -> mark(block, due);
           };

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Checks that the snapshots of one instance have the same bytes and the same state hash on every
- * node, that loading one restores that state, and that only a loaded one replaces the log.
+ * node, and that loading one restores that state.
  */
 public final class SnapshotCheck {
   private final boolean isUserMachine;
@@ -19,7 +19,6 @@ public final class SnapshotCheck {
   private boolean hasMixedReleases;
 
   private int divergedNode;
-  private long loadedThrough;
 
   /**
    * A user's state machine may reorder its entries, so only the digest of its bytes is compared.
@@ -31,21 +30,6 @@ public final class SnapshotCheck {
   /** Exempts a node from the checks, because it is about to diverge on purpose. */
   public void exempt(final int node) {
     divergedNode = node;
-  }
-
-  /** Called after some node's state machine has loaded a snapshot file. */
-  public void onLoaded(final long instance) {
-    loadedThrough = Math.max(loadedThrough, instance);
-  }
-
-  /** Called before a node deletes its log through an instance. */
-  void onTruncating(final int node, final long through) {
-    require(
-        through <= loadedThrough,
-        "the log is deleted beyond every snapshot that was loaded: node="
-            + node
-            + " instance="
-            + through);
   }
 
   /** Called after a node has saved its state. */

@@ -245,12 +245,12 @@ public sealed interface Message {
     }
   }
 
-  /** See {@link io.synod.paxos.SnapshotSender#snapshotLoaded}. */
-  public record SnapshotLoaded(long instance) implements Message {
+  /** See {@link io.synod.paxos.StateHashSender#requestCheckpoint}. */
+  public record RequestCheckpoint(long instance) implements Message {
 
     @Override
     public String toString() {
-      return "SnapshotLoaded(I=" + instance + ")";
+      return "RequestCheckpoint(I=" + instance + ")";
     }
   }
 

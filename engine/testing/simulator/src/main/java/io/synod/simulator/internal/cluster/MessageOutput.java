@@ -20,11 +20,11 @@ import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
 import io.synod.codec.peer.RejectDecoder;
+import io.synod.codec.peer.RequestCheckpointDecoder;
 import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
-import io.synod.codec.peer.SnapshotLoadedDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
 import io.synod.paxos.ConfigurationCodec;
@@ -176,9 +176,9 @@ public abstract class MessageOutput implements PeerOutput {
         final var m = new ClockProbeDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.ClockProbe(m.reply() == Flag.YES, m.originNs(), m.wallNs());
       }
-      case SNAPSHOT_LOADED ->
-          new Message.SnapshotLoaded(
-              new SnapshotLoadedDecoder().wrapAndApplyHeader(buffer, 0, header).instance());
+      case REQUEST_CHECKPOINT ->
+          new Message.RequestCheckpoint(
+              new RequestCheckpointDecoder().wrapAndApplyHeader(buffer, 0, header).instance());
       case STATE_HASH -> {
         final var m = new StateHashDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.StateHash(

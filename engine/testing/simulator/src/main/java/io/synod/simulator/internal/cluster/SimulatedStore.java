@@ -47,9 +47,6 @@ public class SimulatedStore implements SimulatedDisk {
     /** Called when the core declares that it has recovered from any lost votes. */
     default void onVotesRecovered() {}
 
-    /** Called before the records through an instance are deleted. */
-    default void onTruncating(final long through) {}
-
     /** Called when the seal of a configuration has become durable. */
     default void onSealed(final Configuration configuration) {}
   }
@@ -304,7 +301,6 @@ public class SimulatedStore implements SimulatedDisk {
     if (through > snapshotThrough()) {
       throw new SimulationFailure("the log is truncated beyond the snapshots: instance=" + through);
     }
-    observer.onTruncating(through);
     if (hasFailedDeletion) {
       throw new SimulationFailure("a failed deletion of compacted records was not retried");
     }

@@ -10,7 +10,6 @@ import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNetwork;
 import io.synod.simulator.internal.cluster.SimulatedNode;
-import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -98,7 +97,7 @@ public final class FaultInjector {
     }
     if (plan.has(Fault.UNLOADABLE_SNAPSHOT) && random.nextInt(3) == 0) {
       final boolean fails = random.nextBoolean();
-      cluster.nodes().forEach(node -> failLoads(node, fails));
+      cluster.nodes().forEach(node -> node.failsToLoad(fails));
     }
     for (final SimulatedNode node : cluster.nodes()) {
       changeDisk(node);
@@ -207,7 +206,7 @@ public final class FaultInjector {
       node.disk().stallsState(false);
       node.clock().rate(cluster.nowNs(), 1);
       cluster.pause(node.id(), false);
-      failLoads(node, false);
+      node.failsToLoad(false);
       if (dead.contains(node.id())) {
         if (node.isUp() && (kills || lost.contains(node.id()))) {
           crash(node);
@@ -400,14 +399,6 @@ public final class FaultInjector {
     }
     if (random.nextInt(8) == 0) {
       cluster.act(node, () -> node.replica().campaign());
-    }
-  }
-
-  /** After the bug is corrected, a node that has lost its state needs a restart. */
-  private void failLoads(final SimulatedNode node, final boolean fails) {
-    node.failsToLoad(fails);
-    if (!fails && node.isUp() && GroupProcess.of(node).hasLostState()) {
-      cluster.crash(node.id());
     }
   }
 

@@ -59,6 +59,7 @@ final class GroupObserver implements Interceptor {
   private int position;
   private int slowInstances;
   private boolean hasLostState;
+  private boolean hasApplied;
   private long chosenAtStart;
   private boolean isHashWrong;
 
@@ -146,7 +147,10 @@ final class GroupObserver implements Interceptor {
       hasLostState = true;
       throw new InjectedException();
     }
-    checker.snapshots().onLoaded(((SnapshotReader) input).head().instance());
+    final long instance = ((SnapshotReader) input).head().instance();
+    if (hasApplied && instance <= node.appliedThrough()) {
+      throw new SimulationFailure("loaded a snapshot of a state that it had: node=" + node.id());
+    }
   }
 
   /** Checks the state if the group has finished loading a snapshot. */
@@ -191,6 +195,7 @@ final class GroupObserver implements Interceptor {
         }
         node.onChosen(instance, ballot, value);
         position = 0;
+        hasApplied = true;
         final long startNs = checker.cluster().nowNs();
         runDetector(() -> target.onChosen(instance, ballot, value));
         checkTimeSlice(startNs);

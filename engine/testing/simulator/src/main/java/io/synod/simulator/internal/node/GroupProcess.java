@@ -6,7 +6,6 @@ import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.node.startup.PackageSettings;
 import io.synod.server.internal.observe.latency.CommitTracer;
-import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.group.DivergenceException;
 import io.synod.server.internal.replica.group.Environment;
@@ -103,6 +102,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
                 snapshots,
                 name -> disk.createWorker(name, random.split()),
                 observer::onPublished,
+                node.release(),
                 metrics,
                 this,
                 this,
@@ -146,11 +146,6 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
   public void diverge(final boolean isInOutput) {
     isDiverged = true;
     observer.diverge(isInOutput);
-  }
-
-  /** Whether the node only votes, because it has failed to load its own snapshot back. */
-  public boolean hasLostState() {
-    return metrics.values().get(Metric.SNAPSHOT_UNLOADABLE.key()) != 0;
   }
 
   /** Allows this node to report that a peer has diverged. */
@@ -304,11 +299,10 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     if (failure.getCause() instanceof SimulatedWatchdog.Escape escape) {
       return escape.unwrap();
     }
-    // After a failed load-back, which wraps the exception, only a leader may stop.
+    // A node stops if its state machine cannot load a snapshot.
     if (failure instanceof InjectedException
         || (failure instanceof SnapshotException
-            && failure.getCause() instanceof InjectedException
-            && replica().status().isLeader())) {
+            && failure.getCause() instanceof InjectedException)) {
       return new CrashSignal();
     }
     // A node must stop if its code is too old for the log. The operator then upgrades it.

@@ -1,7 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
 import io.synod.server.internal.node.config.NodeSettings;
@@ -22,7 +21,7 @@ class ReaderDiversionTest {
     assertEquals(List.of("UNAVAILABLE"), reader().take());
     assertEquals(List.of(), writer.take());
 
-    node.frontend.onSnapshotStatus(false, false);
+    node.frontend.isStateBusy(false);
     assertEquals(List.of("connected"), reader().take());
   }
 
@@ -36,18 +35,8 @@ class ReaderDiversionTest {
       snapshot(5000);
       assertEquals(List.of("connected"), returned.take());
       returned.stream.close();
-      node.frontend.onSnapshotStatus(false, false);
+      node.frontend.isStateBusy(false);
     }
-  }
-
-  @Test
-  void shouldLetNoReaderWaitForAStateThatIsLost() {
-    reader();
-    snapshot(2000);
-    final Client returned = reader();
-    node.pass(2000, () -> node.frontend.onSnapshotStatus(true, true));
-    assertEquals(List.of("connected", "UNAVAILABLE"), returned.take());
-    assertTrue(reader().rejection.contains("could not load"));
   }
 
   @Test
@@ -64,6 +53,6 @@ class ReaderDiversionTest {
   }
 
   private void snapshot(final long ms) {
-    node.pass(ms, () -> node.frontend.onSnapshotStatus(true, false));
+    node.pass(ms, () -> node.frontend.isStateBusy(true));
   }
 }

@@ -16,6 +16,7 @@ import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.replica.rsm.PushSink;
+import io.synod.server.internal.replica.rsm.ReplayPhase;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.LogSpace;
@@ -70,7 +71,6 @@ class CompactionTest {
   private final SnapshotManagerTest.Tasks ofFiles = new SnapshotManagerTest.Tasks();
   private final List<String> errors = new ArrayList<>();
   private final Map<Integer, Long> retained = new HashMap<>();
-  private final Map<Integer, Long> reportedLoads = new HashMap<>();
   private final List<Long> newestAtSyncs = new ArrayList<>();
   private SnapshotDirectory directory;
   private Journal journal;
@@ -82,6 +82,7 @@ class CompactionTest {
   private boolean isSegmentLate;
   private long extraJournalBytes;
   private long spareBytes = Long.MAX_VALUE;
+  private final FixedPhase replay = new FixedPhase();
   private long nowNs;
 
   @AfterEach
@@ -101,7 +102,6 @@ class CompactionTest {
       pass(RETRY_NS);
       if (isAsked) {
         give(replica.status().chosenThrough());
-        snapshots.onSnapshotLoaded(3, replica.status().chosenThrough());
       }
       most = Math.max(most, journal.maxBytes());
     }
@@ -315,40 +315,43 @@ class CompactionTest {
   }
 
   @Test
-  void shouldKeepTheLogUntilAPeerHasLoadedASnapshot() {
+  void shouldSaveNothingUntilItsReplayIsOver() {
     start(SERVERS, INTERVAL, 1, 0);
-    final long saved = takeInTurn();
-    pass(LONG_NS);
-    assertEquals(0, replica.prefix().compactedThrough());
+    replay.phase = ReplayPhase.REPLAYING;
+    question = new CompletableFuture<>();
+    for (long instance = 1; instance <= 100; instance++) {
+      follow(instance);
+      snapshots.onApplied(instance, VALUE_LENGTH);
+      snapshots.doSlowWork(nowNs);
+    }
+    assertFalse(snapshots.isSnapshotInProgress());
 
-    snapshots.onSnapshotLoaded(3, saved - 1);
-    pass(RETRY_NS);
-    assertEquals(saved - 1, replica.prefix().compactedThrough());
-    assertEquals(Map.of(), reportedLoads);
+    question = null;
+    replay.phase = ReplayPhase.STALLED;
+    snapshots.doSlowWork(nowNs);
+    assertFalse(snapshots.isSnapshotInProgress());
+
+    replay.phase = ReplayPhase.LIVE;
+    snapshots.doSlowWork(nowNs);
+    assertTrue(snapshots.isSnapshotInProgress());
   }
 
   @Test
-  void shouldLoadItsSnapshotBackAndReportThatIfItHasTheDuty() {
-    start(Configuration.servers(1, 2), INTERVAL, 1, 0);
-    final long saved = takeInTurn();
-    pass(RETRY_NS);
-    assertEquals(saved, replica.prefix().compactedThrough());
-    assertEquals(Map.of(2, saved), reportedLoads);
+  void shouldDeclineASnapshotWhileAnotherPeerSuppliesTheLog() {
+    start(SERVERS, 0, 1, 0);
+    for (long instance = 1; instance <= 3; instance++) {
+      follow(instance);
+      assertFalse(fetchesAfterAnOffer());
+      pass(LONG_NS);
+    }
 
-    reportedLoads.clear();
-    pass(LONG_NS);
-    assertEquals(Map.of(2, saved), reportedLoads);
+    assertTrue(fetchesAfterAnOffer());
   }
 
-  /** Follows the leader until a scheduled snapshot is taken, and returns its instance. */
-  private long takeInTurn() {
-    for (long instance = 1; !snapshots.isSnapshotInProgress(); instance++) {
-      follow(instance);
-      snapshots.onApplied(instance, VALUE_LENGTH);
-    }
-    work(ofState);
+  private boolean fetchesAfterAnOffer() {
+    snapshots.onSnapshotChunk(2, 100, 0, VALUE_LENGTH, value, 0, 0);
     work(ofFiles);
-    return snapshots.newest();
+    return isAsked;
   }
 
   private void start(
@@ -378,7 +381,7 @@ class CompactionTest {
                 machine, new SnapshotManagerTest.NoReplies(), PushSink.NONE, new Feed(), 1),
             replica,
             new Space(),
-            id -> false,
+            replay,
             new Others(),
             name -> name.contains("state") ? ofState : ofFiles,
             () -> {
@@ -444,7 +447,7 @@ class CompactionTest {
     final SnapshotDirectory other = new SnapshotDirectory(temp.resolve("other"), CLUSTER, 1);
     SnapshotManagerTest.save(other, instance);
     final UnsafeBuffer bytes = new UnsafeBuffer(Files.readAllBytes(other.file(instance)));
-    snapshots.onSnapshotChunk(2, instance, 0, bytes.capacity(), bytes, 0, 0);
+    replay.offer(snapshots, instance, bytes);
     work(ofFiles);
     snapshots.onSnapshotChunk(2, instance, 0, bytes.capacity(), bytes, 0, bytes.capacity());
     work(ofFiles);
@@ -488,12 +491,6 @@ class CompactionTest {
     @Override
     public boolean fetchSnapshot(final int to, final long instance, final long position) {
       isAsked = true;
-      return true;
-    }
-
-    @Override
-    public boolean snapshotLoaded(final int to, final long instance) {
-      reportedLoads.put(to, instance);
       return true;
     }
 

@@ -47,7 +47,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
-import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +67,7 @@ class SnapshotManagerTest {
   private Tasks ofFiles = new Tasks();
   private final Counter machine = new Counter();
   private int kept = 1;
+  private final FixedPhase replay = new FixedPhase();
   private long nowNs;
 
   /**
@@ -91,7 +91,7 @@ class SnapshotManagerTest {
             new CommandApplier(machine, new NoReplies(), 1),
             replica,
             new EmptyLog(),
-            id -> false,
+            replay,
             new SilentSnapshotSender(),
             name -> name.contains("state") ? ofState : ofFiles,
             () -> null,
@@ -99,7 +99,7 @@ class SnapshotManagerTest {
       replica.start(nowNs, snapshots.restore(), null);
       snapshots.start();
 
-      snapshots.onSnapshotChunk(2, 20, 0, newer.length, new UnsafeBuffer(newer), 0, 0);
+      replay.offer(snapshots, 20, new UnsafeBuffer(newer));
       work(snapshots, ofFiles);
       snapshots.onSnapshotChunk(2, 20, 0, newer.length, new UnsafeBuffer(newer), 0, newer.length);
       work(snapshots, ofFiles);
@@ -127,7 +127,7 @@ class SnapshotManagerTest {
     final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
     final Replica replica = replica(origin, new SimulatedStore(false));
     try (SnapshotManager snapshots = started(origin, 0, applier, replica)) {
-      snapshots.onSnapshotChunk(2, 20, 0, file.capacity(), file, 0, 0);
+      replay.offer(snapshots, 20, file);
       work(snapshots, ofFiles);
       snapshots.onSnapshotChunk(2, 20, 0, file.capacity(), file, 0, file.capacity());
       work(snapshots, ofFiles);
@@ -182,7 +182,7 @@ class SnapshotManagerTest {
       isFull[0] = true;
       nowNs += 1000;
       snapshots.doSlowWork(nowNs);
-      snapshots.onSnapshotChunk(2, 10, 0, file.capacity(), file, 0, 0);
+      replay.offer(snapshots, 10, file);
       work(snapshots, ofFiles);
       snapshots.onSnapshotChunk(2, 10, 0, file.capacity(), file, 0, file.capacity());
       work(snapshots, ofFiles);
@@ -193,7 +193,7 @@ class SnapshotManagerTest {
       assertEquals(10, replica.status().firstFaulty());
       assertEquals(origin, replica.status().configuration());
 
-      snapshots.onSnapshotChunk(2, 10, 0, file.capacity(), file, 0, 0);
+      replay.offer(snapshots, 10, file);
       work(snapshots, ofFiles);
       replica.doWork(nowNs);
       snapshots.doSlowWork(nowNs);
@@ -317,7 +317,7 @@ class SnapshotManagerTest {
             applier,
             replica,
             new EmptyLog(),
-            id -> false,
+            replay,
             new SilentSnapshotSender(),
             name -> name.contains("state") ? ofState : ofFiles,
             () -> null,
@@ -347,7 +347,7 @@ class SnapshotManagerTest {
             new CommandApplier(machine, new NoReplies(), 1),
             replica,
             new EmptyLog(),
-            id -> false,
+            replay,
             new SilentSnapshotSender(),
             name -> name.contains("state") ? ofState : ofFiles,
             () -> null,
@@ -364,7 +364,7 @@ class SnapshotManagerTest {
         snapshots.onApplied(instance, 1);
       }
 
-      snapshots.onSnapshotChunk(2, 20, 0, newer.capacity(), newer, 0, 0);
+      replay.offer(snapshots, 20, newer);
       work(snapshots, ofFiles);
       snapshots.onSnapshotChunk(2, 20, 0, newer.capacity(), newer, 0, newer.capacity());
       work(snapshots, ofFiles);
@@ -402,7 +402,7 @@ class SnapshotManagerTest {
             new CommandApplier(machine, new NoReplies(), 1),
             replica,
             new EmptyLog(),
-            id -> false,
+            replay,
             new SilentSnapshotSender(),
             name -> name.contains("state") ? ofState : ofFiles,
             questions::poll,
@@ -427,29 +427,6 @@ class SnapshotManagerTest {
 
       isBroken[0] = false;
       assertEquals(11, ask(snapshots, questions).getNow(0L));
-    }
-  }
-
-  /** Otherwise a node that verifies a large file would report its snapshot as stuck. */
-  @Test
-  void shouldCountTheVerificationOfASnapshotAsProgress() {
-    final Configuration pair = Configuration.servers(1, 2);
-    final Replica replica = replica(pair, new SimulatedStore(false));
-    final UnsafeBuffer value = new UnsafeBuffer(new byte[1]);
-    try (SnapshotManager snapshots =
-        started(pair, 1, new CommandApplier(machine, new NoReplies(), 1), replica)) {
-      for (long instance = 1; instance < 10 && !snapshots.isSnapshotInProgress(); instance++) {
-        replica.inbox().onAccept(2, Ballot.of(1, 2), 1, instance, instance, value, 0, 1);
-        replica.doWork(nowNs);
-        snapshots.onApplied(instance, 1);
-      }
-      ofState.runAll();
-
-      final MutableLong writes = new MutableLong();
-      final SnapshotOutput counting = (buffer, offset, length) -> writes.increment();
-      machine.saveSnapshot(counting);
-      new SystemState().save(counting);
-      assertTrue(snapshots.progress() > writes.get());
     }
   }
 
@@ -482,7 +459,7 @@ class SnapshotManagerTest {
     final Replica replica = replica();
     try (SnapshotManager snapshots =
         started(CONFIGURATION, 1, new CommandApplier(machine, new NoReplies(), 1), replica)) {
-      snapshots.onSnapshotChunk(2, 1, 0, file.capacity(), file, 0, 0);
+      replay.offer(snapshots, 1, file);
       work(snapshots, ofFiles);
       apply(1, replica, snapshots);
       nowNs += 50;
@@ -690,7 +667,7 @@ class SnapshotManagerTest {
     }
   }
 
-  private static final class EmptyLog implements LogSpace {
+  private static final class EmptyLog implements LogSpace, LogSpace.Deletion {
     @Override
     public String outOfSpaceReason() {
       return "";
@@ -703,7 +680,15 @@ class SnapshotManagerTest {
 
     @Override
     public Deletion truncate(final long through) {
-      return null;
+      return this;
     }
+
+    @Override
+    public boolean isEmpty() {
+      return true;
+    }
+
+    @Override
+    public void run() {}
   }
 }

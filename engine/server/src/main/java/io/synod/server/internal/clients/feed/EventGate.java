@@ -1,0 +1,114 @@
+package io.synod.server.internal.clients.feed;
+
+import io.synod.codec.frame.EventMessage;
+import java.util.function.LongPredicate;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
+import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
+
+/**
+ * The reading end of the {@link EventBuffer}. It stops at the first event that comes from an
+ * unconfirmed replay, because a stored event reaches subscribers and is never replaced. The node's
+ * thread sets the limits, and the feed's thread reads.
+ */
+final class EventGate {
+  /** The spill is read faster than it is written, so that it becomes empty under load. */
+  private static final int SPILL_READ_FACTOR = 4;
+
+  private final OneToOneRingBuffer ring;
+  private final EventSpill spill;
+  private final LongPredicate lacks;
+  private final EventMessage message = new EventMessage();
+  private final ControlledMessageHandler passer = this::pass;
+  private final ControlledMessageHandler spiller = this::spill;
+  private ControlledMessageHandler target;
+  private long passedMessages;
+  private volatile long heldAfter = Long.MAX_VALUE;
+
+  /** The number of the event at which the gate has last stopped. */
+  private volatile long stoppedAt;
+
+  /** Among the first so many messages, those after {@link #discardedAfter} are dropped. */
+  private volatile long discardedMessages;
+
+  private volatile long discardedAfter = Long.MAX_VALUE;
+
+  /** Creates an open gate. {@code lacks} tells whether the feed has yet to store an event. */
+  EventGate(final OneToOneRingBuffer ring, final EventSpill spill, final LongPredicate lacks) {
+    this.ring = ring;
+    this.spill = spill;
+    this.lacks = lacks;
+  }
+
+  long heldAfter() {
+    return heldAfter;
+  }
+
+  void holdAfter(final long number) {
+    if (number != heldAfter) {
+      heldAfter = number;
+    }
+  }
+
+  /** Drops the held events, given the number of messages that the ring has ever received. */
+  void discardHeld(final long messages) {
+    discardedAfter = Math.min(discardedAfter, heldAfter);
+    discardedMessages = messages;
+  }
+
+  /** Whether all messages before a position in the ring have passed, other than held ones. */
+  boolean hasPassed(final long position) {
+    return isHolding() || (ring.consumerPosition() >= position && spill.isEmpty());
+  }
+
+  /** Passes the messages that are not held to a handler, and returns the work count. */
+  int read(final ControlledMessageHandler handler, final int limit) {
+    target = handler;
+    final int passed =
+        spill.isEmpty()
+            ? ring.controlledRead(passer, limit)
+            : spill.read(passer, SPILL_READ_FACTOR * limit);
+    final boolean blocksRing = isHolding() || (passed > 0 && !spill.isEmpty());
+    return blocksRing && ring.size() > ring.capacity() / 2
+        ? passed + ring.controlledRead(spiller, limit)
+        : passed;
+  }
+
+  private boolean isHolding() {
+    return stoppedAt > heldAfter;
+  }
+
+  private Action pass(
+      final int type, final MutableDirectBuffer source, final int index, final int length) {
+    // The limit is read first, because the node raises it after it has discarded the held events.
+    final long released = heldAfter;
+    final long number = numberOf(type, source, index, length);
+    if (passedMessages >= discardedMessages || number <= discardedAfter) {
+      if (number > released && lacks.test(number)) {
+        stoppedAt = number;
+        return Action.ABORT;
+      }
+      if (target.onMessage(type, source, index, length) == Action.ABORT) {
+        return Action.ABORT;
+      }
+    }
+    passedMessages++;
+    return Action.CONTINUE;
+  }
+
+  private Action spill(
+      final int type, final MutableDirectBuffer source, final int index, final int length) {
+    return spill.add(type, source, index, length) ? Action.CONTINUE : Action.ABORT;
+  }
+
+  private long numberOf(
+      final int type, final DirectBuffer source, final int index, final int length) {
+    if (type == EventBuffer.MARK) {
+      return source.getLong(index);
+    }
+    message.wrap(source, index, length);
+    return message.number();
+  }
+}

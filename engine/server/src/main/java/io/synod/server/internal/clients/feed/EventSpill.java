@@ -1,0 +1,125 @@
+package io.synod.server.internal.clients.feed;
+
+import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
+
+/**
+ * A queue in a nameless file for the held messages that the {@link EventBuffer} has no room for. A
+ * replay can publish any number of events between two recorded hashes, and no peer may have them.
+ * Only the feed's thread may use it, except for {@link #isEmpty}.
+ */
+final class EventSpill implements AutoCloseable {
+  private static final int HEADER_LENGTH = 2 * Integer.BYTES;
+  private static final int CLAIM_DIVISOR = 16;
+
+  private final FeedSettings settings;
+  private final FreeSpaceProbe freeSpace;
+  private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
+  private volatile FileChannel file;
+  private long head;
+  private long tail;
+
+  /** The length up to which the file is known to leave the disk's reserve free. */
+  private long limit;
+
+  EventSpill(final FeedSettings settings, final FreeSpaceProbe freeSpace) {
+    this.settings = settings;
+    this.freeSpace = freeSpace;
+  }
+
+  boolean isEmpty() {
+    return file == null;
+  }
+
+  /** Appends a message, and returns false if the disk has no space for it. */
+  boolean add(final int type, final DirectBuffer source, final int index, final int length) {
+    bytes.putInt(0, type);
+    bytes.putInt(Integer.BYTES, length);
+    bytes.putBytes(HEADER_LENGTH, source, index, length);
+    final ByteBuffer message = ByteBuffer.wrap(bytes.byteArray(), 0, HEADER_LENGTH + length);
+    try {
+      if (!hasSpace(message.limit())) {
+        return false;
+      }
+      if (file == null) {
+        file =
+            FileChannel.open(
+                Files.createTempFile(settings.directory(), "held", ""),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+      }
+      while (message.hasRemaining()) {
+        file.write(message, tail + message.position());
+      }
+    } catch (final IOException e) {
+      return false;
+    }
+    tail += message.limit();
+    return true;
+  }
+
+  /** Passes the oldest messages to a handler until it aborts, and returns how many it has taken. */
+  int read(final ControlledMessageHandler handler, final int maxCount) {
+    int count = 0;
+    while (head < tail && count < maxCount) {
+      fill(head, HEADER_LENGTH);
+      final int type = bytes.getInt(0);
+      final int length = bytes.getInt(Integer.BYTES);
+      fill(head + HEADER_LENGTH, length);
+      if (handler.onMessage(type, bytes, 0, length) == Action.ABORT) {
+        break;
+      }
+      head += HEADER_LENGTH + length;
+      count++;
+    }
+    if (head == tail && file != null) {
+      close();
+    }
+    return count;
+  }
+
+  @Override
+  public void close() {
+    CloseHelper.quietClose(file);
+    file = null;
+    head = 0;
+    tail = 0;
+    limit = 0;
+  }
+
+  /** The journal grows too, so the file claims only a small part of the free space at a time. */
+  private boolean hasSpace(final int length) throws IOException {
+    if (tail + length > limit) {
+      limit =
+          tail
+              + (freeSpace.freeBytes(settings.directory()) - settings.reserveBytes())
+                  / CLAIM_DIVISOR;
+    }
+    return tail + length <= limit;
+  }
+
+  private void fill(final long position, final int length) {
+    final ByteBuffer target = ByteBuffer.wrap(bytes.byteArray(), 0, length);
+    try {
+      while (target.hasRemaining()) {
+        if (file.read(target, position + target.position()) < 0) {
+          throw new EOFException();
+        }
+      }
+    } catch (final IOException e) {
+      throw new UncheckedIOException("the held events cannot be read back: " + e, e);
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.paxos.DivergenceDetector;
+import io.synod.paxos.DivergenceDetector.Agreement;
+import io.synod.paxos.Replica;
+import io.synod.paxos.ReplicaStatus;
+import io.synod.paxos.StateHashHandler;
+import io.synod.paxos.StateHashSender;
+import io.synod.server.internal.replica.rsm.Checkpoint;
+import io.synod.server.internal.replica.rsm.Checkpoints;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.CommandProposer;
+import io.synod.server.internal.replica.rsm.ReplayPhase;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Gets the hashes of the state into the log, in three steps:
+ *
+ * <ol>
+ *   <li>A learner whose state has changed since the last checkpoint asks for another, after an
+ *       interval or before it stops. The leader appends one.
+ *   <li>Each live learner passes its hashes at that checkpoint to the {@link DivergenceDetector}.
+ *   <li>The leader appends its hashes after a majority has reported the same. A leader whose state
+ *       is wrong therefore records nothing that could stop the others.
+ * </ol>
+ *
+ * <p>Neither entry calls the state machine, so the log of an idle cluster does not grow.
+ */
+final class HashRecorder implements StateHashHandler {
+  private static final long REQUEST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long NOT_STOPPING = Long.MAX_VALUE;
+
+  /** The state of the leader's next checkpoint. */
+  private enum Next {
+    /** No learner has asked for it. */
+    UNWANTED,
+    /** It waits for room in a batch. */
+    WANTED,
+    /** It has been appended, and satisfies every request until it is applied. */
+    IN_FLIGHT
+  }
+
+  private final ReplicaStatus status;
+  private final CommandApplier applier;
+  private final Checkpoints checkpoints;
+  private final CommandProposer proposer;
+  private final DivergenceDetector detector;
+  private final ReplayGuard replay;
+  private final StateHashSender peers;
+  private final long intervalNs;
+  private Next next = Next.UNWANTED;
+  private long requestDueNs;
+
+  /** The newest checkpoint that the detector has received from this node. */
+  private long reportedThrough;
+
+  /** The newest checkpoint whose hashes this leader has appended. */
+  private long appendedThrough;
+
+  /** Whether a hash has arrived since the leader last looked for an agreement. */
+  private boolean hasNews;
+
+  /** The end of the log when the node began to stop. */
+  private long stopAfter = NOT_STOPPING;
+
+  /** Creates the recorder. With an interval of 0, this node asks for no checkpoints. */
+  HashRecorder(
+      final ReplicaStatus status,
+      final CommandApplier applier,
+      final CommandProposer proposer,
+      final DivergenceDetector detector,
+      final ReplayGuard replay,
+      final StateHashSender peers,
+      final long intervalNs) {
+    this.status = status;
+    this.applier = applier;
+    this.proposer = proposer;
+    this.detector = detector;
+    this.replay = replay;
+    this.peers = peers;
+    this.intervalNs = intervalNs;
+    checkpoints = applier.checkpoints();
+  }
+
+  /** Starts the time after which a change of the state needs a checkpoint. */
+  void startInterval(final long nowNs) {
+    requestDueNs = stopAfter == NOT_STOPPING ? nowNs + intervalNs : nowNs;
+  }
+
+  @Override
+  public void onStateHash(
+      final int from,
+      final long instance,
+      final long systemHash,
+      final long machineHash,
+      final int hashVersion,
+      final long snapshot,
+      final int build) {
+    detector.onStateHash(from, instance, systemHash, machineHash, hashVersion, snapshot, build);
+    hasNews = true;
+  }
+
+  @Override
+  public void onRequestCheckpoint(final int from, final long after) {
+    if (next == Next.UNWANTED && checkpoints.newest().instance() <= after) {
+      next = Next.WANTED;
+    }
+  }
+
+  /** Forgets the entries of an earlier leadership, which may have been lost. */
+  void onLeading() {
+    next = Next.UNWANTED;
+    appendedThrough = 0;
+    hasNews = true;
+  }
+
+  /** Called after the node has applied a checkpoint. */
+  void onCheckpoint(final long nowNs) {
+    next = Next.UNWANTED;
+    startInterval(nowNs);
+    report();
+  }
+
+  /** Appends the leader's entries. Call this before clients can fill the batch. */
+  void doWork() {
+    if ((next == Next.WANTED || hasNews) && status.isLeader()) {
+      if (next == Next.WANTED && proposer.appendCheckpoint()) {
+        next = Next.IN_FLIGHT;
+      }
+      hasNews = !recordAgreement();
+    }
+  }
+
+  void doSlowWork(final long nowNs) {
+    report();
+    if (checkpoints.newest().instance() >= lastChange()) {
+      startInterval(nowNs);
+    } else if (nowNs - requestDueNs >= 0 && canRequest()) {
+      requestDueNs = nowNs + REQUEST_RETRY_NS;
+      if (status.isLeader()) {
+        onRequestCheckpoint(status.leaderId(), status.appliedThrough());
+      } else {
+        peers.requestCheckpoint(status.leaderId(), status.appliedThrough());
+      }
+    }
+  }
+
+  /** Asks at once for a checkpoint that covers the log so far. */
+  void prepareToStop(final long nowNs) {
+    stopAfter = status.tail();
+    requestDueNs = nowNs;
+  }
+
+  /** After {@link #prepareToStop}, returns true while the last record can still be expected. */
+  boolean awaitsLastRecord() {
+    return canRequest()
+        && (status.appliedThrough() < stopAfter || checkpoints.matchedThrough() < lastChange());
+  }
+
+  private boolean canRequest() {
+    return intervalNs > 0
+        && replay.phase() == ReplayPhase.LIVE
+        && status.leaderId() != Replica.NO_LEADER
+        && !status.isApplyingPaused();
+  }
+
+  /** Returns the instance that a checkpoint must reach. A loaded snapshot counts as a change. */
+  private long lastChange() {
+    return Math.min(stopAfter, Math.max(applier.lastCallInstance(), replay.origin().snapshot()));
+  }
+
+  /** The hashes of a replay are not reported, because they could outvote a correct node. */
+  private void report() {
+    final Checkpoint newest = checkpoints.newest();
+    if (replay.phase() == ReplayPhase.LIVE
+        && newest.instance() > Math.max(reportedThrough, checkpoints.matchedThrough())) {
+      reportedThrough = newest.instance();
+      detector.record(
+          newest.instance(),
+          newest.systemHash(),
+          newest.machineHash(),
+          newest.configuration(),
+          replay.origin());
+      hasNews = true;
+    }
+  }
+
+  /** Appends the newest agreement that is not recorded, and returns false on back pressure. */
+  private boolean recordAgreement() {
+    final long recorded = Math.max(appendedThrough, checkpoints.matchedThrough());
+    for (int age = 0;
+        age < Checkpoints.RECORDABLE && checkpoints.recent(age).instance() > recorded;
+        age++) {
+      final Checkpoint checkpoint = checkpoints.recent(age);
+      final Agreement agreement = detector.agreementAt(checkpoint.instance());
+      if (agreement != Agreement.NONE) {
+        return append(checkpoint, agreement);
+      }
+    }
+    return true;
+  }
+
+  private boolean append(final Checkpoint checkpoint, final Agreement agreement) {
+    final int hashVersion =
+        agreement == Agreement.BOTH_HASHES ? applier.supportedVersions().max() : 0;
+    if (!proposer.appendHash(checkpoint, hashVersion, replay.origin())) {
+      return false;
+    }
+    appendedThrough = checkpoint.instance();
+    return true;
+  }
+}

@@ -1,0 +1,138 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.paxos.Replica;
+import io.synod.paxos.StateOrigin;
+import io.synod.paxos.ValueView;
+import io.synod.paxos.VoteStore;
+import io.synod.server.internal.replica.rsm.BatchReader;
+import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.EntryHandler;
+import io.synod.server.internal.replica.rsm.MalformedBatchException;
+import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.storage.snapshot.SnapshotListener;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Moves a node through the {@link ReplayPhase}s, so that nothing of a rebuilt state leaves the node
+ * or reaches its disk before the recorded hashes have confirmed it.
+ *
+ * <p>The node's own log may end before the last recorded hash. The replay therefore ends like a
+ * linearizable read: after the node has applied a read index that the leader has confirmed.
+ */
+final class ReplayGuard implements SnapshotListener {
+  private static final long NO_ROUND = Long.MAX_VALUE;
+  private static final long MIN_STALL_NS = TimeUnit.SECONDS.toNanos(2);
+  private static final int STALL_ELECTION_TIMEOUTS = 5;
+
+  /**
+   * A longer time between two duty cycles is a pause of this node, and says nothing about others.
+   */
+  private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final Replica replica;
+  private final VoteStore store;
+  private final CommandApplier applier;
+  private final long stallNs;
+  private ReplayPhase phase;
+  private StateOrigin origin;
+  private long round = NO_ROUND;
+  private long confirmedEvents;
+  private long waitedNs;
+  private long lastNs;
+
+  ReplayGuard(
+      final Replica replica,
+      final VoteStore store,
+      final CommandApplier applier,
+      final int build,
+      final long electionTimeoutNs) {
+    this.replica = replica;
+    this.store = store;
+    this.applier = applier;
+    stallNs = Math.max(MIN_STALL_NS, STALL_ELECTION_TIMEOUTS * electionTimeoutNs);
+    origin = new StateOrigin(0, build);
+    phase = replica.status().applies() ? ReplayPhase.REPLAYING : ReplayPhase.LIVE;
+    applier.events().holdAfter(0);
+  }
+
+  @Override
+  public ReplayPhase phase() {
+    return phase;
+  }
+
+  StateOrigin origin() {
+    return origin;
+  }
+
+  @Override
+  public void onSaving() {
+    endReplay();
+  }
+
+  @Override
+  public void onLoaded(final long instance) {
+    origin = new StateOrigin(instance, origin.build());
+    round = NO_ROUND;
+    applier.events().discardHeld();
+    confirmedEvents = applier.systemState().published();
+    continueReplay();
+  }
+
+  /** Called after each instance that the node has applied. */
+  void onApplied() {
+    if (phase != ReplayPhase.LIVE) {
+      continueReplay();
+    }
+  }
+
+  void doWork(final long nowNs) {
+    if (phase == ReplayPhase.LIVE || replica.status().isApplyingPaused()) {
+      return;
+    }
+    if (round == NO_ROUND) {
+      round = replica.reads().join();
+      lastNs = nowNs;
+    }
+    waitedNs += Math.min(nowNs - lastNs, MAX_STEP_NS);
+    lastNs = nowNs;
+    if (replica.reads().readable() >= round) {
+      endReplay();
+    } else if (phase == ReplayPhase.REPLAYING && waitedNs >= stallNs) {
+      compareWithVotes();
+      releaseConfirmedEvents();
+      phase = ReplayPhase.STALLED;
+    }
+  }
+
+  private void continueReplay() {
+    phase = ReplayPhase.REPLAYING;
+    waitedNs = 0;
+    releaseConfirmedEvents();
+  }
+
+  private void endReplay() {
+    phase = ReplayPhase.LIVE;
+    applier.events().holdAfter(Long.MAX_VALUE);
+  }
+
+  private void releaseConfirmedEvents() {
+    confirmedEvents = Math.max(confirmedEvents, applier.checkpoints().matchedEvents());
+    applier.events().holdAfter(confirmedEvents);
+  }
+
+  /** After a crash of an idle cluster, the last recorded hash is only a vote in each journal. */
+  private void compareWithVotes() {
+    final BatchReader reader = new BatchReader();
+    final EntryHandler handler = applier.checkpoints().voteHandler();
+    final ValueView vote = new ValueView();
+    for (long instance = replica.status().appliedThrough() + 1;
+        instance <= replica.status().tail() && store.read(instance, vote) > VoteStore.NOT_HELD;
+        instance++) {
+      try {
+        reader.read(instance, vote.buffer(), vote.offset(), vote.length(), handler);
+      } catch (final MalformedBatchException ignored) {
+        // The vote is not a batch, but a no-op or a change, for example.
+      }
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package io.synod.server.internal.storage.snapshot;
+
+import io.synod.server.internal.replica.rsm.ReplayPhase;
+
+/** Connects the snapshots of a node with the check of its replay. */
+public interface SnapshotListener {
+  /** Returns the phase, which decides whether the state may be saved or replaced. */
+  ReplayPhase phase();
+
+  /** Called before the state is saved. */
+  void onSaving();
+
+  /** Called after a snapshot has replaced the state, and before any later instance is applied. */
+  void onLoaded(long instance);
+}
