@@ -88,6 +88,11 @@ public final class ApplicationLoader implements AutoCloseable {
     return selector != null;
   }
 
+  /** Whether ServiceLoader finds an application of this name. */
+  public boolean provides(final String name) {
+    return provider(name) != null;
+  }
+
   /**
    * Returns the application for a node.
    *

@@ -32,6 +32,11 @@ public final class ApplicationOptions {
     return application != null;
   }
 
+  /** Returns true if the user has given either option. */
+  public boolean isGiven() {
+    return isSelected() || !classPath.isEmpty();
+  }
+
   /** Like {@link #open()}, without a default. */
   public ApplicationLoader openGiven() {
     return new ApplicationLoader(classPath, application);

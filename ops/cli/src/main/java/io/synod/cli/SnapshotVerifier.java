@@ -25,30 +25,23 @@ public final class SnapshotVerifier {
     }
   }
 
-  /**
-   * If the user has selected an application, checks that it can load a verified snapshot.
-   *
-   * @return whether the state hash was compared too.
-   */
-  public static boolean checkLoads(
+  /** If the user has selected an application, checks that it can load a verified snapshot. */
+  public static void checkLoads(
       final Path file, final SnapshotMetadata head, final ApplicationLoader applications) {
     if (!applications.isSelected()) {
-      return false;
+      return;
     }
     final Application application = applications.forData(head.application(), file);
-    return load(
-        file, head, application.name(), application.createStateMachine(), new SystemState());
+    load(file, head, application.name(), application.createStateMachine(), new SystemState());
   }
 
   /**
    * Loads a verified snapshot and checks the resulting state, as a node does.
    *
-   * @return false if the hashes are not comparable, because code of another version took the
-   *     snapshot.
    * @throws UserException if the snapshot belongs to another application, has an unsupported
    *     version, or does not load correctly.
    */
-  public static boolean load(
+  public static void load(
       final Path file,
       final SnapshotMetadata head,
       final String application,
@@ -62,7 +55,7 @@ public final class SnapshotVerifier {
     }
     try (SnapshotReader reader = SnapshotReader.open(file, head.clusterId())) {
       SupportedVersions.of(machine).check(head.applicationVersion(), "the snapshot");
-      return reader.loadInto(machine, systemState, () -> {});
+      reader.loadInto(machine, systemState, () -> {});
     } catch (final SnapshotException | UnsupportedVersionException e) {
       throw new UserException(application + " cannot load " + file + ": " + e.getMessage(), e);
     } catch (final RuntimeException e) {

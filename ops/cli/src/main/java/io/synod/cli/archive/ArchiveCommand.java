@@ -13,12 +13,13 @@ import io.synod.cli.DurationConverter;
 import io.synod.cli.IdentityOption;
 import io.synod.cli.Json;
 import io.synod.cli.LoggingOptions;
-import io.synod.cli.SnapshotVerifier;
 import io.synod.cli.StoreArguments;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
-import io.synod.server.internal.storage.snapshot.SnapshotReader;
+import io.synod.cli.journal.ArchiveHistory;
+import io.synod.cli.journal.ClusterHistory;
+import io.synod.cli.journal.Rehearsal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -201,10 +202,10 @@ public final class ArchiveCommand {
       name = "verify",
       description =
           "Reads every object of an archive or a backup, and names each one that is damaged or"
-              + " missing. With --application, also loads the newest snapshot and checks its hash.",
+              + " missing. If it is given the application, it also rehearses a restart from the newest snapshot, as synod snapshot verify does.",
       exitCodeList = {
         "0:the archive is intact, except for acknowledged gaps",
-        "1:it has problems or cannot be read",
+        "1:it has problems or cannot be read, or the rehearsal failed",
         "2:invalid arguments"
       })
   static final class VerifyArchiveCommand extends OnArchive {
@@ -230,27 +231,18 @@ public final class ArchiveCommand {
                 + (verifier.problems() == 1 ? " problem" : " problems")
                 + ": put back copies, or accept each loss with synod archive acknowledge");
       }
-      try (ApplicationLoader loader = applications.open()) {
-        if (loader.isSelected() && !snapshots.isEmpty()) {
-          load(archive, snapshots.get(snapshots.size() - 1), loader);
-        }
-      }
       out.printf(
           "intact: cluster %d from instance %d to instance %d%n", archive.clusterId(), start, last);
+      out.println(applications.isGiven() ? rehearse(archive) : Rehearsal.BYTES_ONLY);
       return 0;
     }
 
-    private static void load(
-        final Archive archive, final SnapshotEntry entry, final ApplicationLoader loader)
-        throws IOException {
-      final Path file = Files.createTempFile("synod-snapshot-", "");
-      try {
-        try (TaskProgress progress = new TaskProgress("download", entry.bytes())) {
-          archive.download(entry, file, progress::to);
-        }
-        SnapshotVerifier.checkLoads(file, SnapshotReader.head(file), loader);
-      } finally {
-        Files.delete(file);
+    private Rehearsal rehearse(final Archive archive) {
+      try (ApplicationLoader loader = applications.open();
+          ClusterHistory history =
+              new ArchiveHistory(archive, Path.of(System.getProperty("java.io.tmpdir")))) {
+        return Rehearsal.ofNewest(
+            history, loader.forData(history.application(), location), spec.commandLine().getErr());
       }
     }
   }

@@ -3,12 +3,17 @@ package io.synod.cli.archive;
 import io.synod.archive.Archive;
 import io.synod.archive.Backup;
 import io.synod.archive.SnapshotEntry;
+import io.synod.cli.ApplicationLoader;
+import io.synod.cli.ApplicationOptions;
 import io.synod.cli.FileProblem;
 import io.synod.cli.Json;
 import io.synod.cli.StoreArguments;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
+import io.synod.cli.journal.ClusterHistory;
+import io.synod.cli.journal.Rehearsal;
+import io.synod.cli.journal.ReplayStart;
 import io.synod.cli.members.SeedOptions;
 import io.synod.server.internal.clients.export.ExportClient;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
@@ -34,11 +39,12 @@ import picocli.CommandLine.Spec;
     description = {
       "Backs up a running cluster once.",
       "A backup is an archive with one snapshot, which contains everything that was committed"
-          + " before this command started. synod archive verify checks it."
+          + " before this command started. synod archive verify checks it.",
+      "If it is given the application, it then rehearses a restart: it loads the snapshot in its own process, follows the cluster's log for a few seconds, and compares with the recorded hashes."
     },
     exitCodeList = {
       "0:the backup is stored and was read back",
-      "1:the backup failed; the reason is printed",
+      "1:the backup or the rehearsal failed; the reason is printed",
       "2:invalid arguments"
     })
 public final class BackupCommand implements Callable<Integer> {
@@ -53,6 +59,8 @@ public final class BackupCommand implements Callable<Integer> {
   @Mixin private SeedOptions seeds;
   @Mixin private ExportOptions cluster;
   @Mixin private StoreArguments store;
+
+  @Mixin private ApplicationOptions applications;
 
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
@@ -81,7 +89,12 @@ public final class BackupCommand implements Callable<Integer> {
               throw new UserException(
                   "the backup is incomplete: standard output cannot be written");
             }
-            print(isStream ? err : spec.commandLine().getOut(), SnapshotReader.head(file), entry);
+            final SnapshotMetadata head = SnapshotReader.head(file);
+            final Rehearsal rehearsal =
+                applications.isGiven()
+                    ? rehearse(new LiveHistory(log, source), new ReplayStart(file, head))
+                    : null;
+            print(isStream ? err : spec.commandLine().getOut(), head, entry, rehearsal);
             return 0;
           } catch (final IOException e) {
             throw new UserException("the backup failed: " + FileProblem.describe(e), e);
@@ -91,8 +104,20 @@ public final class BackupCommand implements Callable<Integer> {
         });
   }
 
+  /** A backup that fails the rehearsal is kept, because corrected code may be able to use it. */
+  private Rehearsal rehearse(final ClusterHistory history, final ReplayStart start) {
+    try (ApplicationLoader loader = applications.open()) {
+      return Rehearsal.run(history, start, loader.forData(history.application(), "the backup"));
+    } catch (final UserException e) {
+      throw new UserException("the backup is stored, but " + e.getMessage(), e);
+    }
+  }
+
   private void print(
-      final PrintWriter out, final SnapshotMetadata head, final SnapshotEntry entry) {
+      final PrintWriter out,
+      final SnapshotMetadata head,
+      final SnapshotEntry entry,
+      final Rehearsal rehearsal) {
     final String hash = String.format(Locale.ROOT, "%016x", head.stateHash());
     if (json) {
       final Map<String, Object> fields = new LinkedHashMap<>();
@@ -103,6 +128,8 @@ public final class BackupCommand implements Callable<Integer> {
       fields.put("instance", head.instance());
       fields.put("stateHash", hash);
       fields.put("bytes", entry.bytes());
+      fields.put("checked", rehearsal == null ? "bytes" : "restart");
+      fields.put("rehearsal", rehearsal);
       out.print(Json.text(fields));
       out.flush();
     } else {
@@ -116,6 +143,7 @@ public final class BackupCommand implements Callable<Integer> {
           entry.bytes(),
           head.application(),
           head.applicationVersion());
+      out.println(rehearsal == null ? Rehearsal.BYTES_ONLY : rehearsal);
     }
   }
 }

@@ -17,14 +17,15 @@ import java.util.List;
 import org.agrona.IoUtil;
 
 /** The history in an archive or a backup, as far as it reached when it was opened. */
-final class ArchiveHistory implements ClusterHistory {
+public final class ArchiveHistory implements ClusterHistory {
   private final Archive archive;
   private final Path scratch;
   private final List<Snapshot> snapshots = new ArrayList<>();
   private final long end;
   private Path download;
 
-  ArchiveHistory(final Archive archive, final Path scratch) {
+  /** Takes over an archive. Snapshots are downloaded into {@code scratch}. */
+  public ArchiveHistory(final Archive archive, final Path scratch) {
     this.archive = archive;
     this.scratch = scratch;
     for (final SnapshotEntry entry : archive.snapshots()) {

@@ -3,6 +3,7 @@ package io.synod.cli.journal;
 import io.synod.archive.ValueVisitor;
 import io.synod.cli.UserException;
 import io.synod.paxos.Configuration;
+import io.synod.server.internal.replica.rsm.EntryHandler;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
@@ -45,6 +46,9 @@ public interface ClusterHistory extends AutoCloseable {
    * @throws UserException if a value that the visitor needs is missing or corrupt.
    */
   void read(ReplayStart start, ValueVisitor visitor);
+
+  /** After a read to the end, passes on the entries beyond it that may have been chosen. */
+  default void forEachUnchosen(final EntryHandler handler) {}
 
   /** Returns the error for a target after the last instance of the log. */
   default String describeEnd(final long instance) {

@@ -129,7 +129,7 @@ public final class DirectoryHistory implements ClusterHistory {
         : ClusterHistory.super.describeEnd(instance);
   }
 
-  /** After a read to the end, passes on the entries beyond it that may have been chosen. */
+  @Override
   public void forEachUnchosen(final EntryHandler handler) {
     final Commands commands = new Commands(handler, change -> {});
     final long through = last.lastPossible();

@@ -5,8 +5,12 @@ import io.synod.api.StateMachine;
 import io.synod.archive.ValueVisitor;
 import io.synod.cli.SnapshotVerifier;
 import io.synod.cli.UserException;
+import io.synod.paxos.StateOrigin;
+import io.synod.server.internal.node.host.ServiceBuild;
+import io.synod.server.internal.replica.rsm.BatchReader;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.replica.rsm.HashMismatch;
 import io.synod.server.internal.replica.rsm.MalformedBatchException;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.ReplySink;
@@ -15,9 +19,16 @@ import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
-/** A state machine to which a history is applied, exactly as a node would apply it. */
+/**
+ * A state machine to which a history is applied, exactly as a node would apply it. It is compared
+ * with the hashes that the log records.
+ */
 public final class LogReplay implements ValueVisitor {
   private static final int MAX_REPLY_LENGTH = 16 * 1024 * 1024;
 
@@ -36,7 +47,13 @@ public final class LogReplay implements ValueVisitor {
         public void onBatchApplied() {}
       };
 
-  private final long clusterId;
+  /** The record of a checkpoint is not sought for longer than this after the replay's end. */
+  private static final long RECORD_SEARCH_NS = TimeUnit.MINUTES.toNanos(1);
+
+  private final ClusterHistory history;
+  private final ReplayStart start;
+  private final StateOrigin origin;
+  private final List<String> warnings = new ArrayList<>();
   private final String application;
   private final StateMachine machine;
   private final CommandApplier applier;
@@ -44,6 +61,11 @@ public final class LogReplay implements ValueVisitor {
   private long failures;
   private String lastFailedCall;
   private Throwable lastFailure;
+
+  /** The first difference from a recorded hash, or null. All later hashes differ too. */
+  private HashMismatch mismatch;
+
+  private boolean isMismatchReported;
 
   /** Loads the start into a new state machine, whose replies and events are discarded. */
   public LogReplay(
@@ -68,7 +90,9 @@ public final class LogReplay implements ValueVisitor {
       final EventSink events) {
     this.application = application;
     this.machine = machine;
-    clusterId = history.clusterId();
+    this.history = history;
+    this.start = start;
+    origin = new StateOrigin(start.instance(), ServiceBuild.of(machine));
     applier = new CommandApplier(machine, replies, pushes, events, MAX_REPLY_LENGTH);
     applier
         .gate()
@@ -78,6 +102,8 @@ public final class LogReplay implements ValueVisitor {
               lastFailedCall = call;
               lastFailure = thrown;
             });
+    applier.checkpoints().mismatchListener(this::onMismatch);
+    applier.warnings(warnings::add);
     final SnapshotMetadata head = start.head();
     if (head != null) {
       SnapshotVerifier.load(start.file(), head, application, machine, applier.systemState());
@@ -103,15 +129,93 @@ public final class LogReplay implements ValueVisitor {
       throw new UserException(e.getMessage(), e);
     }
     appliedThrough = instance;
+    reportMismatch();
     return true;
+  }
+
+  /**
+   * Compares the last checkpoints with their records, which may follow the replay's target or be
+   * mere votes. Call this after {@link ReplayStart#play}.
+   */
+  public void compareWithLaterRecords(final Moment target) {
+    if (isAwaitingRecord() && (target.equals(Moment.END) || searchRestOfLog())) {
+      history.forEachUnchosen(applier.checkpoints().voteHandler());
+    }
+    reportMismatch();
+  }
+
+  /** Says how much of the replay the recorded hashes have confirmed. */
+  public String evidence() {
+    return String.format(
+        Locale.ROOT,
+        "recorded hashes confirm %d of the %d replayed commands%s",
+        confirmedCommands(),
+        commands(),
+        mismatch == null
+            ? ""
+            : "; the history differs within instances "
+                + mismatch.first()
+                + " to "
+                + mismatch.last());
+  }
+
+  /** Returns the number of commands that were applied after the start. */
+  public long commands() {
+    return applier.commands();
+  }
+
+  /** Returns how many of them precede the last hash that has matched its record. */
+  public long confirmedCommands() {
+    return applier.checkpoints().matchedCommands();
+  }
+
+  private boolean isAwaitingRecord() {
+    return mismatch == null
+        && applier.checkpoints().newest().instance() > applier.checkpoints().matchedThrough();
+  }
+
+  /** Reads on without applying, and returns true if the log has ended without the record. */
+  private boolean searchRestOfLog() {
+    final Commands records = new Commands(applier.checkpoints().voteHandler(), change -> {});
+    final BatchReader batches = new BatchReader();
+    final MutableBoolean isSearching = new MutableBoolean(true);
+    try {
+      history.read(
+          new ReplayStart(null, head()),
+          (instance, buffer, offset, length) -> {
+            records.read(instance, buffer, offset, length);
+            final long elapsedNs =
+                batches.clusterTimeNs(buffer, offset, length) - applier.clusterTimeNs();
+            isSearching.set(isAwaitingRecord() && elapsedNs < RECORD_SEARCH_NS);
+            return isSearching.get();
+          });
+      return isSearching.get();
+    } catch (final UserException e) {
+      // The log may be damaged after the target, which is often the reason for choosing one.
+      return false;
+    }
+  }
+
+  private void onMismatch(final HashMismatch found) {
+    if (mismatch == null) {
+      mismatch = found;
+    }
+  }
+
+  private void reportMismatch() {
+    if (mismatch != null && !isMismatchReported) {
+      isMismatchReported = true;
+      start.mismatches().accept(mismatch.describe(origin));
+    }
   }
 
   public long appliedThrough() {
     return appliedThrough;
   }
 
-  /** Warns if any callback has thrown, with the stack trace of the last one. */
+  /** Prints the warnings that a node would log, and the stack trace of the last failed callback. */
   public void reportFailures(final PrintWriter err) {
+    warnings.forEach(warning -> err.println("warning: " + warning));
     if (failures > 0) {
       err.println(
           "warning: the replay continued after exceptions, as a node does: failures="
@@ -137,12 +241,12 @@ public final class LogReplay implements ValueVisitor {
 
   /** Describes the state that has been reached. */
   SnapshotMetadata head() {
-    return SnapshotMetadata.of(clusterId, application, appliedThrough, machine, applier);
+    return SnapshotMetadata.of(history.clusterId(), application, appliedThrough, machine, applier);
   }
 
   /** Writes the snapshot that a node would take now into a new directory, and returns its file. */
   public Path save(final Path directory) {
-    final SnapshotDirectory snapshots = new SnapshotDirectory(directory, clusterId, 1);
+    final SnapshotDirectory snapshots = new SnapshotDirectory(directory, history.clusterId(), 1);
     snapshots.save(head(), machine::saveSnapshot, applier.systemState()::save);
     return snapshots.file(appliedThrough);
   }

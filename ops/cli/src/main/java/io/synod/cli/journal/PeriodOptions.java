@@ -4,7 +4,6 @@ import io.synod.api.Application;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.Arguments;
 import io.synod.cli.SettingsSources;
-import io.synod.cli.UserException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
@@ -25,6 +24,8 @@ final class PeriodOptions {
   private String source;
 
   @Mixin private SourceOptions options;
+
+  @Mixin private StartOptions starts;
 
   @Option(
       names = "--from",
@@ -63,34 +64,26 @@ final class PeriodOptions {
   }
 
   /**
-   * Returns the latest start before the period.
+   * Returns the start that the user has named, or else the latest one before the period.
    *
    * @param isWhole whether the period begins as early as possible by default, or as late.
    */
   ReplayStart start(final ClusterHistory history, final boolean isWhole) {
+    final ReplayStart start = starts.select(history, to, () -> usualStart(history, isWhole));
+    Arguments.check(
+        spec,
+        from == null || start.head() == null || isBefore(start.instance(), start.clusterTimeNs()),
+        "the replay would start after --from: choose a later --from, or an earlier snapshot");
+    return start;
+  }
+
+  private ReplayStart usualStart(final ClusterHistory history, final boolean isWhole) {
     final PrintWriter err = spec.commandLine().getErr();
     if (from == null && !isWhole) {
       return ReplayStart.latest(history, to, err);
     }
-    return checked(
-        from == null
-            ? ReplayStart.earliest(history, err)
-            : ReplayStart.latest(history, from.previous(), err));
-  }
-
-  /** Returns the start at a snapshot that the user has named. */
-  ReplayStart start(final ClusterHistory history, final Path snapshot) {
-    Arguments.check(spec, from == null, "--from and --from-snapshot exclude each other");
-    return checked(ReplayStart.of(history, snapshot));
-  }
-
-  private ReplayStart checked(final ReplayStart start) {
-    if (!to.includes(start.instance(), start.clusterTimeNs())) {
-      throw new UserException(
-          String.format(
-              "the replay would start after instance %s, but --to is %s: choose a later --to",
-              start.instance(), to));
-    }
-    return start;
+    return from == null
+        ? ReplayStart.earliest(history, err)
+        : ReplayStart.latest(history, from.previous(), err);
   }
 }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {
       "0:the whole period was printed",
-      "1:the source does not hold the whole period; the reason is printed",
+      "1:the source does not hold the whole period, or the replay contradicts a recorded hash; the reason is printed",
       "2:invalid arguments"
     })
 final class PrintCommand implements Callable<Integer> {
@@ -60,6 +60,9 @@ final class PrintCommand implements Callable<Integer> {
             // Stop if the reader has closed the pipe. The check flushes, so it is rare.
             return (instance & CHECK_MASK) != 0 || !out.checkError();
           });
+      if (!out.checkError()) {
+        transcript.replay().compareWithLaterRecords(period.to());
+      }
     } finally {
       out.flush();
     }

@@ -9,7 +9,6 @@ import io.synod.cli.UserException;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replay",
     description = {
-      "Applies the chosen log to a new state machine, and prints the state and its hashes, which are the same on every node at the same instance. Like a node, it continues after a command that throws.",
+      "Applies the chosen log to a new state machine, and prints the state and its hashes, which are the same on every node at the same instance. Like a node, it continues after a command that throws, and stops if it contradicts a hash that the log records.",
       "It uses the application that the source records, and starts from the newest intact snapshot before --from, or else at or before --to."
     },
     exitCodeList = {
@@ -37,9 +36,6 @@ final class ReplayCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Mixin private PeriodOptions period;
-
-  @Option(names = "--from-snapshot", paramLabel = "FILE", description = "Start from this snapshot.")
-  private Path snapshot;
 
   @Mixin private ApplicationOptions applications;
 
@@ -67,8 +63,7 @@ final class ReplayCommand implements Callable<Integer> {
     try (ClusterHistory history = period.open();
         ApplicationLoader loader = applications.open()) {
       final Application application = period.application(loader, history);
-      final ReplayStart start =
-          snapshot == null ? period.start(history, compares) : period.start(history, snapshot);
+      final ReplayStart start = period.start(history, compares);
       if (compares) {
         return compare(history, start, application);
       }
@@ -77,6 +72,7 @@ final class ReplayCommand implements Callable<Integer> {
       formatState(application, replay);
       try {
         start.play(history, period.to(), replay);
+        replay.compareWithLaterRecords(period.to());
       } catch (final UserException e) {
         print(application, start, replay);
         throw new UserException("replay stopped: " + e.getMessage(), e);
@@ -146,6 +142,7 @@ final class ReplayCommand implements Callable<Integer> {
       fields.put("instance", head.instance());
       fields.put("snapshot", start.instance());
       fields.put("commands", replay.applier().commands());
+      fields.put("confirmedCommands", replay.confirmedCommands());
       fields.put("failures", replay.failures());
       hashes.forEach((name, hash) -> fields.put(name + "Hash", hash));
       fields.put("clusterTimeNs", head.clusterTimeNs());
@@ -161,6 +158,7 @@ final class ReplayCommand implements Callable<Integer> {
                   ? "instance 1"
                   : "the snapshot of instance " + start.instance()));
       out.println("commands      " + replay.applier().commands());
+      out.println("evidence      " + replay.evidence());
       out.println("failures      " + replay.failures());
       hashes.forEach((name, hash) -> out.printf("%-14s%s%n", name + " hash", hash));
       out.println("cluster time  " + Moment.time(head.clusterTimeNs()));

@@ -11,14 +11,33 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
  * The state from which a history is read: a verified snapshot, or the empty state before instance
- * 1, whose components are null.
+ * 1, whose file and header are null.
+ *
+ * @param mismatches receives the description of the first difference between a replay and a
+ *     recorded hash. It throws to end the replay.
  */
-public record ReplayStart(Path file, SnapshotMetadata head) {
+public record ReplayStart(Path file, SnapshotMetadata head, Consumer<String> mismatches) {
   static final ReplayStart EMPTY = new ReplayStart(null, null);
+
+  /** Creates a start whose replay fails at a difference from a recorded hash. */
+  public ReplayStart(final Path file, final SnapshotMetadata head) {
+    this(
+        file,
+        head,
+        description -> {
+          throw new UserException(description);
+        });
+  }
+
+  /** Returns this start with another reaction to a difference. */
+  ReplayStart onMismatch(final Consumer<String> reaction) {
+    return new ReplayStart(file, head, reaction);
+  }
 
   /** Finds the newest usable snapshot at or before a moment, and reports those that it skips. */
   public static ReplayStart latest(
@@ -47,7 +66,7 @@ public record ReplayStart(Path file, SnapshotMetadata head) {
    *
    * @throws UserException if it is corrupt or belongs to another cluster.
    */
-  static ReplayStart of(final ClusterHistory history, final Path file) {
+  public static ReplayStart of(final ClusterHistory history, final Path file) {
     final SnapshotMetadata head;
     try {
       head = SnapshotVerifier.verify(file);
@@ -96,6 +115,8 @@ public record ReplayStart(Path file, SnapshotMetadata head) {
    * @throws UserException if the history does not reach the target.
    */
   public void play(final ClusterHistory history, final Moment target, final ValueVisitor visitor) {
+    // A running node may add a snapshot that is newer than the log which is read here.
+    final List<ClusterHistory.Snapshot> snapshots = history.snapshots();
     final Cursor cursor = new Cursor(this, target, visitor);
     if (instance() < target.instance()) {
       history.read(this, cursor);
@@ -110,7 +131,7 @@ public record ReplayStart(Path file, SnapshotMetadata head) {
               "%s cannot be reached: %s. The last cluster time is %s. Choose an earlier target, or none",
               target, end, Moment.time(cursor.timeNs)));
     }
-    for (final ClusterHistory.Snapshot snapshot : history.snapshots()) {
+    for (final ClusterHistory.Snapshot snapshot : snapshots) {
       if (snapshot.instance() > cursor.last) {
         throw new UserException(
             String.format(

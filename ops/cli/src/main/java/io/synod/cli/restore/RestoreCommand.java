@@ -18,6 +18,7 @@ import io.synod.cli.journal.LogReplay;
 import io.synod.cli.journal.Moment;
 import io.synod.cli.journal.ReplayStart;
 import io.synod.cli.journal.SourceOptions;
+import io.synod.cli.journal.StartOptions;
 import io.synod.cli.node.SettingsOptions;
 import io.synod.cli.node.SupervisedSettings;
 import io.synod.server.internal.node.config.NodeConfig;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Spec;
     name = "restore",
     description = {
       "Creates the data directory of one node of a new cluster from an archive, a backup, or the data directory of a stopped node. The source is only read.",
-      "It starts from the newest usable snapshot, and replays the log after it. With --application, it always checks that the snapshot loads. Run it for every node, with that node's settings, a new cluster.id, and the same source and target."
+      "It starts from the newest usable snapshot, replays the log after it, and stops if that contradicts a hash that the log records. With --application, it always checks that the snapshot loads. Run it for every node, with that node's settings, a new cluster.id, and the same source and target."
     },
     exitCodeList = {
       "0:the directory is on disk, or --supervised had nothing to do",
@@ -84,6 +85,8 @@ public final class RestoreCommand implements Callable<Integer> {
   private Moment toTime;
 
   @Mixin private SourceOptions sourceOptions;
+
+  @Mixin private StartOptions starts;
 
   @Option(
       names = "--discard-unchosen",
@@ -240,7 +243,11 @@ public final class RestoreCommand implements Callable<Integer> {
       final ClusterHistory history,
       final ApplicationLoader loader,
       final Path scratch) {
-    final ReplayStart start = ReplayStart.latest(history, target, spec.commandLine().getErr());
+    final ReplayStart start =
+        starts.select(
+            history,
+            target,
+            () -> ReplayStart.latest(history, target, spec.commandLine().getErr()));
     start.play(
         history,
         target,
@@ -251,6 +258,7 @@ public final class RestoreCommand implements Callable<Integer> {
           return replay.onValue(instance, buffer, offset, length);
         });
     if (replay != null) {
+      replay.compareWithLaterRecords(target);
       replay.reportFailures(spec.commandLine().getErr());
     }
     if (history instanceof DirectoryHistory directory && target.equals(Moment.END)) {
@@ -318,6 +326,9 @@ public final class RestoreCommand implements Callable<Integer> {
     out.println("cluster time  " + Moment.time(head.clusterTimeNs()));
     out.printf("state hash    %016x%n", head.stateHash());
     out.printf("full hash     %016x%n", fullHash);
+    if (replay != null) {
+      out.println("evidence      " + replay.evidence());
+    }
     out.println("Restore every other node to the same instance and full hash.");
   }
 }

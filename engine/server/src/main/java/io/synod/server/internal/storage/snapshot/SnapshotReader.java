@@ -245,11 +245,10 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
    * Loads the whole snapshot, and checks that the result has the state hash that was saved.
    *
    * @param progress runs once for each chunk.
-   * @return false if the check was impossible, because code of another version took the snapshot.
    * @throws SnapshotException if the file is corrupt, or the state machine fails or ends in another
    *     state.
    */
-  public boolean loadInto(
+  public void loadInto(
       final StateMachine machine, final SystemState systemState, final Runnable progress) {
     afterChunk = progress;
     try {
@@ -268,12 +267,12 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
           e);
     }
     if (head.hashVersion() != machine.maxVersion()) {
-      return false;
+      // Code of another version may hash the same state differently.
+      return;
     }
     final long machineHash = machine.stateHash();
     final long systemHash = systemState.hash(machine.hasEqualOutput());
     requireEqual(CommandApplier.stateHash(machineHash, systemHash), head.stateHash());
-    return true;
   }
 
   /**
