@@ -9,6 +9,7 @@ import io.synod.server.internal.clients.export.LogCompactedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.collections.MutableBoolean;
 
 /** The log of a running cluster, against which a new backup is rehearsed. */
 final class LiveHistory implements ClusterHistory {

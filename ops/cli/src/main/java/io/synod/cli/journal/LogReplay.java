@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableBoolean;
 
 /**
  * A state machine to which a history is applied, exactly as a node would apply it. It is compared

@@ -16,9 +16,6 @@ final class DivergenceMutants {
                   "DivergenceDetector",
                   "if (round.instance == instance)",
                   "if (round.instance >= instance)"),
-          mutant("no comparison after a start", "a node compares its state soon after it starts")
-              .edit("DivergenceDetector", "nowNs - idleSinceNs >= intervalNs", "false")
-              .failsTest(TEST, "shouldCompareOnceAfterTheStartOfAnIdleCluster"),
           mutant("state hash reported for a later instance", "a state hash names its instance")
               .edit(
                   "DivergenceDetector",
@@ -31,13 +28,13 @@ final class DivergenceMutants {
               .caughtBy("did not stop"),
           mutant("running hash lost in a snapshot", "the running hash is replicated state")
               .edit("SystemState", "outputHash = others.outputHash;", ""),
-          mutant("busy log never hashed", "hashes follow cluster time")
+          mutant("busy log never hashed", "a change of the state leads to a checkpoint")
               .needs(Fault.DIVERGED_NODE)
-              .edit("ReplicaGroup", "recordHashes(instance, true);", "")
+              .edit("StateMachineInvoker", "lastCallInstance = instance;", "")
               .caughtBy("did not stop"),
-          mutant("idle log never hashed", "the last instance of an idle log is compared")
+          mutant("loaded state never hashed", "a node compares its state after a load")
               .needs(Fault.DIVERGED_NODE)
-              .edit("ReplicaGroup", "recordHashes(replica.status().appliedThrough(), false);", "")
+              .edit("HashRecorder", "replay.origin().snapshot()", "0")
               .caughtBy("did not stop"),
           mutant("grace period ignores a laggard", "a tie waits for a learner that is heard")
               .edit("DivergenceDetector", "&& !round.hasHeardLaggard", "")
@@ -53,10 +50,7 @@ final class DivergenceMutants {
                   "DivergenceDetector",
                   "rounds[oldestRound] == disputed && !disputed.isSettled",
                   "false")
-              .failsTest(TEST, "shouldEndTheGracePeriodAlthoughManyRoundsFollow"),
-          mutant("skipped round stops a node", "a learner may skip an idle round")
-              .edit("DivergenceDetector", "|| mayBeSkipped", "")
-              .failsTest(TEST, "shouldNotStopACorrectNodeBecauseTheTieBreakerSkippedAnIdleRound"));
+              .failsTest(TEST, "shouldEndTheGracePeriodAlthoughManyRoundsFollow"));
 
   private DivergenceMutants() {}
 }

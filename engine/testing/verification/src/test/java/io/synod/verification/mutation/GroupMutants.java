@@ -80,13 +80,16 @@ final class GroupMutants {
           mutant(
                   "state left out of the compared hash",
                   "the compared hash covers the state machine")
-              .edit("ReplicaGroup", "applier.machineHash(),", "0,")
+              .edit("Checkpoints", "applier.machineHash()", "0")
               .needs(Fault.DIVERGED_NODE),
           mutant("diverged node keeps running", "a node with a wrong state stops")
               .edit(
                   "ReplicaGroup",
-                  "throw new DivergenceException(description, instance, divergence.agreedThrough());",
-                  ""),
+                  "throw new DivergenceException(description, instance, agreedThrough(), false);",
+                  "")
+              .failsTest(
+                  "server.internal.node.host.DivergenceTest",
+                  "shouldStopBothWhenTwoDifferAndThereIsNoThird"),
           mutant("transfer requests ignored", "every admin request is answered")
               .edit("ReplicaGroup", "transfer.doSlowWork(nowNs);", ""),
           mutant(
@@ -137,13 +140,16 @@ final class GroupMutants {
           mutant(
                   "snapshot request answered with an old one",
                   "a requested snapshot covers the applied log")
-              .edit("SnapshotManager", "replica.status().appliedThrough() < newest", "newest > 0"),
+              .edit(
+                  "SnapshotSaver",
+                  "else if (status.appliedThrough() <= owner.newest())",
+                  "else if (owner.newest() > 0)"),
           mutant(
                   "fetched snapshot installed without loading",
                   "an installed snapshot replaces the state")
               .edit(
-                  "SnapshotManager",
-                  "isLearner && instance > replica.status().appliedThrough()",
+                  "SnapshotLoader",
+                  "replica.status().applies() && head.instance() > replica.status().appliedThrough()",
                   "false"),
           mutant(
                   "applying not paused for a snapshot",

@@ -127,7 +127,7 @@ final class ReconfigurationMutants {
                   "installing a snapshot enters its configuration")
               .needs(Fault.ABSENT_MEMBER)
               .edit(
-                  "SnapshotManager",
+                  "SnapshotLoader",
                   "replica.prefix().installed(head.instance(), head.change());",
                   "replica.prefix().installed(head.instance(), null);"),
           mutant(
@@ -143,9 +143,9 @@ final class ReconfigurationMutants {
                   "a snapshot holds the configuration as of its instance")
               .needs(Fault.ABSENT_MEMBER)
               .edit(
-                  "SnapshotManager",
-                  "final Configuration applied = applier.configuration();",
-                  "final Configuration applied = replica.status().configuration();"),
+                  "SnapshotSaver",
+                  "replay.onSaving();",
+                  "replay.onSaving(); applier.restore(status.configuration());"),
           mutant("links not changed", "the network follows the latest configuration")
               .edit("PeerSelection", "!latest.equals(connected)", "connected == null"),
           mutant(

@@ -27,7 +27,7 @@ final class ScriptedMutants {
               .edit("Log", "firstFaulty <= instance", "firstFaulty < instance")
               .failsTest(SEAL, "shouldNotApplyAnUnsealedChangeAfterAReadError"),
           mutant("own snapshot repairs nothing", "the newest snapshot replaces a corrupt record")
-              .edit("SnapshotManager", "toInstall = newestHead;", "")
+              .edit("SnapshotManager", "loader.install(newestHead);", "")
               .failsTest(
                   "server.internal.storage.snapshot.SnapshotManagerTest",
                   "shouldSealIfItsNewestSnapshotCoversTheCorruptRecord"),
@@ -51,7 +51,7 @@ final class ScriptedMutants {
                   "shouldFinishATransferAlthoughNewerSnapshotsDeleteTheFile"),
           mutant("turn before the change", "a leader with a follower takes no snapshot")
               .edit(
-                  "SnapshotManager",
+                  "SnapshotSaver",
                   "if (applier.configuration().number() != scheduled.number())",
                   "if (!isOwnTurn && applier.configuration().number() != scheduled.number())")
               .failsTest(

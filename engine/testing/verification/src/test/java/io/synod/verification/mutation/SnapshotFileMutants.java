@@ -10,13 +10,6 @@ final class SnapshotFileMutants {
       List.of(
           mutant("snapshot renamed before its fsync", "a file is synced before it gets its name")
               .edit("SnapshotDirectory", "      disk.sync(part);\n", ""),
-          mutant("last loaded snapshot deleted", "the retained log has a snapshot to start from")
-              .failsTest("server.SnapshotTest", "shouldKeepTheLastSnapshotThatWasLoaded")
-              .edit("SnapshotDirectory", "pinned = instance;", ""),
-          mutant("failed load repeated", "a faulty load costs one state, also on request")
-              .failsTest(
-                  "server.SnapshotTest", "shouldKeepTheLogAndServeUntilAFaultyLoadIsCorrected")
-              .edit("LoadCheck", "hasPeerFailed = true;", ""),
           mutant("name of a snapshot not synced", "the log is truncated only at a durable snapshot")
               .edit(
                   "SnapshotDirectory",

@@ -125,7 +125,7 @@ final class SnapshotMutants {
                   "ChosenPrefix",
                   "state.transitions.abandonLeadership(TransitionCause.SNAPSHOT, state.nowNs); if (restored != null) {",
                   "if (restored != null) {")
-              .edit("SnapshotManager", "replica.stepDown();", ""),
+              .edit("SnapshotLoader", "replica.stepDown();", ""),
           mutant("failed deletion forgotten", "the deletion of compacted segments is retried")
               .edit(
                   "LogCompactor", "if (!hasFailed) {", "pendingDeletion = null; if (!hasFailed) {")
@@ -138,45 +138,29 @@ final class SnapshotMutants {
               .needs(Fault.SNAPSHOT_ERROR),
           mutant("snapshot without the sessions' times", "a session ends only by its silence")
               .edit("SessionTable", ".lastActiveNs(session.lastActiveNs())", ".lastActiveNs(0)"),
-          mutant("log deleted without a load", "only a loaded snapshot replaces the log")
-              .edit("LogCompactor", "Math.min(needed, loadedThrough)", "needed")
-              .caughtBy("that was loaded"),
-          mutant("failed load-back counts as a load", "only a loaded snapshot replaces the log")
+          mutant("lost state used again", "a node whose load has failed stops")
               .needs(Fault.UNLOADABLE_SNAPSHOT)
-              .edit(
-                  "SnapshotManager",
-                  "isUnloadable = true;",
-                  "isUnloadable = true; loadCheck.onLoaded(instance, nowNs);")
-              .caughtBy("that was loaded"),
-          mutant("failed load-back stops a follower", "a follower without a state still votes")
-              .needs(Fault.UNLOADABLE_SNAPSHOT)
-              .edit("SnapshotManager", "task.quarantine();", "LangUtil.rethrowUnchecked(reason);"),
-          mutant("lost state used again", "a follower without a state only votes")
-              .needs(Fault.UNLOADABLE_SNAPSHOT)
-              .edit("SnapshotManager", "task.quarantine();", "")
-              .caughtBy("lost its state"),
-          mutant("no follower loads back", "one follower tests its snapshots")
-              .edit("SnapshotManager", "|| loadCheck.isOwnDuty()", "")
-              .failsTest(COMPACTION_TEST, "shouldLoadItsSnapshotBackAndReportThatIfItHasTheDuty"),
-          mutant("load reported once", "a peer that restarts hears of the load again")
-              .edit(
-                  "LoadCheck", "nowNs + RETRIES_PER_REPORT * settings.retryNs()", "Long.MAX_VALUE")
-              .failsTest(COMPACTION_TEST, "shouldLoadItsSnapshotBackAndReportThatIfItHasTheDuty"),
-          mutant("every follower loads back", "a faulty load costs only one state")
-              .edit("SnapshotManager", "|| loadCheck.isOwnDuty()", "|| true")
-              .failsTest(COMPACTION_TEST, "shouldKeepTheLogUntilAPeerHasLoadedASnapshot"),
+              .edit("SnapshotLoader", "if (thrown != null) {", "if (false) {"),
+          mutant("replayed state saved", "a state is saved only after its replay has been checked")
+              .edit("SnapshotSaver", "|| replay.phase() == ReplayPhase.REPLAYING", "")
+              .failsTest(COMPACTION_TEST, "shouldSaveNothingUntilItsReplayIsOver"),
+          mutant(
+                  "first offer replaces a live state",
+                  "a running node prefers the log to a snapshot")
+              .edit("SnapshotManager", "loader.acceptsOffer(nowNs)", "true")
+              .failsTest(COMPACTION_TEST, "shouldDeclineASnapshotWhileAnotherPeerSuppliesTheLog"),
           mutant("leader saves if no copy arrives", "a leader with space lets its log grow")
               .needs(Fault.SLOW_SNAPSHOT)
-              .edit("SnapshotManager", "wantsCopy && store.isShortOfSpace()", "wantsCopy")
+              .edit("SnapshotSaver", "State.OVERDUE && store.isShortOfSpace()", "State.OVERDUE")
               .caughtBy("a leader saved"),
           mutant("saves back to back", "a node spends at most half of its time on saves")
               .failsTest(
                   "server.internal.storage.snapshot.SnapshotManagerTest",
                   "shouldApplyTheLogForAsLongAsTheLastSaveTook")
-              .edit("SnapshotManager", "2 * lastSaveNs", "lastSaveNs"),
+              .edit("SnapshotSaver", "2 * lastSaveNs", "lastSaveNs"),
           mutant("abandoned save forgotten", "an abandoned save is retried")
               .needs(Fault.SLOW_SNAPSHOT, Fault.CRASH)
-              .edit("SnapshotManager", "isDue = true;", "")
+              .edit("SnapshotSaver", "isAbandoned ? State.DUE : State.IDLE", "State.IDLE")
               .caughtBy("not retried"));
 
   private SnapshotMutants() {}
