@@ -171,7 +171,9 @@ public final class SynodNode implements AutoCloseable {
   }
 
   /**
-   * Requests a hash that covers the whole state, besides what {@link #stateHash()} covers. The node
+   * Requests a hash that covers how often each byte value occurs in the state machine's snapshot,
+   * besides what {@link #stateHash()} covers. The order of the entries therefore does not matter. A
+   * snapshot in Java serialisation or gzip, or that of an Aeron service, is left out. The node
    * keeps voting, but applies nothing and answers no query for the length of one {@link
    * StateMachine#saveSnapshot}. If it leads, its clients wait.
    */

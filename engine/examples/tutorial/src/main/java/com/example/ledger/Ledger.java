@@ -31,7 +31,7 @@ public final class Ledger implements StateMachine {
     long withdrawnToday;
   }
 
-  // This is the whole state. It is sorted, so that every node writes the same snapshot.
+  // This is the whole state.
   final Map<String, Account> accounts = new TreeMap<>();
 
   private final long dayNs;

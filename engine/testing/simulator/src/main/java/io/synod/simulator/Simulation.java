@@ -39,6 +39,8 @@ import java.util.stream.Collectors;
  * state that was saved, if a callback throws an exception that is not {@linkplain #allowException
  * allowed}, or if an {@linkplain #invariant invariant} is violated.
  *
+ * <p>The entries of a snapshot may come back in another order, if no result depends on it.
+ *
  * <p>A run uses only the calling thread. The setters return this simulation and are not
  * thread-safe.
  *

@@ -221,8 +221,8 @@ public final class LocalCluster implements AutoCloseable {
 
   /**
    * Waits until all nodes that are neither stopped nor isolated have applied the same instance, and
-   * compares their whole states. Clients must pause meanwhile, or the nodes may never be level.
-   * Only nodes whose state machines have the same {@link StateMachine#maxVersion()} are compared.
+   * compares their full hashes. Clients must pause meanwhile, or the nodes may never be level. Only
+   * nodes whose state machines have the same {@link StateMachine#maxVersion()} are compared.
    *
    * @return the instance and the leader's {@linkplain SynodNode#fullStateHash() full hash}.
    * @throws AssertionError if the states differ, the wait takes more than 60 seconds, or a node has
@@ -243,7 +243,9 @@ public final class LocalCluster implements AutoCloseable {
     final long versions = hashes.values().stream().map(StateHash::hashVersion).distinct().count();
     if (Set.copyOf(hashes.values()).size() > versions) {
       throw new AssertionError(
-          "the nodes have different states, so the state machine is not deterministic: " + hashes);
+          "the nodes have different states, so the state machine is not deterministic,"
+              + " or a node has loaded an incomplete snapshot: "
+              + hashes);
     }
     return hashes.get(leader[0]);
   }

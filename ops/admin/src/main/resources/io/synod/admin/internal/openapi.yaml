@@ -306,7 +306,8 @@ paths:
         - name: full
           in: query
           description: >-
-            Hashes the whole state instead. The node applies nothing meanwhile, so the clients of a
+            Also hashes the bytes of the state machine's snapshot, regardless of their order.
+            The node applies nothing meanwhile, so the clients of a
             leader wait. The response may take up to 15 minutes.
           schema: {type: boolean, enum: [true]}
       responses:

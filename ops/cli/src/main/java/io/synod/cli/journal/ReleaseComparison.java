@@ -3,6 +3,7 @@ package io.synod.cli.journal;
 import io.synod.api.Application;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.SnapshotDigest;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import java.util.List;
 import java.util.Objects;
 
@@ -28,6 +29,7 @@ final class ReleaseComparison {
   private long calls;
   private long failures;
   private String difference;
+  private boolean hasSameBytes;
 
   ReleaseComparison(
       final ClusterHistory history,
@@ -63,6 +65,11 @@ final class ReleaseComparison {
     return failures;
   }
 
+  /** Whether the final snapshots are equal byte for byte, if there is no difference. */
+  boolean hasSameBytes() {
+    return hasSameBytes;
+  }
+
   private void pass(final int stride) {
     final Transcript one = new Transcript(history, start, first);
     final Transcript other = new Transcript(history, start, second);
@@ -91,6 +98,11 @@ final class ReleaseComparison {
     if (isEqual[0] && state(one.replay(), isSameHash) != state(other.replay(), isSameHash)) {
       difference = "the final states differ";
     }
+    hasSameBytes = difference == null && bytes(one.replay()) == bytes(other.replay());
+  }
+
+  private static long bytes(final LogReplay replay) {
+    return SnapshotHash.ofBytes(replay.machine(), replay.applier().applicationVersion());
   }
 
   /** Both lists have the same calls up to the first difference in state, which includes timers. */

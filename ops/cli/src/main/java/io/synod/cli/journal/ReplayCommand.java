@@ -103,6 +103,13 @@ final class ReplayCommand implements Callable<Integer> {
                       "no difference in %s calls after instance %s, of which %s failed",
                       comparison.calls(), start.instance(), comparison.failures())
                   : difference.strip());
+      if (difference == null && !comparison.hasSameBytes()) {
+        spec.commandLine()
+            .getOut()
+            .println(
+                "The final snapshots differ in order or encoding. That is harmless for a hash table,"
+                    + " but can hide values that have traded places, unless stateHash() covers them.");
+      }
       return difference == null ? 0 : 1;
     }
   }

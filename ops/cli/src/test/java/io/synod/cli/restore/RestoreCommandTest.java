@@ -378,6 +378,22 @@ class RestoreCommandTest {
   }
 
   @Test
+  void shouldAcceptStatesWhoseEntriesAreInAnotherOrder() throws IOException {
+    final Path one = compile("one", "sum.putInt(8, 1); sum.putInt(12, 2);", 1);
+    final Path other = compile("other", "sum.putInt(8, 2); sum.putInt(12, 1);", 1);
+
+    final CommandRun run =
+        journal(
+            "replay", "archive", "--application=Adder", "-cp=" + one, "--compare-with=" + other);
+    assertEquals(0, run.exitCode(), run::toString);
+    assertTrue(run.out().contains("differ in order"), run::toString);
+
+    restore("archive", "1", "--application=Adder", "-cp=" + one, "--to-instance=20");
+    restore("archive", "2", "--application=Adder", "-cp=" + other, "--to-instance=20");
+    assertEquals(identity("1"), identity("2"));
+  }
+
+  @Test
   void shouldSeparateRestoredStatesThatHaveGivenTheSameOutput() throws IOException {
     for (final String name : List.of("1", "2")) {
       final Path code = compile("code" + name, "sum.putLong(8, " + name + ");", 1);

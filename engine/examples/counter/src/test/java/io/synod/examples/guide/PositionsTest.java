@@ -9,6 +9,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.RejectedException;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
+import io.synod.server.internal.replica.rsm.SnapshotBytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.agrona.DirectBuffer;
@@ -42,6 +43,9 @@ class PositionsTest {
       assertEquals("", node.failure());
     }
     assertNotEquals(new PositionsMachine().stateHash(), machine.stateHash());
+    final PositionsMachine loaded = new PositionsMachine();
+    SnapshotBytes.load(loaded, 1, SnapshotBytes.save(machine, 1));
+    assertEquals(machine.stateHash(), loaded.stateHash());
   }
 
   private static DirectBuffer add(

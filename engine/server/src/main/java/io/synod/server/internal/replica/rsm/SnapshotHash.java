@@ -28,9 +28,14 @@ public final class SnapshotHash implements SnapshotOutput {
    * its own hash. The cost is one serialisation.
    */
   public static long of(final StateMachine machine, final int applicationVersion) {
+    return Hash.add(ofBytes(machine, applicationVersion), machine.stateHash());
+  }
+
+  /** Returns the hash of the snapshot alone. */
+  public static long ofBytes(final StateMachine machine, final int applicationVersion) {
     final SnapshotHash bytes = new SnapshotHash(applicationVersion);
     machine.saveSnapshot(bytes);
-    return Hash.add(bytes.value(), machine.stateHash());
+    return bytes.value();
   }
 
   @Override

@@ -42,6 +42,32 @@ class SnapshotDirectoryTest {
   }
 
   @Test
+  void shouldReadNumbersAcrossChunksButNotBeyondTheirSection() throws IOException {
+    final SnapshotDirectory snapshots = open(1);
+    final int count = SnapshotWriter.CHUNK_LENGTH / 2;
+    snapshots.save(
+        head(5),
+        output -> {
+          for (int i = 0; i < count; i++) {
+            output.writeByte((byte) i);
+            output.writeInt(i);
+            output.writeLong(-i);
+          }
+        },
+        state(bytes(100)));
+
+    try (SnapshotReader reader = SnapshotReader.open(snapshots.file(5), CLUSTER)) {
+      for (int i = 0; i < count; i++) {
+        assertEquals((byte) i, reader.readByte());
+        assertEquals(i, reader.readInt());
+        assertEquals(-i, reader.readLong());
+      }
+      assertThrows(IllegalArgumentException.class, reader::readByte);
+      assertThrows(IllegalArgumentException.class, reader::readLong);
+    }
+  }
+
+  @Test
   void shouldWriteTheSameFileWhenTheStateIsTheSame() throws IOException {
     final SnapshotDirectory snapshots = open(1);
     final SnapshotDirectory others = new SnapshotDirectory(temp.resolve("others"), CLUSTER, 1);

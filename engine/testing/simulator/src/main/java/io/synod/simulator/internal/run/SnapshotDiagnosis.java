@@ -135,7 +135,7 @@ final class SnapshotDiagnosis {
     return thrown != null
         ? "loadSnapshot cannot load what saveSnapshot wrote: " + thrown
         : "a restored state differs from the saved one; saveSnapshot and loadSnapshot must cover"
-            + " every field";
+            + " every field, and no result may depend on the order of a hash table";
   }
 
   /** Returns the observations before and after each load, up to the first load that throws. */
