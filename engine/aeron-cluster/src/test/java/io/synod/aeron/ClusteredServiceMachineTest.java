@@ -26,7 +26,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.synod.api.Lifecycle;
 import io.synod.api.LocalNode;
 import io.synod.api.StateMachineException;
-import io.synod.server.internal.replica.rsm.ForwardingContext;
+import io.synod.simulator.internal.check.ForwardingContext;
 import io.synod.testkit.StateMachineHarness;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -115,15 +115,15 @@ class ApplicationVersionTest {
     assertEquals("version=2 cents=599 fees=1", text(sound.command(session, deposit(1))));
     sound.verifyReplay();
 
+    final int[] shared = {0};
     final StateMachineHarness<StateMachine> unsound =
         StateMachineHarness.of(
             () ->
                 new AccountV2() {
-                  private int calls;
 
                   @Override
                   public void onVersionActivated(final EventContext context, final int version) {
-                    context.cancel(calls++);
+                    context.cancel(shared[0]++);
                   }
                 },
             checked);

@@ -94,6 +94,8 @@ class SnapshotToolsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
+  @Tag("simulation")
   void shouldAcceptAReorderedSnapshotInTheSimulator(final Sound kind) {
     simulate(kind::create);
   }

@@ -11,7 +11,6 @@ import io.synod.api.StateMachine;
 import io.synod.api.Throttle;
 import io.synod.codec.frame.Bytes;
 import io.synod.server.internal.observe.metrics.ApplicationMetrics;
-import io.synod.server.internal.replica.rsm.ForwardingContext;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
 import io.synod.server.internal.replica.rsm.SnapshotDigest;
 import io.synod.server.internal.replica.rsm.SnapshotHash;

@@ -1,4 +1,4 @@
-package io.synod.server.internal.replica.rsm;
+package io.synod.simulator.internal.check;
 
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
