@@ -45,20 +45,6 @@ final class ArchivedCluster implements AutoCloseable {
     }
   }
 
-  private static final class NoReplies implements ReplySink {
-    @Override
-    public void onReply(
-        final long sessionId,
-        final long sequence,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void onBatchApplied() {}
-  }
-
   /** Counts the commands for as long as they have consecutive numbers. */
   private static final class Tally implements StateMachine {
     private final UnsafeBuffer state = new UnsafeBuffer(new byte[Long.BYTES]);
@@ -155,7 +141,7 @@ final class ArchivedCluster implements AutoCloseable {
     try (Archive archive = Archive.open(stores.get())) {
       assertEquals("0", Histories.verify(archive));
       final Tally tally = new Tally();
-      final CommandApplier applier = new CommandApplier(tally, new NoReplies(), 1024);
+      final CommandApplier applier = new CommandApplier(tally, ReplySink.NONE, 1024);
       archive.read(
           0,
           applied,

@@ -31,6 +31,7 @@ import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Role;
+import io.synod.paxos.StateOrigin;
 import io.synod.server.internal.clients.export.ExportCodec;
 import io.synod.server.internal.clients.export.ExportMessage;
 import io.synod.server.internal.clients.export.ExportMessage.ArchiveReport;
@@ -46,7 +47,9 @@ import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.Messages;
 import io.synod.server.internal.replica.rsm.BatchBuilder;
+import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.CommandRun;
+import io.synod.server.internal.replica.rsm.ReplySink;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -298,6 +301,16 @@ final class Samples {
     batch.appendTime();
     batch.finish(2_000);
     add("BATCH_TIME", batch.buffer(), batch.length());
+    batch.clear();
+    batch.appendCheckpoint();
+    batch.finish(3_000);
+    add("BATCH_CHECKPOINT", batch.buffer(), batch.length());
+    final CommandApplier applier = new CommandApplier(new FixtureMachine(), ReplySink.NONE, LENGTH);
+    applier.apply(4, batch.buffer(), 0, batch.length());
+    batch.clear();
+    batch.appendHash(applier.checkpoints().newest(), 1, new StateOrigin(2, -9));
+    batch.finish(4_000);
+    add("BATCH_RECORDED_HASH", batch.buffer(), batch.length());
   }
 
   private static Configuration configuration() {

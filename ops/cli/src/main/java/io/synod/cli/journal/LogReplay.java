@@ -33,21 +33,6 @@ import org.agrona.collections.MutableBoolean;
 public final class LogReplay implements ValueVisitor {
   private static final int MAX_REPLY_LENGTH = 16 * 1024 * 1024;
 
-  private static final ReplySink NO_REPLIES =
-      new ReplySink() {
-        @Override
-        public void onReply(
-            final long sessionId,
-            final long sequence,
-            final long instance,
-            final DirectBuffer buffer,
-            final int offset,
-            final int length) {}
-
-        @Override
-        public void onBatchApplied() {}
-      };
-
   /** The record of a checkpoint is not sought for longer than this after the replay's end. */
   private static final long RECORD_SEARCH_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -76,7 +61,7 @@ public final class LogReplay implements ValueVisitor {
         start,
         application.name(),
         application.createStateMachine(),
-        NO_REPLIES,
+        ReplySink.NONE,
         PushSink.NONE,
         EventSink.NONE);
   }

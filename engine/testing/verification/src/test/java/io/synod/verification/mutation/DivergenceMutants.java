@@ -8,6 +8,7 @@ import java.util.List;
 /** Makes the divergence detector report nodes whose state is correct, or miss one that is not. */
 final class DivergenceMutants {
   private static final String TEST = "paxos.DivergenceDetectorTest";
+  private static final String NODES_TEST = "server.internal.node.host.DivergenceTest";
 
   static final List<Mutant> ALL =
       List.of(
@@ -36,6 +37,35 @@ final class DivergenceMutants {
               .needs(Fault.DIVERGED_NODE)
               .edit("HashRecorder", "replay.origin().snapshot()", "0")
               .caughtBy("did not stop"),
+          mutant("recorded hash ignored", "a replay is compared with the recorded hashes")
+              .needs(Fault.CHANGED_CODE, Fault.CRASH)
+              .edit("Checkpoints", "own.systemHash != recorded.systemHash()", "false")
+              .caughtBy("contradicts a recorded hash"),
+          mutant(
+                  "replay ends with the own log",
+                  "a replay includes all that the cluster has chosen")
+              .needs(Fault.CHANGED_CODE, Fault.CRASH)
+              .edit(
+                  "ReplayGuard",
+                  "replica.reads().readable() >= round",
+                  "replica.status().appliedThrough() >= replica.status().chosenThrough()"),
+          mutant(
+                  "events of a replay released",
+                  "a recorded hash confirms an event before it is stored")
+              .needs(Fault.CHANGED_CODE, Fault.CRASH)
+              .edit("ReplayGuard", "applier.checkpoints().matchedEvents()", "Long.MAX_VALUE")
+              .caughtBy("released events"),
+          mutant("query answered during a replay", "an unchecked state is not served")
+              .needs(Fault.CHANGED_CODE, Fault.CRASH)
+              .edit("ReplicaGroup", "|| replay.phase() == ReplayPhase.REPLAYING", "")
+              .caughtBy("answered a query"),
+          mutant("leader records its hash alone", "a faulty leader cannot stop its followers")
+              .needs(Fault.DIVERGED_NODE)
+              .edit("HashRecorder", "agreement != Agreement.NONE", "true")
+              .caughtBy("must stop"),
+          mutant("votes left out of a stalled replay", "a vote for a recorded hash is evidence")
+              .edit("ReplayGuard", "compareWithVotes();", "")
+              .failsTest(NODES_TEST, "shouldStopALoneNodeWhoseLastRecordIsOnlyAVote"),
           mutant("grace period ignores a laggard", "a tie waits for a learner that is heard")
               .edit("DivergenceDetector", "&& !round.hasHeardLaggard", "")
               .failsTest(TEST, "shouldWaitForATieBreakerThatSavesASnapshot"),

@@ -66,7 +66,7 @@ final class GroupMutants {
           mutant(
                   "queries answered during a snapshot",
                   "only the worker uses the state machine during a snapshot")
-              .edit("ReplicaGroup", "snapshots::isSnapshotInProgress", "() -> false"),
+              .edit("ReplicaGroup", "this::isStateBusy", "() -> false"),
           mutant(
                   "state hashed during a snapshot",
                   "only the worker uses the state machine during a snapshot")

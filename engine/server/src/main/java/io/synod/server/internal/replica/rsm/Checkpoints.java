@@ -29,7 +29,6 @@ public final class Checkpoints {
   private int newestIndex;
   private long restoredAt;
   private long matchedThrough;
-  private long matches;
   private long matchedCommands;
   private long matchedEvents;
   private boolean hasWarned;
@@ -57,11 +56,6 @@ public final class Checkpoints {
   /** Returns the newest checkpoint that has matched its record, or 0 if none has. */
   public long matchedThrough() {
     return matchedThrough;
-  }
-
-  /** Returns the number of checkpoints that have matched their records. */
-  public long matches() {
-    return matches;
   }
 
   /** Returns how many of the {@link CommandApplier#commands} precede {@link #matchedThrough}. */
@@ -141,7 +135,6 @@ public final class Checkpoints {
     } else if (hashVersion == recorded.hashVersion() && own.machineHash != recorded.machineHash()) {
       mismatches.accept(mismatch(own, recorded, false));
     } else {
-      matches++;
       matchedThrough = own.instance;
       matchedCommands = own.commands;
       matchedEvents = own.published;

@@ -7,6 +7,22 @@ import org.agrona.DirectBuffer;
  * returns.
  */
 public interface ReplySink {
+  /** Discards all replies. */
+  ReplySink NONE =
+      new ReplySink() {
+        @Override
+        public void onReply(
+            final long sessionId,
+            final long sequence,
+            final long instance,
+            final DirectBuffer buffer,
+            final int offset,
+            final int length) {}
+
+        @Override
+        public void onBatchApplied() {}
+      };
+
   /**
    * Receives the reply to a command that was just applied, or the cached reply to a retry.
    *

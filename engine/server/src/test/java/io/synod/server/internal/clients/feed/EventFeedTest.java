@@ -81,6 +81,50 @@ class EventFeedTest {
   }
 
   @Test
+  void shouldStoreOnlyTheConfirmedEventsOfAReplay() {
+    try (EventFeed feed = holdingFeed()) {
+      publish(feed.events(), 1, 5);
+      feed.events().holdAfter(2);
+      feed.events().sync();
+    }
+
+    assertEquals(List.of(1L, 2L), tail());
+  }
+
+  @Test
+  void shouldLoseNoHeldEventsThatExceedTheBuffer() {
+    try (EventFeed feed = holdingFeed()) {
+      publish(feed.events(), 1, MANY);
+      feed.events().holdAfter(Long.MAX_VALUE);
+      publish(feed.events(), MANY + 1, MANY + 10);
+    }
+
+    assertEquals(LongStream.rangeClosed(1, MANY + 10).boxed().toList(), tail());
+  }
+
+  @Test
+  void shouldDiscardTheHeldEventsOfAStateThatASnapshotReplaces() {
+    try (EventFeed feed = holdingFeed()) {
+      final EventSink events = feed.events();
+      publish(events, 1, 9);
+      events.holdAfter(2);
+      events.discardHeld();
+      events.holdAfter(Long.MAX_VALUE);
+      publish(events, 6, 7);
+      events.sync();
+    }
+
+    assertEquals(List.of(1L, 2L, 6L, 7L), tail());
+  }
+
+  private EventFeed holdingFeed() {
+    final EventFeed feed =
+        new EventFeed(settings(), port.listener, admission, bytes -> {}, errorLog(this::log));
+    feed.events().holdAfter(0);
+    return feed;
+  }
+
+  @Test
   void shouldBeIncompleteUntilSkippedEventsAreFetchedOrKnownToBeLost() {
     final CompletableFuture<Void> resumed = new CompletableFuture<>();
     // The feed's thread logs the lost events before it skips them, and this log blocks it.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.server.EchoMachine;
+import io.synod.server.NodeContext;
 import io.synod.server.TestCluster;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateDivergedException;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DivergenceTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final int INTERVAL_MS = 50;
+  private static final int RARELY_MS = 1_000;
   private static final int COMMANDS = 48;
 
   @TempDir private Path directory;
@@ -40,6 +43,7 @@ class DivergenceTest {
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[64]);
   private int offered;
   private int replies;
+  private long lastInstance;
 
   @Test
   void shouldAgreeWhenNothingIsWrong() {
@@ -83,18 +87,51 @@ class DivergenceTest {
   }
 
   @Test
-  void shouldStopANodeThatRestartsWithAnotherStateInAnIdleCluster() {
+  void shouldStopANodeThatRestartsWithAnotherStateUntilTheFormerCodeIsBack() {
     try (TestCluster cluster = cluster(3)) {
       run(cluster, connect(cluster), 1);
+      awaitRecord(cluster, 3);
       cluster.stop(3);
-      final EchoMachine wrong = new EchoMachine();
-      wrong.diverge();
-      cluster.start(3, false, wrong);
 
-      final StateDivergedException thrown =
-          assertThrows(StateDivergedException.class, () -> cluster.await("its end", () -> false));
+      assertReplayIsRefused(cluster, 3, cluster.context(3));
 
-      assertTrue(thrown.getMessage().contains("this node 3="), thrown::getMessage);
+      cluster.start(3, false, new EchoMachine());
+      awaitRecord(cluster, 3);
+    }
+  }
+
+  /** A copy of the files of a running node is what a crash would leave. */
+  @Test
+  void shouldStopALoneNodeWhoseLastRecordIsOnlyAVote() throws Exception {
+    final Path crashed = directory.resolve("crashed");
+    try (TestCluster cluster = cluster(2, RARELY_MS)) {
+      run(cluster, connect(cluster), 1);
+      awaitRecord(cluster, 1);
+      new ProcessBuilder("cp", "-a", "--sparse=always", directory + "/node-1", crashed.toString())
+          .start()
+          .waitFor();
+      Files.delete(crashed.resolve("lock"));
+      cluster.stop(1);
+      cluster.stop(2);
+
+      assertReplayIsRefused(cluster, 1, cluster.context(1).dataDirectory(crashed));
+    }
+  }
+
+  @Test
+  void shouldAppendNothingToTheLogOfAnIdleCluster() {
+    try (TestCluster cluster = cluster(3)) {
+      final SynodClient client = connect(cluster);
+      run(cluster, client, 1);
+      client.detach();
+      cluster.disconnect(client);
+      awaitRecord(cluster, 1);
+      final long applied = cluster.awaitHashes(1, 2, 3).get(0).appliedThrough();
+
+      final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(20 * INTERVAL_MS);
+      cluster.await("many intervals", () -> System.nanoTime() - endNs > 0);
+
+      assertEquals(applied, cluster.awaitHashes(1, 2, 3).get(0).appliedThrough());
     }
   }
 
@@ -156,6 +193,24 @@ class DivergenceTest {
     }
   }
 
+  private static void assertReplayIsRefused(
+      final TestCluster cluster, final int id, final NodeContext context) {
+    final EchoMachine wrong = new EchoMachine();
+    wrong.diverge();
+    cluster.start(id, context, wrong);
+    final StateDivergedException thrown =
+        assertThrows(StateDivergedException.class, () -> cluster.await("its end", () -> false));
+    assertTrue(thrown.getMessage().startsWith("instances 1 to "), thrown::getMessage);
+    assertTrue(thrown.getMessage().endsWith("--from-beginning"), thrown::getMessage);
+    cluster.stop(id);
+  }
+
+  private void awaitRecord(final TestCluster cluster, final int id) {
+    cluster.await(
+        "a recorded hash",
+        () -> cluster.metric(id, Metric.STATE_RECORDED_INSTANCE) >= lastInstance);
+  }
+
   private static void awaitFirstComparison(final TestCluster cluster, final int count) {
     cluster.await(
         "the comparison after the start",
@@ -186,13 +241,18 @@ class DivergenceTest {
   }
 
   private TestCluster cluster(final int count) {
+    return cluster(count, INTERVAL_MS);
+  }
+
+  private TestCluster cluster(final int count, final int intervalMs) {
     final String[] roles = new String[count];
     java.util.Arrays.fill(roles, "server");
     final TestCluster cluster =
         new TestCluster(
             directory,
             BASE_PORT,
-            context -> context.set("state.hash.interval.ms", INTERVAL_MS),
+            context ->
+                context.set("state.hash.interval.ms", intervalMs).set("session.timeout.ms", "10m"),
             roles);
     cluster.startAll(count);
     return cluster;
@@ -202,7 +262,11 @@ class DivergenceTest {
     return cluster.connect(
         cluster
             .clientContext(1, 2, 3)
-            .replyListener((sequence, instance, buffer, offset, length) -> replies++));
+            .replyListener(
+                (sequence, instance, buffer, offset, length) -> {
+                  replies++;
+                  lastInstance = instance;
+                }));
   }
 
   private void runToTheEndOfANode(final TestCluster cluster, final SynodClient client) {

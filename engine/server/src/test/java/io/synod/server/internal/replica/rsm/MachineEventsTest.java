@@ -35,7 +35,7 @@ class MachineEventsTest {
   private final CommandApplier applier =
       new CommandApplier(
           machine,
-          new NoReplies(),
+          ReplySink.NONE,
           new Pushed(),
           (number, timeNs, buffer, offset, length) ->
               published.add(number + "@" + timeNs + "=" + length),
@@ -379,19 +379,5 @@ class MachineEventsTest {
       all.sort(java.util.Comparator.comparingLong(ClientSession::id));
       all.forEach(session -> onPush(session, ofInstance, buffer, offset, length));
     }
-  }
-
-  private static final class NoReplies implements ReplySink {
-    @Override
-    public void onReply(
-        final long sessionId,
-        final long number,
-        final long ofInstance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void onBatchApplied() {}
   }
 }

@@ -80,6 +80,7 @@ public final class SafetyChecker {
   private final Map<Long, Chosen> chosen = new HashMap<>();
   private final Set<Long> resigned = new HashSet<>();
   private final Map<Long, Map<Long, byte[]>> proposed = new HashMap<>();
+  private long recordedThrough;
 
   /** The values that non-voting proposers have stored. */
   private final Map<Long, Map<Long, byte[]>> recorded = new HashMap<>();
@@ -596,6 +597,15 @@ public final class SafetyChecker {
 
   public FeedCheck feed() {
     return feed;
+  }
+
+  /** Returns the newest checkpoint whose hashes some node has applied as an entry of the log. */
+  public long recordedThrough() {
+    return recordedThrough;
+  }
+
+  public void onRecorded(final long checkpoint) {
+    recordedThrough = Math.max(recordedThrough, checkpoint);
   }
 
   public SnapshotCheck snapshots() {

@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -63,7 +64,7 @@ public final class SimulatedMachine implements StateMachine {
   private boolean executing;
   private boolean isLoaded;
   private boolean isHashWrong;
-  private boolean isOutputWrong;
+  private LongPredicate isOutputWrong = instance -> false;
 
   /**
    * Creates the wrapper and a state machine in its initial state.
@@ -129,9 +130,9 @@ public final class SimulatedMachine implements StateMachine {
     isHashWrong = isWrong;
   }
 
-  /** Makes every later command emit a message that only the engine's running hash sees. */
-  public void emitWrongOutput() {
-    isOutputWrong = true;
+  /** Makes the commands of some instances emit a message that only the running hash sees. */
+  public void emitWrongOutput(final LongPredicate instances) {
+    isOutputWrong = instances;
   }
 
   /** Returns a hash of the whole state. A workload's own hash covers it, and is cheaper. */
@@ -200,7 +201,7 @@ public final class SimulatedMachine implements StateMachine {
     executing = true;
     lastTimeNs = context.clusterTimeNs();
     lastCommand = Bytes.copy(buffer, offset, length);
-    if (isOutputWrong) {
+    if (isOutputWrong.test(context.instance())) {
       context.push(NO_SESSION, buffer, offset, length);
     }
     call(

@@ -50,6 +50,7 @@ public final class SimulatedNode {
   private boolean isInCycle;
   private long cycleStartNs;
   private boolean failsToLoad;
+  private boolean startsChangedCode;
   private boolean isInService = true;
   private String address;
   private long diskId;
@@ -330,6 +331,15 @@ public final class SimulatedNode {
 
   public void failsToLoad(final boolean value) {
     failsToLoad = value;
+  }
+
+  /** Returns true while a start of the node runs code that contradicts the recorded hashes. */
+  public boolean startsChangedCode() {
+    return startsChangedCode;
+  }
+
+  public void startsChangedCode(final boolean value) {
+    startsChangedCode = value;
   }
 
   /** Lets the disk and the background workers catch up with the simulated time. */

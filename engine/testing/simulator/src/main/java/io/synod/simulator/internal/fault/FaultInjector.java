@@ -10,6 +10,7 @@ import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNetwork;
 import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -102,6 +103,7 @@ public final class FaultInjector {
     for (final SimulatedNode node : cluster.nodes()) {
       changeDisk(node);
       clocks.change(node);
+      node.startsChangedCode(plan.has(Fault.CHANGED_CODE) && random.nextBoolean());
       final boolean isPaused = node.isUp() && !node.runs();
       cluster.pause(node.id(), plan.has(Fault.PAUSE) && random.nextInt(isPaused ? 2 : 8) == 0);
     }
@@ -207,6 +209,10 @@ public final class FaultInjector {
       node.clock().rate(cluster.nowNs(), 1);
       cluster.pause(node.id(), false);
       node.failsToLoad(false);
+      node.startsChangedCode(false);
+      if (node.isUp() && GroupProcess.of(node).runsChangedCode()) {
+        cluster.crash(node.id());
+      }
       if (dead.contains(node.id())) {
         if (node.isUp() && (kills || lost.contains(node.id()))) {
           crash(node);

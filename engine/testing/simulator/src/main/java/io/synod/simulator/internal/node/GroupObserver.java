@@ -10,6 +10,7 @@ import io.synod.paxos.TransitionCause;
 import io.synod.paxos.ValueView;
 import io.synod.server.internal.replica.group.Interceptor;
 import io.synod.server.internal.replica.group.ReplicaGroup;
+import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.ReplySink;
@@ -37,7 +38,7 @@ import org.agrona.DirectBuffer;
  * checkpoints it compares the state with that of the other nodes, and sometimes replaces it with
  * its own snapshot.
  */
-final class GroupObserver implements Interceptor {
+final class GroupObserver implements Interceptor, EventSink {
   /** The reasons for which a query may be rejected. The clients check that they apply. */
   private static final Pattern REJECTION =
       Pattern.compile(RejectCode.NOT_AUTHORISED.name() + "|max.command.length=");
@@ -55,6 +56,8 @@ final class GroupObserver implements Interceptor {
   private ReactionCheck reactions;
   private LeaderCheck leadership;
   private CounterCheck counters;
+  private ChangedCode changedCode;
+  private long releasedEvents = Long.MAX_VALUE;
   private final ClusterTimeCheck.Incarnation clusterTime;
   private int position;
   private int slowInstances;
@@ -80,6 +83,7 @@ final class GroupObserver implements Interceptor {
   void attach(final ReplicaGroup group, final SimulatedWatchdog watchdog) {
     machine.hooks(watchdog::onCallback, this::onLoaded);
     this.group = group;
+    changedCode = new ChangedCode(node, group, machine, checker);
     state = new ServiceState(machine, group.applier());
     replyCache = new ReplyCacheCheck(node.id(), group.applier().sessions(), checker.executions());
     reactions = new ReactionCheck(node, group.replica());
@@ -87,6 +91,10 @@ final class GroupObserver implements Interceptor {
     counters =
         new CounterCheck(node.id(), group.replica().status().counts(), checker.cluster().history());
     node.peers().observers(reactions, leadership, counters, clusterTime, watchdog);
+  }
+
+  ChangedCode changedCode() {
+    return changedCode;
   }
 
   void onStarted(final long nowNs) {
@@ -105,6 +113,7 @@ final class GroupObserver implements Interceptor {
     leadership.onCycleEnd();
     counters.onCycleEnd();
     checker.changes().onCycleEnd(node);
+    changedCode.onCycleEnd(releasedEvents);
   }
 
   void onProposing(final long instance) {
@@ -123,7 +132,7 @@ final class GroupObserver implements Interceptor {
   /** Makes the divergence detector see a wrong running hash or machine hash from now on. */
   void diverge(final boolean isInOutput) {
     if (isInOutput) {
-      machine.emitWrongOutput();
+      machine.emitWrongOutput(instance -> true);
       checker.snapshots().exempt(node.id());
     } else {
       isHashWrong = true;
@@ -158,6 +167,7 @@ final class GroupObserver implements Interceptor {
     if (!group.isSnapshotInProgress() && machine.takeLoaded()) {
       final long instance = group.replica().status().appliedThrough();
       node.restored(instance);
+      changedCode.onLoaded();
       checker.changes().onApplied(node, instance, group.applier().configuration());
       checker.onRestored(node, instance, state, state.save());
       if (group.applier().clusterTimeNs() != checker.executions().timeNs(instance)) {
@@ -171,7 +181,13 @@ final class GroupObserver implements Interceptor {
     }
   }
 
-  void onPublished(
+  @Override
+  public void holdAfter(final long number) {
+    releasedEvents = number;
+  }
+
+  @Override
+  public void onEvent(
       final long number,
       final long clusterTimeNs,
       final DirectBuffer buffer,
@@ -197,7 +213,7 @@ final class GroupObserver implements Interceptor {
         position = 0;
         hasApplied = true;
         final long startNs = checker.cluster().nowNs();
-        runDetector(() -> target.onChosen(instance, ballot, value));
+        changedCode.apply(() -> runDetector(() -> target.onChosen(instance, ballot, value)));
         checkTimeSlice(startNs);
         onApplied(instance);
       }
@@ -280,6 +296,9 @@ final class GroupObserver implements Interceptor {
                   + " instance="
                   + instance);
         }
+        if (isAnswered) {
+          changedCode.onAnswer();
+        }
         checkAnswer(number, isAnswered, answer, length);
         target.onAnswer(asker, number, isAnswered, instance, answer, length);
       }
@@ -305,7 +324,7 @@ final class GroupObserver implements Interceptor {
     }
     if (group.isSnapshotInProgress()) {
       onSaving();
-    } else if (instance % plan.checkpointInterval() == 0) {
+    } else if (instance % plan.checkpointInterval() == 0 && !changedCode.isStateWrong()) {
       final byte[] snapshot = state.save();
       checker.snapshots().onSaved(node.id(), instance, state, snapshot);
       if (plan.reloads(node.id(), instance)) {

@@ -101,7 +101,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
                 disk,
                 snapshots,
                 name -> disk.createWorker(name, random.split()),
-                observer::onPublished,
+                observer,
                 node.release(),
                 metrics,
                 this,
@@ -153,6 +153,11 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     mayPeerDiverge = true;
   }
 
+  /** Whether the node has contradicted a recorded hash on purpose, or may still do so. */
+  public boolean runsChangedCode() {
+    return observer.changedCode().isActive();
+  }
+
   public boolean isDiverged() {
     return isDiverged;
   }
@@ -196,6 +201,9 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
       }
       return work;
     } catch (final DivergenceException e) {
+      if (e.isInReplay() && observer.changedCode().isStateWrong()) {
+        throw new CrashSignal();
+      }
       if (!isDiverged) {
         throw new SimulationFailure("node " + node.id() + " must stop: " + e.getMessage());
       }

@@ -119,6 +119,8 @@ public enum Fault {
   SLOW_SNAPSHOT(0.25),
   /** For a while, the state machines throw if they are to load a snapshot. */
   UNLOADABLE_SNAPSHOT(0.15),
+  /** For a while, nodes start with code that gives other answers than the log records. */
+  CHANGED_CODE(0.2),
   /** Some commands, timers, session events and queries of the built-in workload throw. */
   THROWING_CALLBACK(0.25),
   /** The watchdog runs during callbacks. After the other faults, callbacks are slow or hang. */

@@ -584,6 +584,7 @@ public final class SimulationRun {
           && !dead.contains(node.id())
           && node.self().isLearner()
           && !GroupProcess.of(node).isDiverged()
+          && !GroupProcess.of(node).runsChangedCode()
           && !GroupProcess.of(node).group().isSnapshotInProgress()) {
         final long mine = GroupProcess.of(node).group().applier().fullStateHash(() -> {});
         final long hashVersion = GroupProcess.of(node).group().applier().supportedVersions().max();

@@ -57,7 +57,7 @@ class QueryApplierTest {
         new QueryApplier(
             machine,
             new Answers(),
-            new CommandApplier(machine, new NoReplies(), MAX_LENGTH),
+            new CommandApplier(machine, ReplySink.NONE, MAX_LENGTH),
             leader,
             () -> cluster.nowNs() + pausedNs,
             () -> isSnapshotInProgress,
@@ -236,20 +236,6 @@ class QueryApplierTest {
         final int length) {
       (isAnswered ? answers : rejections).add(number);
     }
-  }
-
-  private static final class NoReplies implements ReplySink {
-    @Override
-    public void onReply(
-        final long sessionId,
-        final long sequence,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void onBatchApplied() {}
   }
 
   private final class Machine implements StateMachine {

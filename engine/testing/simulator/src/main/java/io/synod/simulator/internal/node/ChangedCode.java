@@ -1,0 +1,91 @@
+package io.synod.simulator.internal.node;
+
+import io.synod.server.internal.replica.group.ReplicaGroup;
+import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.check.SafetyChecker;
+import io.synod.simulator.internal.check.SimulatedMachine;
+import io.synod.simulator.internal.cluster.CrashSignal;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+
+/**
+ * Models one incarnation of a node that may have started with changed code. That code answers
+ * differently to the commands that a recorded hash covers. The node must then stop before anything
+ * of the wrong state has left it, and its next incarnation must pass all the usual checks.
+ */
+final class ChangedCode {
+  private final int nodeId;
+  private final ReplicaGroup group;
+  private final SafetyChecker checker;
+
+  /** The last instance at which the code differs, or 0 if it is unchanged. */
+  private final long changedThrough;
+
+  private boolean isStateWrong;
+
+  /** The number of events before the first wrong answer. */
+  private long correctEvents;
+
+  ChangedCode(
+      final SimulatedNode node,
+      final ReplicaGroup group,
+      final SimulatedMachine machine,
+      final SafetyChecker checker) {
+    this.group = group;
+    this.checker = checker;
+    nodeId = node.id();
+    changedThrough = node.startsChangedCode() ? checker.recordedThrough() : 0;
+    machine.emitWrongOutput(this::onCommand);
+  }
+
+  /** Whether the node has given a wrong answer, or may still give one. */
+  boolean isActive() {
+    return isStateWrong || group.replica().status().appliedThrough() < changedThrough;
+  }
+
+  boolean isStateWrong() {
+    return isStateWrong;
+  }
+
+  /** Applies an instance, and notes the record that it may hold. */
+  void apply(final Runnable step) {
+    final long before = group.applier().checkpoints().matchedThrough();
+    step.run();
+    if (group.applier().checkpoints().matchedThrough() > before) {
+      checker.onRecorded(group.applier().checkpoints().matchedThrough());
+    }
+  }
+
+  void onLoaded() {
+    isStateWrong = false;
+  }
+
+  void onAnswer() {
+    require(group.replayPhase() == ReplayPhase.STALLED, "answered a query");
+  }
+
+  /** Checks a duty cycle, given the number of the last event that the feed may store. */
+  void onCycleEnd(final long releasedEvents) {
+    require(group.replayPhase() != ReplayPhase.LIVE, "ended its replay");
+    require(releasedEvents <= correctEvents, "released events");
+    if (isActive() && group.replayPhase() == ReplayPhase.STALLED) {
+      // The node cannot reach the record. The operator stops it before requesting a snapshot.
+      throw new CrashSignal();
+    }
+  }
+
+  private boolean onCommand(final long instance) {
+    if (instance <= changedThrough && !isStateWrong) {
+      isStateWrong = true;
+      correctEvents = group.publishedEvents();
+    }
+    return instance <= changedThrough;
+  }
+
+  private void require(final boolean holds, final String action) {
+    if (isStateWrong && !holds) {
+      throw new SimulationFailure(
+          "a node whose state contradicts a recorded hash has " + action + ": node=" + nodeId);
+    }
+  }
+}
