@@ -7,7 +7,8 @@
   COMMAND and REJECTED_COMMAND have an Origin block. Their payload is the command or the reason for its rejection. In
   a run of commands from one session, all but the first are NEXT_COMMAND entries, which omit the Origin and are 24
   bytes shorter. SESSION_OPEN has a SessionOpen block and the principal as its payload. The other session entries have
-  a SessionEvent block and no payload. TIME has neither a second block nor a payload.
+  a SessionEvent block and no payload. LEADER_MESSAGE has only a payload. RECORDED_HASH has only a RecordedHash block.
+  TIME and CHECKPOINT have neither a second block nor a payload.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.log"
@@ -40,6 +41,9 @@
       <validValue name="SESSION_KEEP_ALIVE" description="The client is alive or has reconnected, with a SessionEvent">7</validValue>
       <validValue name="SESSION_EXPIRE" description="Ends a session if it has been silent for its timeout, with a SessionEvent">8</validValue>
       <validValue name="REJECTED_COMMAND" description="A command that is unauthorised or exceeds a lowered limit, with its Origin. It consumes its sequence number but is not applied. The payload is the reason as text">9</validValue>
+      <validValue name="LEADER_MESSAGE" description="A message that the leader's state machine has appended. It is the payload">10</validValue>
+      <validValue name="CHECKPOINT" description="Every learner hashes its state at the end of this batch">11</validValue>
+      <validValue name="RECORDED_HASH" description="The hashes on which a majority has agreed at an earlier checkpoint, with a RecordedHash">12</validValue>
     </enum>
   </types>
 
@@ -75,6 +79,16 @@
   <sbe:message name="SessionEvent" id="5" semanticType="Headerless" description="Follows the Entry of SESSION_CLOSE, SESSION_KEEP_ALIVE and SESSION_EXPIRE">
     <field name="sessionId" id="1" type="int64" description="The session"/>
     <field name="epoch" id="2" type="int64" description="Epoch of the connection that caused the entry; 0 if the leader did"/>
+  </sbe:message>
+
+  <sbe:message name="RecordedHash" id="7" semanticType="Headerless" description="Follows the Entry of a RECORDED_HASH, without a message header">
+    <field name="instance" id="1" type="int64" description="Instance of the checkpoint"/>
+    <field name="logBytes" id="2" type="int64" description="Length of the log through that instance. It differs in a replay only if an unsafe recovery has dropped values"/>
+    <field name="systemHash" id="3" type="int64" description="Hash of the sessions, the timers and all of the state machine's output through that instance"/>
+    <field name="machineHash" id="4" type="int64" description="The state machine's own hash"/>
+    <field name="hashVersion" id="5" type="int32" description="Newest application version of the code that computed machineHash; 0 if the majority ran different versions"/>
+    <field name="build" id="6" type="int32" description="Checksum of the classes of the leader's service; 0 if it is unknown"/>
+    <field name="snapshot" id="7" type="int64" description="Instance of the snapshot that the leader had loaded; 0 if it had applied the whole log"/>
   </sbe:message>
 
   <sbe:message name="Change" id="6" description="The next configuration of the cluster. It governs the instances after its own">

@@ -204,11 +204,13 @@
     <field name="systemHash" id="3" type="int64" description="Hash of the sessions, the timers and all of the state machine's output through that instance"/>
     <field name="machineHash" id="5" type="int64" description="The state machine's own hash"/>
     <field name="hashVersion" id="4" type="int32" description="Newest application version of the sender's code, from 1. Only machine hashes of one version are comparable"/>
+    <field name="build" id="6" type="int32" description="Checksum of the classes of the sender's service; 0 if it is unknown"/>
+    <field name="snapshot" id="7" type="int64" description="Instance of the snapshot that the sender has loaded; 0 if it has applied the whole log"/>
   </sbe:message>
 
-  <sbe:message name="SnapshotLoaded" id="23" description="Allows compaction, because the sender's state machine has loaded a snapshot">
+  <sbe:message name="RequestCheckpoint" id="23" description="Asks the leader to append a checkpoint, at which all learners hash their states">
     <field name="sender" id="1" type="Sender"/>
-    <field name="instance" id="2" type="int64" description="Instance of the snapshot, or 0 if the sender has failed to load its own"/>
+    <field name="instance" id="2" type="int64" description="Last instance that the sender has applied. A later checkpoint satisfies the request"/>
   </sbe:message>
 
   <sbe:message name="ClockProbe" id="30" description="Asks for the receiver's wall clock, or answers that request">

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  A snapshot file: a SnapshotHeader, any number of SnapshotChunks with their payloads, and a SnapshotEnd. The file contains
-  nothing that is specific to a node, so the snapshots that nodes with the same code take at one instance are identical, byte for byte.
+  A snapshot file: a SnapshotHeader, any number of SnapshotChunks with their payloads, and a SnapshotEnd. The
+  snapshots that two nodes take at one instance may differ in the state machine's bytes.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.snapshot"

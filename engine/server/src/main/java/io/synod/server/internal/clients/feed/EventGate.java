@@ -67,13 +67,18 @@ final class EventGate {
   int read(final ControlledMessageHandler handler, final int limit) {
     target = handler;
     final int passed =
-        spill.isEmpty()
-            ? ring.controlledRead(passer, limit)
-            : spill.read(passer, SPILL_READ_FACTOR * limit);
+        spill.isEmpty() ? readRing(limit) : spill.read(passer, SPILL_READ_FACTOR * limit);
     final boolean blocksRing = isHolding() || (passed > 0 && !spill.isEmpty());
     return blocksRing && ring.size() > ring.capacity() / 2
         ? passed + ring.controlledRead(spiller, limit)
         : passed;
+  }
+
+  /** Skipping the padding at the ring's end counts as work, because messages follow it. */
+  private int readRing(final int limit) {
+    final long before = ring.consumerPosition();
+    final int count = ring.controlledRead(passer, limit);
+    return ring.consumerPosition() > before ? Math.max(1, count) : 0;
   }
 
   private boolean isHolding() {

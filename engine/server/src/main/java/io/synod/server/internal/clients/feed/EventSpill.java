@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
+import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.ControlledMessageHandler.Action;
 
@@ -25,7 +25,10 @@ final class EventSpill implements AutoCloseable {
 
   private final FeedSettings settings;
   private final FreeSpaceProbe freeSpace;
-  private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
+
+  /** The queue copies an event from its address, so this buffer must be outside the heap. */
+  private final ExpandableDirectByteBuffer bytes = new ExpandableDirectByteBuffer();
+
   private volatile FileChannel file;
   private long head;
   private long tail;
@@ -47,7 +50,7 @@ final class EventSpill implements AutoCloseable {
     bytes.putInt(0, type);
     bytes.putInt(Integer.BYTES, length);
     bytes.putBytes(HEADER_LENGTH, source, index, length);
-    final ByteBuffer message = ByteBuffer.wrap(bytes.byteArray(), 0, HEADER_LENGTH + length);
+    final ByteBuffer message = bytes.byteBuffer().clear().limit(HEADER_LENGTH + length);
     try {
       if (!hasSpace(message.limit())) {
         return false;
@@ -111,7 +114,7 @@ final class EventSpill implements AutoCloseable {
   }
 
   private void fill(final long position, final int length) {
-    final ByteBuffer target = ByteBuffer.wrap(bytes.byteArray(), 0, length);
+    final ByteBuffer target = bytes.byteBuffer().clear().limit(length);
     try {
       while (target.hasRemaining()) {
         if (file.read(target, position + target.position()) < 0) {
