@@ -101,8 +101,8 @@ public interface StateMachine {
    * The current state need not be the initial one. The snapshot has the format of {@link
    * SnapshotInput#applicationVersion()}, and that version is active afterwards.
    *
-   * <p>One follower also loads each of its snapshots right after saving it, because the log may be
-   * deleted only if the state can be restored without it.
+   * <p>A node calls this method only when it starts, or if no peer can supply the log that it
+   * lacks. Use {@code synod snapshot verify} to try it without risk.
    *
    * @throws IllegalArgumentException if the bytes are not a snapshot of this state machine.
    */
