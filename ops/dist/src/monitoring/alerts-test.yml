@@ -200,6 +200,11 @@ tests:
       - {series: 'synod_disk_free_bytes{job="synod",cluster="a",instance="1"}', values: 5e10x30}
       - {series: 'synod_disk_free_bytes{job="synod",cluster="a",instance="2"}', values: 5e8x30}
       - {series: 'synod_disk_free_bytes{job="synod",cluster="a",instance="3"}', values: 5e10-5e8x30}
+      - {series: 'synod_history_size_bytes{job="synod",cluster="a",instance="1"}', values: 0x30}
+      - {series: 'synod_history_size_bytes{job="synod",cluster="a",instance="2"}', values: 0x30}
+      - {series: 'synod_history_size_bytes{job="synod",cluster="a",instance="3"}', values: 0x30}
+      - {series: 'synod_disk_free_bytes{job="synod",cluster="a",instance="4"}', values: 5e10-5e8x30}
+      - {series: 'synod_history_size_bytes{job="synod",cluster="a",instance="4"}', values: 0+5e8x30}
     promql_expr_test:
       - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
         eval_time: 20m

@@ -149,7 +149,8 @@ groups:
 
       - alert: SynodDiskSpaceLow
         expr: |
-          synod_disk_free_bytes < 2^30 or predict_linear(synod_disk_free_bytes[6h], 4 * 3600) < 0
+          synod_disk_free_bytes + synod_history_size_bytes < 2^30
+          or predict_linear(synod_disk_free_bytes[6h], 4 * 3600) + predict_linear(synod_history_size_bytes[6h], 4 * 3600) < 0
         for: 15m
         labels:
           severity: warning

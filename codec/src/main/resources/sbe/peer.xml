@@ -193,9 +193,10 @@
     <data name="bytes" id="5" type="varDataEncoding" description="Contents of the chunk"/>
   </sbe:message>
 
-  <sbe:message name="RetainLog" id="24" description="Asks the receiver to delay compaction while the sender catches up">
+  <sbe:message name="RetainLog" id="24" description="Asks the receiver to delay the compaction of log that the sender needs">
     <field name="sender" id="1" type="Sender"/>
     <field name="after" id="2" type="int64" description="The sender needs the log after this instance"/>
+    <field name="catchingUp" id="3" type="Flag" description="Whether the sender is catching up from a snapshot, or only reports its position"/>
   </sbe:message>
 
   <sbe:message name="StateHash" id="22" description="The hash of the sender's state">

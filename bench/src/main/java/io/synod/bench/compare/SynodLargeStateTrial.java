@@ -21,6 +21,7 @@ final class SynodLargeStateTrial extends LargeStateTrial {
   private static final int ELECTIONS_OF_A_REPLACEMENT = 2;
 
   private static final int MAX_ATTEMPTS = 10;
+  private static final int KEPT_SNAPSHOTS = 2;
 
   private long electionsOfKilledNodes;
 
@@ -79,7 +80,7 @@ final class SynodLargeStateTrial extends LargeStateTrial {
     for (final int id : survivors) {
       do {
         period(SNAPSHOT, 0, () -> snapshot(id));
-      } while (system.cluster().metric(id, Metric.SNAPSHOTS_RETAINED) < 2);
+      } while (system.cluster().metric(id, Metric.SNAPSHOTS_RETAINED) < KEPT_SNAPSHOTS);
     }
     period(
         "transfer of leadership",

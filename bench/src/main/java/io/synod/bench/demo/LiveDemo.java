@@ -63,6 +63,8 @@ final class LiveDemo {
     settings.put(
         "admin.token.file", TemporaryAuthority.write(directory, "admin-token", token).toString());
     settings.put("snapshot.interval.ms", SNAPSHOT_INTERVAL_MS);
+    // Three nodes share a disk that was not provided for them.
+    settings.put("history.max.bytes", "512MiB");
     if (hasFix) {
       settings.put("feed.max.bytes", FEED_BYTES);
     }

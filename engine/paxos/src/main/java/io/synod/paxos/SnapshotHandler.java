@@ -23,7 +23,7 @@ public interface SnapshotHandler {
             final int length) {}
 
         @Override
-        public void onRetainLog(final int from, final long after) {}
+        public void onRetainLog(final int from, final long after, final boolean isCatchingUp) {}
       };
 
   /** Handles {@link SnapshotSender#fetchSnapshot}. */
@@ -43,5 +43,5 @@ public interface SnapshotHandler {
       int length);
 
   /** Handles {@link SnapshotSender#retainLog}. */
-  void onRetainLog(int from, long after);
+  void onRetainLog(int from, long after, boolean isCatchingUp);
 }

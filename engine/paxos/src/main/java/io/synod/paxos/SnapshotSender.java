@@ -32,8 +32,11 @@ public interface SnapshotSender {
       int length);
 
   /**
-   * Asks a node to delay the compaction of the log after an instance, because this node is catching
-   * up from a snapshot. The request expires unless it is repeated.
+   * Asks a node to delay the compaction of the log after an instance.
+   *
+   * @param isCatchingUp true if this node is catching up from a snapshot. That request expires
+   *     unless it is repeated. Any other holds until the next one, within the budget of the
+   *     history.
    */
-  boolean retainLog(int to, long after);
+  boolean retainLog(int to, long after, boolean isCatchingUp);
 }

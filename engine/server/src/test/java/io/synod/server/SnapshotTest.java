@@ -232,6 +232,7 @@ class SnapshotTest {
         context ->
             context
                 .set("segment.length", SEGMENT_LENGTH)
+                .set("history.max.bytes", 1)
                 .maxCommandLength(2_048)
                 .snapshotIntervalBytes(INTERVAL),
         roles);

@@ -79,6 +79,7 @@ final class Testbed extends ProcessCluster {
       window.instances=128
       segment.length=1048576
       snapshot.interval.bytes=4194304
+      history.max.bytes=4194304
       disk.reserve.bytes=4194304
       state.hash.interval.ms=100
       """;

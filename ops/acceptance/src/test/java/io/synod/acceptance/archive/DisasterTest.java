@@ -248,15 +248,25 @@ class DisasterTest {
     directory = Files.createDirectory(temp.resolve("cluster-" + clusterId));
     final Map<String, String> settings =
         Map.of(
-            "cluster.id", Long.toString(clusterId),
-            "profile", "small",
-            "max.command.length", "4096",
-            "term.length", "256KiB",
-            "segment.length", "2MiB",
-            "snapshot.interval.bytes", "256KiB",
+            "cluster.id",
+            Long.toString(clusterId),
+            "profile",
+            "small",
+            "max.command.length",
+            "4096",
+            "term.length",
+            "256KiB",
+            "segment.length",
+            "2MiB",
+            "snapshot.interval.bytes",
+            "256KiB",
+            "history.max.bytes",
+            "1",
             // The expiry of a restored session would change the state hash.
-            "session.timeout.ms", "10m",
-            "idle.strategy", "sleep");
+            "session.timeout.ms",
+            "10m",
+            "idle.strategy",
+            "sleep");
     cluster =
         new LoopbackCluster(Hosts.LOOPBACK, IDS, directory, port, settings, List.of(APPLICATION));
     cluster.useTls();

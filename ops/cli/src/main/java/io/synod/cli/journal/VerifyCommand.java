@@ -2,6 +2,7 @@ package io.synod.cli.journal;
 
 import io.synod.cli.Json;
 import io.synod.cli.TaskProgress;
+import io.synod.server.internal.storage.journal.HistoryFiles;
 import io.synod.server.internal.storage.journal.tools.JournalCorruption;
 import io.synod.server.internal.storage.journal.tools.JournalReader;
 import io.synod.server.internal.storage.journal.tools.JournalRecord;
@@ -154,6 +155,11 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
         firstRecord,
         chosenThrough,
         state());
+    if (corruptions.stream()
+        .anyMatch(each -> files.name(each.file()).startsWith(HistoryFiles.DIRECTORY))) {
+      out.println(
+          "damage in history/ does not affect the node; for a replay across it, use another node's directory");
+    }
     if (corruptionCount > repairedCount && journal.hasRedoLog()) {
       out.println(
           "the node did not shut down cleanly: its next start replays the redo log, which"

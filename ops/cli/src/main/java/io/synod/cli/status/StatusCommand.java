@@ -12,6 +12,7 @@ import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.replica.membership.ClusterHealth;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -164,6 +165,7 @@ public final class StatusCommand implements Callable<Integer> {
     out.println(verdict);
     print(nodes, out);
     printRecovering(nodes, out);
+    printHistory(nodes, out);
     printArchive(nodes, out);
     if (watch) {
       out.println("as of " + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
@@ -302,6 +304,36 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
+  static void printHistory(final List<NodeStatus> nodes, final PrintWriter out) {
+    for (final NodeStatus node : nodes) {
+      if (node.isUp() && node.metric(Metric.HISTORY_SIZE_BYTES) >= 0) {
+        out.printf(
+            Locale.ROOT,
+            "history of node %s (%,d MiB): the state %s%n",
+            node.settings().getOrDefault("node.id", "?"),
+            node.metric(Metric.HISTORY_SIZE_BYTES) >> 20,
+            describeHistory(node));
+      }
+    }
+  }
+
+  private static String describeHistory(final NodeStatus node) {
+    final long instance = node.metric(Metric.HISTORY_START_INSTANCE);
+    if (instance < 0) {
+      return "cannot be rebuilt from these files at present";
+    }
+    return instance == 0
+        ? "can be rebuilt from the beginning"
+        : "can be rebuilt from the snapshot of instance " + instance + ", " + historyTime(node);
+  }
+
+  private static String historyTime(final NodeStatus node) {
+    return Instant.EPOCH
+        .plusNanos(node.metric(Metric.HISTORY_START_TIME_NANOSECONDS))
+        .truncatedTo(ChronoUnit.SECONDS)
+        .toString();
+  }
+
   /** Prints the worst view, because a partitioned node sees no lag. */
   static void printArchive(final List<NodeStatus> nodes, final PrintWriter out) {
     nodes.stream()
@@ -368,6 +400,11 @@ public final class StatusCommand implements Callable<Integer> {
     if (node.isUp()) {
       fields.put("notReadyReason", node.notReadyReason());
       fields.put("role", node.kind());
+      final long start = node.metric(Metric.HISTORY_START_INSTANCE);
+      fields.put("historyStartInstance", start);
+      if (start > 0) {
+        fields.put("historyStartTime", historyTime(node));
+      }
       fields.put("settings", node.settings());
       fields.put("metrics", node.metrics());
       fields.put("warnings", node.warnings());

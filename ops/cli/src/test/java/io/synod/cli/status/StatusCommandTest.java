@@ -106,6 +106,38 @@ class StatusCommandTest {
         false);
   }
 
+  @Test
+  void shouldSayHowFarBackTheStateCanBeRebuilt() {
+    assertEquals(
+        "history of node 1 (3 MiB): the state can be rebuilt from the beginning", history(0));
+    assertTrue(history(7).endsWith("from the snapshot of instance 7, 1970-01-01T00:01:00Z"));
+    assertTrue(history(-1).contains("cannot be rebuilt"));
+  }
+
+  private static String history(final long start) {
+    final Map<String, Long> metrics =
+        Map.of(
+            Metric.HISTORY_SIZE_BYTES.key(),
+            3L << 20,
+            Metric.HISTORY_START_INSTANCE.key(),
+            start,
+            Metric.HISTORY_START_TIME_NANOSECONDS.key(),
+            60_000_000_001L);
+    final NodeStatus node =
+        new NodeStatus(
+            Endpoint.parse("127.0.0.1:1000"),
+            "",
+            "server",
+            Map.of("node.id", "1"),
+            metrics,
+            List.of(),
+            "",
+            false);
+    final StringWriter out = new StringWriter();
+    StatusCommand.printHistory(List.of(node), new PrintWriter(out, true));
+    return out.toString().strip();
+  }
+
   private static String table(final NodeStatus... nodes) {
     final StringWriter out = new StringWriter();
     StatusCommand.print(List.of(nodes), new PrintWriter(out, true));

@@ -8,11 +8,13 @@ import io.synod.server.internal.storage.datadir.Enrollment;
 import io.synod.server.internal.storage.datadir.Host;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.journal.DiskQuota;
+import io.synod.server.internal.storage.journal.HistoryDirectory;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import io.synod.server.internal.storage.journal.Truncation;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotDisk;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotManager;
 import io.synod.simulator.SimulationFailure;
@@ -27,6 +29,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.agrona.CloseHelper;
@@ -43,7 +46,7 @@ final class JournalDisk implements SimulatedDisk {
   private static final int BOUNDARIES_OF_A_CUT = 8;
   private static final int BOUNDARIES_OF_A_SEAL = 16;
   private static final int BOUNDARIES_OF_A_SEGMENT = 40;
-  private static final DiskQuota BOUNDS = new DiskQuota(0, 0, 1, 0);
+
   private static final long CLUSTER_ID = 7;
   private static final long RESTART_DELAY_NS = 5_000_000;
   private static final String MANIFEST = "manifest";
@@ -52,6 +55,7 @@ final class JournalDisk implements SimulatedDisk {
   private final Path scratch;
   private final boolean isDurableLevel;
   private final boolean isFragile;
+  private final long historyBytes;
   private final SeededRandom random;
   private final long salt;
   private final DiskLedger ledger;
@@ -77,6 +81,7 @@ final class JournalDisk implements SimulatedDisk {
   private boolean diesAtCuts;
   private int boundariesToDeath;
   private boolean isFull;
+  private boolean hasCorrupted;
   private boolean hasCapacityForLog;
 
   /** The newest snapshot while the journal was out of space. It may cover the log on its own. */
@@ -104,10 +109,12 @@ final class JournalDisk implements SimulatedDisk {
       final Path scratch,
       final boolean isDurableLevel,
       final boolean isFragile,
+      final long historyBytes,
       final long seed) {
     this.node = node;
     this.scratch = scratch;
     this.isFragile = isFragile;
+    this.historyBytes = historyBytes;
     this.isDurableLevel = isDurableLevel;
     random = new SeededRandom(seed);
     salt = SeededRandom.mix(~seed);
@@ -164,6 +171,7 @@ final class JournalDisk implements SimulatedDisk {
 
   @Override
   public void corrupt(final long instance) {
+    hasCorrupted = true;
     ledger.corrupt(instance, files, random);
     sectorError(2);
     if (random.nextInt(4) == 0) {
@@ -236,6 +244,10 @@ final class JournalDisk implements SimulatedDisk {
     hasStarted = true;
     mayRecoverVotes = false;
     check.judge(ledger, journal, files);
+    if (historyBytes > 0) {
+      HistoryCheck.run(
+          directory(), journal.truncatedThrough(), boots > 1 || isFragile || hasCorrupted);
+    }
     ledger.recovered(journal.mayHaveLostVotes(), files);
     final Configuration sealed = journal.sealed();
     if ((sealed == null ? 0 : sealed.number()) < sealedNumber) {
@@ -397,10 +409,12 @@ final class JournalDisk implements SimulatedDisk {
             directory().resolve(SnapshotManager.DIRECTORY),
             clusterId,
             kept,
-            path -> {
-              current.sync(path);
-              onSnapshotSynced(path);
-            });
+            SnapshotDisk.withHistory(
+                path -> {
+                  current.sync(path);
+                  onSnapshotSynced(path);
+                },
+                journal.history().orElseThrow()));
     snapshots.findNewest(warning -> {});
     snapshotFiles.started(
         files, directory(), snapshots.newestInstance(), ledger.truncatedThrough(), fileObserver);
@@ -459,6 +473,21 @@ final class JournalDisk implements SimulatedDisk {
   @Override
   public long maxBytes() {
     return journal.maxBytes();
+  }
+
+  @Override
+  public Optional<HistoryDirectory> history() {
+    return journal.history();
+  }
+
+  @Override
+  public long gapThrough() {
+    return journal.gapThrough();
+  }
+
+  @Override
+  public void recordChosen() {
+    act(journal::recordChosen);
   }
 
   @Override
@@ -664,7 +693,7 @@ final class JournalDisk implements SimulatedDisk {
             JournalSettings.TINY_SEGMENT_LENGTH_BYTES,
             MAX_VALUE_LENGTH,
             RECENT_INSTANCES,
-            BOUNDS,
+            new DiskQuota(0, 0, 1, historyBytes),
             ""),
         RecoveryProgress.NONE,
         new Host(host, host, this::freeBytes, "boot-" + boots, () -> salt));

@@ -74,6 +74,7 @@ public final class JournalRun {
                   scratch,
                   plan.isDurable(),
                   node == plan.fragile(),
+                  plan.historyBytes(),
                   SeededRandom.mix(
                       plan.seed() * 1009 + node + ((disks.merge(node, 1L, Long::sum) - 1) << 40))),
           ForgedRecords::new);

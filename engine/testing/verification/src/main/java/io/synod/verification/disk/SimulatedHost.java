@@ -2,6 +2,7 @@ package io.synod.verification.disk;
 
 import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.simulator.internal.cluster.CrashSignal;
 import io.synod.simulator.internal.plan.SeededRandom;
 import java.io.IOException;
@@ -206,6 +207,12 @@ final class SimulatedHost implements Disk, Worker.Factory, SteppedWorker.Schedul
     boundary();
     files.image(file).zero(length);
     return true;
+  }
+
+  /** Every file counts the same, so that a run does not depend on the host's file system. */
+  @Override
+  public long usedBytes(final Path file) {
+    return JournalSettings.TINY_SEGMENT_LENGTH_BYTES;
   }
 
   private static boolean isSegment(final Path file) {

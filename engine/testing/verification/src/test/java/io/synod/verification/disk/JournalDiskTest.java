@@ -34,7 +34,7 @@ class JournalDiskTest {
     for (long seed = 0; !isFound; seed++) {
       assertTrue(seed < MAX_SEEDS, "no seed produces this crash state");
       final Path scratch = temp.resolve("seed-" + seed);
-      try (JournalDisk disk = new JournalDisk(NODE, scratch, false, false, seed)) {
+      try (JournalDisk disk = new JournalDisk(NODE, scratch, false, false, 0, seed)) {
         disk.enroll(Configuration.servers(NODE), null, 0);
         disk.opened();
         recover(disk);

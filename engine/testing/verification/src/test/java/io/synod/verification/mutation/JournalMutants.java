@@ -172,6 +172,13 @@ final class JournalMutants {
                   "Truncation",
                   "deleteUnused(files);",
                   "deleteUnused(files); mark.write(disk, directory);"),
+          mutant("history displaces votes", "the history yields its space")
+              .failsTest(JOURNAL + "JournalHistoryTest", "shouldYieldToVotes")
+              .edit("SegmentPreallocator", "history.makeRoom(0);", ""),
+          mutant("gap in the history forgotten", "the truncation mark records a gap")
+              .failsTest(
+                  JOURNAL + "JournalHistoryTest", "shouldRememberTheGapOfAnInstalledSnapshot")
+              .edit("JournalState", "installedThrough = mark.gapThrough();", ""),
           mutant("unsynced mark trusted", "a start syncs the truncation mark before it deletes")
               .failsTest(
                   JOURNAL + "TruncationTest",

@@ -20,8 +20,8 @@ final class SnapshotMutants {
           mutant("reader's position ignored", "compaction waits for a reader of the log")
               .edit(
                   "SnapshotManager",
-                  "Math.min(retention.neededAfter(nowNs), readerNeedsAfter)",
-                  "retention.neededAfter(nowNs)")
+                  "Math.min(retention.neededAfter(compacted, nowNs), readerNeedsAfter)",
+                  "retention.neededAfter(compacted, nowNs)")
               .caughtBy("compacted the log that a reader needs"),
           mutant("archive's position ignored", "compaction waits for the archive")
               .edit("SnapshotManager", "archivedThrough = forArchive;", "")

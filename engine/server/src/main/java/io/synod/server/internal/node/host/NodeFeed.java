@@ -15,7 +15,7 @@ import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.startup.MemberService;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.EventSink;
-import io.synod.server.internal.storage.journal.History;
+import io.synod.server.internal.storage.journal.HistoryDirectory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ public final class NodeFeed implements AutoCloseable {
       final NodeConfig config,
       final Listener listener,
       final EventFilter filter,
-      final History history,
+      final HistoryDirectory history,
       final NodeLogger logger) {
     this.config = config;
     newest = config.latestConfiguration();

@@ -176,6 +176,8 @@ public final class PackageSettings {
         Math.min(SnapshotSettings.CHUNK_LENGTH, config.configuration().agreed().maxValueLength()),
         SnapshotSettings.RETRY_NS,
         config.diskReserveBytes(),
+        // The journal can only keep whole segments.
+        config.historyMaxBytes() / config.segmentLength() * config.segmentLength(),
         config.applicationName());
   }
 }

@@ -236,7 +236,7 @@ public enum Metric {
 
   // Snapshots
   SNAPSHOT_INSTANCE(GAUGE, "Instance of the newest snapshot, or 0."),
-  SNAPSHOTS_RETAINED(GAUGE, "Snapshots in the data directory."),
+  SNAPSHOTS_RETAINED(GAUGE, "Snapshots in the data directory, without those of the history."),
   SNAPSHOTS_TAKEN(COUNTER, "Snapshots that this node has written."),
   SNAPSHOTS_FETCHED(COUNTER, "Snapshots that this node has fetched from other nodes."),
   SNAPSHOTS_INSTALLED(COUNTER, "Snapshots that replaced a part of the log which this node lacked."),
@@ -244,6 +244,14 @@ public enum Metric {
   SNAPSHOT_FETCH_BYTES(GAUGE, "Received part of the snapshot that is being fetched."),
   SNAPSHOT_SAVE_MAX_NANOSECONDS(
       GAUGE, "Longest time that the state machine took to save a snapshot."),
+
+  // History
+  HISTORY_SIZE_BYTES(GAUGE, "Disk space of the older snapshots and log, which yield it on demand."),
+  HISTORY_START_INSTANCE(
+      GAUGE,
+      "Oldest snapshot after which the log is unbroken, or 0 for the beginning. It is absent if there is none."),
+  HISTORY_START_TIME_NANOSECONDS(
+      GAUGE, "Cluster time of that snapshot since the epoch. It is absent for the beginning."),
 
   // Archive
   ARCHIVE_INSTANCE(GAUGE, "Last archived instance. It is absent until an archiver reports."),

@@ -576,10 +576,10 @@ public final class PeerDecoder {
 
   private boolean onRetainLog(final int from, final DirectBuffer buffer, final int body) {
     final long after = retainLog.wrap(buffer, body, blockLength, version).after();
-    if (!isThrough(after)) {
+    if (!isThrough(after) || retainLog.catchingUpRaw() > Flag.YES.value()) {
       return false;
     }
-    snapshots.onRetainLog(from, after);
+    snapshots.onRetainLog(from, after, retainLog.catchingUp() == Flag.YES);
     return true;
   }
 

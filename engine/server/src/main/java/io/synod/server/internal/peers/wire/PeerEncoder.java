@@ -372,11 +372,14 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   }
 
   @Override
-  public boolean retainLog(final int to, final long after) {
+  public boolean retainLog(final int to, final long after, final boolean isCatchingUp) {
     if (!claim(to, MessageKind.RETAIN_LOG)) {
       return false;
     }
-    retainLog.wrapAndApplyHeader(buffer, offset, header).after(after);
+    retainLog
+        .wrapAndApplyHeader(buffer, offset, header)
+        .after(after)
+        .catchingUp(isCatchingUp ? Flag.YES : Flag.NO);
     return commit();
   }
 

@@ -8,7 +8,7 @@ import io.synod.server.internal.node.config.NodeSettings;
  * @param reserveBytes no segment is created if less than this would remain free.
  * @param maxBytes the maximum total length of all segments at their full length, or 0 for no limit.
  * @param recycledSegments the maximum number of segments that are kept for reuse after compaction.
- * @param historyBytes the budget of the {@link History}, or 0 to keep none.
+ * @param historyBytes the budget of the {@link HistoryDirectory}, or 0 to keep none.
  */
 public record DiskQuota(long reserveBytes, long maxBytes, int recycledSegments, long historyBytes) {
   public static final DiskQuota DEFAULT =

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A listing of the {@link History}. The names say all that is needed to manage the files, so none
- * is opened.
+ * A listing of the {@link HistoryDirectory}. The names say all that is needed to manage the files,
+ * so none is opened.
  *
  * @param segments the segments, oldest first.
  * @param snapshots the snapshots, oldest first.

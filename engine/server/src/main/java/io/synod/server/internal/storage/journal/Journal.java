@@ -338,7 +338,7 @@ public final class Journal implements LogStore, AutoCloseable {
   }
 
   @Override
-  public Optional<History> history() {
+  public Optional<HistoryDirectory> history() {
     return Optional.of(directory.history());
   }
 

@@ -38,7 +38,7 @@ public final class JournalDirectory implements AutoCloseable {
   private final SealFile seal;
   private final List<Segment> segments;
   private final String bootId;
-  private final History history;
+  private final HistoryDirectory history;
   private NodeManifest manifest;
 
   /** Validates a directory that the caller has locked. */
@@ -57,7 +57,7 @@ public final class JournalDirectory implements AutoCloseable {
     checkSalts(segments, previous);
     seal = SealFile.read(directory, previous);
     lock.checkPlace(disk);
-    history = new History(settings, host, truncated);
+    history = new HistoryDirectory(settings, host, truncated);
     history.makeRoom(0);
     deleteTruncated();
     final boolean mayHaveLostVotes =
@@ -113,7 +113,7 @@ public final class JournalDirectory implements AutoCloseable {
     manifest = next;
   }
 
-  History history() {
+  HistoryDirectory history() {
     return history;
   }
 

@@ -20,7 +20,7 @@ public interface LogSpace {
   long maxBytes();
 
   /** Returns the place to which released records go, unless the store has none. */
-  default Optional<History> history() {
+  default Optional<HistoryDirectory> history() {
     return Optional.empty();
   }
 

@@ -31,7 +31,7 @@ final class SegmentPreallocator implements AutoCloseable {
   private final SegmentPool pool;
   private final Path directory;
   private final Host host;
-  private final History history;
+  private final HistoryDirectory history;
   private final Queue<AutoCloseable> released = new ConcurrentLinkedQueue<>();
   private final AtomicReference<SegmentAppender> next = new AtomicReference<>();
   private final AtomicLong cycles = new AtomicLong();
@@ -53,7 +53,10 @@ final class SegmentPreallocator implements AutoCloseable {
    * @throws IOException if the recycled files of an earlier incarnation cannot be deleted.
    */
   SegmentPreallocator(
-      final JournalSettings settings, final Path directory, final Host host, final History history)
+      final JournalSettings settings,
+      final Path directory,
+      final Host host,
+      final HistoryDirectory history)
       throws IOException {
     this.settings = settings;
     this.directory = directory;

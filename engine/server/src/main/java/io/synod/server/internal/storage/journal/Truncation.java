@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 /**
  * The pending deletion of segments that log compaction has released. It first syncs a {@link
  * TruncationMark} with the new start of the journal, and then moves the files to the {@link
- * History}, or else recycles or deletes them. If the node crashes in between, its next start
- * finishes the work. Any single thread may run it while the journal is open.
+ * HistoryDirectory}, or else recycles or deletes them. If the node crashes in between, its next
+ * start finishes the work. Any single thread may run it while the journal is open.
  */
 public final class Truncation implements LogSpace.Deletion {
   private final Disk disk;
@@ -24,7 +24,7 @@ public final class Truncation implements LogSpace.Deletion {
   private final List<Path> files;
   private final SegmentPool pool;
   private final QueueView view;
-  private final History history;
+  private final HistoryDirectory history;
 
   Truncation(
       final Disk disk,
@@ -33,7 +33,7 @@ public final class Truncation implements LogSpace.Deletion {
       final List<Path> files,
       final SegmentPool pool,
       final QueueView view,
-      final History history) {
+      final HistoryDirectory history) {
     this.disk = disk;
     this.directory = directory;
     this.mark = mark;

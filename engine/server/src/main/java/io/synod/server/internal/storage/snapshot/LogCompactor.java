@@ -3,6 +3,7 @@ package io.synod.server.internal.storage.snapshot;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.storage.journal.LogSpace;
 
@@ -22,7 +23,12 @@ final class LogCompactor {
   /** The log of a lagging archive leaves this fraction of its own length free. */
   private static final int ARCHIVE_MARGIN_DIVISOR = 8;
 
+  /** A member that restarts may have forgotten that its last few votes are chosen. */
+  static final int LAG_MARGIN_INSTANCES = 64;
+
   private final LogSpace store;
+  private final HistoryKeeper history;
+  private final long lagBytes;
   private final Replica replica;
   private final Worker worker;
   private final ErrorLogger logger;
@@ -36,6 +42,10 @@ final class LogCompactor {
   /** The journal's size when it last held nothing back for a peer. */
   private long bytesBeforeRetention;
 
+  /** The same for a member that lags, which must not use up the allowance of the others. */
+  private long bytesBeforeLag;
+
+  private long heldForLagBytes;
   private long truncatedThrough;
   private long triedThrough;
   private long triedNs;
@@ -55,14 +65,21 @@ final class LogCompactor {
       final Replica replica,
       final Worker worker,
       final ErrorLogger logger,
-      final long retryNs,
+      final SnapshotSettings settings,
       final int kept) {
     this.store = store;
     this.replica = replica;
     this.worker = worker;
     this.logger = logger;
     this.kept = kept;
-    timeoutNs = TIMEOUT_MULTIPLIER * retryNs;
+    timeoutNs = TIMEOUT_MULTIPLIER * settings.retryNs();
+    lagBytes = settings.lagBytes();
+    history = new HistoryKeeper(store, worker, logger);
+  }
+
+  void registerMetrics(final Metrics metrics) {
+    metrics.register(Metric.ARCHIVE_ROOM_BYTES, this::archiveRoom);
+    history.registerMetrics(metrics);
   }
 
   /**
@@ -76,6 +93,7 @@ final class LogCompactor {
     snapshotBytes = length;
     bytesAtNewest = store.maxBytes();
     snapshotsWhileOutOfSpace++;
+    history.onSnapshot();
   }
 
   /**
@@ -102,7 +120,7 @@ final class LogCompactor {
    * Returns by how many bytes the journal may grow before it drops log that is not archived, or
    * {@link Metrics#ABSENT} if it keeps nothing for the archive.
    */
-  long archiveRoom() {
+  private long archiveRoom() {
     return archiveRoom;
   }
 
@@ -116,18 +134,24 @@ final class LogCompactor {
    *
    * @param neededAfter the instance after which a peer or a reader needs the log, or {@link
    *     LogRetention#NONE}.
+   * @param laggingAfter the same for the members that have only reported their position.
    * @param archivedThrough the same for the archive.
    */
-  void doSlowWork(final long neededAfter, final long archivedThrough, final long nowNs) {
-
+  void doSlowWork(
+      final long neededAfter,
+      final long laggingAfter,
+      final long archivedThrough,
+      final long nowNs) {
     if (replica.status().hasCapacity()) {
       spaceCheckNs = nowNs;
       snapshotsWhileOutOfSpace = 0;
     }
     isOutOfSpace = nowNs - spaceCheckNs >= timeoutNs;
+    final long forLag = limitForLag(laggingAfter);
+    history.doSlowWork(heldForLagBytes, archivedThrough);
     // Even a tight disk gives the archive as much time as it gives a peer.
-    final long through =
-        Math.min(limit(Math.min(neededAfter, archivedThrough)), limitForArchive(archivedThrough));
+    final long forRequests = limit(Math.min(neededAfter, archivedThrough));
+    final long through = Math.min(Math.min(forLag, forRequests), limitForArchive(archivedThrough));
     final boolean isWaiting = through == triedThrough && nowNs - triedNs < timeoutNs;
     if (isDeleting || isWaiting || (pendingDeletion == null && !truncate(through))) {
       return;
@@ -151,22 +175,46 @@ final class LogCompactor {
       return coveredThrough;
     }
     final boolean isAffordable =
-        store.maxBytes() - bytesBeforeRetention <= MIN_RETAINED_BYTES + 2 * snapshotBytes
+        store.maxBytes() - bytesBeforeRetention <= maxRetainedBytes()
             && store.outOfSpaceReason().isEmpty();
     return isAffordable ? neededAfter : coveredThrough;
   }
 
+  private long maxRetainedBytes() {
+    return MIN_RETAINED_BYTES + 2 * snapshotBytes;
+  }
+
+  /** The member may never return, so its log is released long before the space runs out. */
+  private long limitForLag(final long laggingAfter) {
+    heldForLagBytes = 0;
+    if (laggingAfter >= coveredThrough) {
+      bytesBeforeLag = store.maxBytes();
+      return coveredThrough;
+    }
+    final long growth = Math.max(0, store.maxBytes() - bytesBeforeLag);
+    if (growth >= Math.min(lagBytes, maxRetainedBytes()) || store.isShortOfSpace() || room() <= 0) {
+      return coveredThrough;
+    }
+    heldForLagBytes = growth;
+    return laggingAfter - LAG_MARGIN_INSTANCES;
+  }
+
+  /** Returns by how much the journal may grow for others, if the history yields all its space. */
+  private long room() {
+    final long margin = 2 * snapshotBytes + store.maxBytes() / ARCHIVE_MARGIN_DIVISOR;
+    return store.spareBytes() - margin;
+  }
+
   /**
-   * No snapshot can replace history, so the journal keeps it until the disk is nearly full. It
-   * leaves room for two snapshots and a margin, because all nodes fill up at the same time.
+   * No snapshot can replace unarchived log, so the journal keeps it until the disk is nearly full.
+   * It leaves room for two snapshots and a margin, because all nodes fill up at the same time.
    */
   private long limitForArchive(final long archivedThrough) {
     if (archivedThrough >= coveredThrough) {
       archiveRoom = Metrics.ABSENT;
       return coveredThrough;
     }
-    final long margin = 2 * snapshotBytes + store.maxBytes() / ARCHIVE_MARGIN_DIVISOR;
-    final long room = store.spareBytes() - margin;
+    final long room = room();
     // The status treats 0 as absent.
     archiveRoom = Math.max(1, room);
     return room > 0 ? archivedThrough : coveredThrough;

@@ -14,10 +14,15 @@ import java.util.List;
  * <p>This class has both sides of the exchange. A node that catches up repeats its request to all
  * peers, because any of them may serve the log. A request expires if it is not repeated. {@link
  * LogCompactor} limits the disk space that the requests can occupy.
+ *
+ * <p>Every learner also reports its position regularly. A report does not expire, so a member that
+ * is paused or cut off can catch up from the log, and need not trust a snapshot.
  */
 final class LogRetention {
   /** Means that no log needs to be retained. */
   static final long NONE = Long.MAX_VALUE;
+
+  private static final int RETRIES_PER_REPORT = 4;
 
   private final int nodeId;
   private final SnapshotSender sender;
@@ -29,6 +34,14 @@ final class LogRetention {
   private long[] neededAfter = {};
 
   private long[] heardNs = {};
+
+  /**
+   * The position that each learner has last reported, at first 0. Other peers have {@link #NONE}.
+   */
+  private long[] reported = {};
+
+  private boolean hasReported;
+  private long reportedNs;
   private boolean hasSent;
   private long sentNs;
 
@@ -45,14 +58,21 @@ final class LogRetention {
     final List<Member> next = latest.peers();
     final long[] after = new long[next.size()];
     final long[] heard = new long[next.size()];
+    final long[] positions = new long[next.size()];
     for (int i = 0; i < after.length; i++) {
       final int index = Configuration.indexOf(peers, next.get(i).id());
       after[i] = index < 0 ? NONE : neededAfter[index];
       heard[i] = index < 0 ? 0 : heardNs[index];
+      if (!next.get(i).isLearner() || next.get(i).id() == nodeId) {
+        positions[i] = NONE;
+      } else if (index >= 0) {
+        positions[i] = reported[index];
+      }
     }
     peers = next;
     neededAfter = after;
     heardNs = heard;
+    reported = positions;
   }
 
   /** Asks all peers to retain the log after an instance, at most once in a retry interval. */
@@ -62,9 +82,22 @@ final class LogRetention {
     }
     hasSent = true;
     sentNs = nowNs;
+    send(after, true);
+  }
+
+  /** Tells all peers from time to time through which instance this learner has the log. */
+  void report(final long position, final long nowNs) {
+    if (!hasReported || nowNs - reportedNs >= RETRIES_PER_REPORT * retryNs) {
+      hasReported = true;
+      reportedNs = nowNs;
+      send(position, false);
+    }
+  }
+
+  private void send(final long after, final boolean isCatchingUp) {
     for (int i = 0; i < peers.size(); i++) {
       if (peers.get(i).id() != nodeId) {
-        sender.retainLog(peers.get(i).id(), after);
+        sender.retainLog(peers.get(i).id(), after, isCatchingUp);
       }
     }
   }
@@ -77,11 +110,29 @@ final class LogRetention {
     }
   }
 
-  /** Returns the lowest instance after which a peer needs the log, or {@link #NONE}. */
-  long neededAfter(final long nowNs) {
+  void onReport(final int from, final long position) {
+    final int index = Configuration.indexOf(peers, from);
+    if (index >= 0) {
+      reported[index] = position;
+    }
+  }
+
+  /** Returns the lowest reported position from which the log can be served, or {@link #NONE}. */
+  long lowestReported(final long compactedThrough) {
+    long lowest = NONE;
+    for (final long position : reported) {
+      if (position >= compactedThrough) {
+        lowest = Math.min(lowest, position);
+      }
+    }
+    return lowest;
+  }
+
+  /** Returns the lowest instance of the requests that can still be met, or {@link #NONE}. */
+  long neededAfter(final long compactedThrough, final long nowNs) {
     long lowest = NONE;
     for (int i = 0; i < neededAfter.length; i++) {
-      if (nowNs - heardNs[i] < expiryNs) {
+      if (nowNs - heardNs[i] < expiryNs && neededAfter[i] >= compactedThrough) {
         lowest = Math.min(lowest, neededAfter[i]);
       }
     }

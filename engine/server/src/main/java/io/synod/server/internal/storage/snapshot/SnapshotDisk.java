@@ -3,7 +3,7 @@ package io.synod.server.internal.storage.snapshot;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
-import io.synod.server.internal.storage.journal.History;
+import io.synod.server.internal.storage.journal.HistoryDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
@@ -77,7 +77,7 @@ public interface SnapshotDisk {
    * Returns a disk of real files whose old snapshots become history, and whose new ones displace
    * it.
    */
-  static SnapshotDisk withHistory(final SnapshotDisk syncs, final History history) {
+  static SnapshotDisk withHistory(final SnapshotDisk syncs, final HistoryDirectory history) {
     return new SnapshotDisk() {
       @Override
       public void sync(final Path path) throws IOException {

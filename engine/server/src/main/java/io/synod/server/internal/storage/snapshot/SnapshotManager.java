@@ -123,8 +123,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         new SnapshotLoader(
             settings, directory, task, applier, replica, replay, this::resumeAfter, logger);
     worker = workers.create("synod-snapshots-" + settings.nodeId());
-    compactor =
-        new LogCompactor(store, replica, worker, logger, settings.retryNs(), directory.kept());
+    compactor = new LogCompactor(store, replica, worker, logger, settings, directory.kept());
     retention = new LogRetention(settings, peers);
     server = new SnapshotServer(settings, directory.disk(), peers, worker, directory::file);
     fetcher =
@@ -260,8 +259,15 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     saver.doSlowWork(requests);
     loader.doSlowWork();
     requestRetention();
+    if (isLearner) {
+      retention.report(replica.status().chosenThrough(), nowNs);
+    }
+    final long compacted = replica.prefix().compactedThrough();
     compactor.doSlowWork(
-        Math.min(retention.neededAfter(nowNs), readerNeedsAfter), archivedThrough, nowNs);
+        Math.min(retention.neededAfter(compacted, nowNs), readerNeedsAfter),
+        retention.lowestReported(compacted),
+        archivedThrough,
+        nowNs);
     if (wantsCopy() || compactor.needsSnapshot()) {
       fetcher.look(nowNs);
     }
@@ -270,7 +276,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   public void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.JOURNAL_SIZE_BYTES, store::maxBytes);
     saver.registerMetrics(metrics);
-    metrics.register(Metric.ARCHIVE_ROOM_BYTES, compactor::archiveRoom);
+    compactor.registerMetrics(metrics);
     metrics.register(Metric.SNAPSHOT_INSTANCE, () -> newest);
     metrics.register(Metric.SNAPSHOTS_RETAINED, () -> count);
     metrics.register(Metric.SNAPSHOTS_FETCHED, () -> fetched);
@@ -296,8 +302,12 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   }
 
   @Override
-  public void onRetainLog(final int from, final long after) {
-    retention.onRequest(from, after, nowNs);
+  public void onRetainLog(final int from, final long after, final boolean isFromSnapshot) {
+    if (isFromSnapshot) {
+      retention.onRequest(from, after, nowNs);
+    } else {
+      retention.onReport(from, after);
+    }
   }
 
   @Override
@@ -478,6 +488,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
     @Override
     public void onFetched(final long instance) {
+      store.recordChosen();
       fetched++;
       logger.onInfo(
           Kind.SNAPSHOT,

@@ -261,6 +261,7 @@ final class SnapshotSaver {
     lastSaveNs = 0;
     // Clients wait for the leader's snapshot, so it runs at full speed.
     final boolean isThrottled = !status.isLeader();
+    store.recordChosen();
     task.submit(
         machine -> write(machine, instance, isThrottled), thrown -> onWritten(instance, thrown));
   }

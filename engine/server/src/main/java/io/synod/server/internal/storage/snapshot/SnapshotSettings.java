@@ -13,6 +13,7 @@ import io.synod.paxos.Configuration;
  * @param chunkLength the maximum number of a part's bytes in one message.
  * @param retryNs the time without a response after which another node is asked.
  * @param reserveBytes the disk space that a fetched snapshot must leave free.
+ * @param lagBytes the budget within which the journal keeps log for members that lag.
  * @param application the application's name; a snapshot that records another one is refused.
  */
 public record SnapshotSettings(
@@ -25,6 +26,7 @@ public record SnapshotSettings(
     int chunkLength,
     long retryNs,
     long reserveBytes,
+    long lagBytes,
     String application) {
   public static final int PART_LENGTH = 256 * 1024;
   public static final int CHUNK_LENGTH = 32 * 1024;

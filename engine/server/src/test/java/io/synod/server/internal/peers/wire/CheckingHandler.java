@@ -262,7 +262,7 @@ public final class CheckingHandler
   }
 
   @Override
-  public void onRetainLog(final int from, final long after) {
+  public void onRetainLog(final int from, final long after, final boolean isCatchingUp) {
     check(from, after >= 0);
   }
 

@@ -169,7 +169,11 @@ public final class Messages {
             yield message.encodedLength();
           }
           case RETAIN_LOG ->
-              new RetainLogEncoder().wrapAndApplyHeader(buffer, 0, header).after(3).encodedLength();
+              new RetainLogEncoder()
+                  .wrapAndApplyHeader(buffer, 0, header)
+                  .after(3)
+                  .catchingUp(Flag.YES)
+                  .encodedLength();
           case FETCH_SNAPSHOT -> {
             final var message = new FetchSnapshotEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.instance(3).position(12);

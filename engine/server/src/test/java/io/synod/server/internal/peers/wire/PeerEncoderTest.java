@@ -153,7 +153,7 @@ class PeerEncoderTest {
       case READ_INDEX -> encoder.readIndex(2, 2, 6, 9);
       case FETCH_VOTES -> encoder.fetchVotes(2, BALLOT, 3, 9);
       case VOTED_VALUE -> encoder.votedValue(2, BALLOT, 3, BALLOT - 5, zeros, 3, 9);
-      case RETAIN_LOG -> encoder.retainLog(2, 3);
+      case RETAIN_LOG -> encoder.retainLog(2, 3, true);
       case FETCH_SNAPSHOT -> encoder.fetchSnapshot(2, 3, 12);
       case SNAPSHOT_CHUNK -> encoder.snapshotChunk(2, 3, 12, 40, zeros, 3, 28);
       case CLOCK_PROBE -> encoder.clockProbe(2, true, -5, 3);

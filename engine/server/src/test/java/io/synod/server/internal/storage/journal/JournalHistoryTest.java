@@ -53,7 +53,7 @@ class JournalHistoryTest {
   void shouldRecycleTheOldestFilesAndLeaveNoSnapshotWithoutItsLog() throws IOException {
     final long budget = 4 << 20;
     try (Journal journal = open(budget)) {
-      final History history = journal.history().orElseThrow();
+      final HistoryDirectory history = journal.history().orElseThrow();
       for (long last = 100; last <= 1_500; last += 100) {
         compact(journal, last - 99, last);
         assertTrue(usedBytes() <= budget);
@@ -109,9 +109,10 @@ class JournalHistoryTest {
   void shouldYieldToASnapshot() {
     try (Journal journal = open(UNLIMITED)) {
       compact(journal, 1, 300);
+      final SnapshotDisk disk =
+          SnapshotDisk.withHistory(SnapshotDisk.SYSTEM, journal.history().orElseThrow());
       diskBytes = usedBytes() + (1 << 20);
-      SnapshotDisk.withHistory(SnapshotDisk.SYSTEM, journal.history().orElseThrow())
-          .makeRoom(1 << 20);
+      disk.makeRoom(1 << 20);
 
       assertTrue(unbrokenAfter() > 0 && unbrokenAfter() < 200);
     }

@@ -12,14 +12,14 @@ class LogRetentionTest {
   private static final long START_NS = -1_000_000;
 
   private final SnapshotSettings settings =
-      new SnapshotSettings(7, Configuration.servers(1, 2, 3), 1, 0, 0, 64, 16, RETRY_NS, 0, "");
+      new SnapshotSettings(7, Configuration.servers(1, 2, 3), 1, 0, 0, 64, 16, RETRY_NS, 0, 0, "");
   private final List<Integer> asked = new ArrayList<>();
   private final LogRetention retention =
       new LogRetention(
           settings,
           new SilentSnapshotSender() {
             @Override
-            public boolean retainLog(final int to, final long after) {
+            public boolean retainLog(final int to, final long after, final boolean isCatchingUp) {
               return asked.add(to);
             }
           });
@@ -35,8 +35,9 @@ class LogRetentionTest {
   @Test
   void shouldForgetARequestThatIsNotRepeated() {
     retention.onRequest(2, 5, START_NS);
+    assertEquals(LogRetention.NONE, retention.neededAfter(6, START_NS));
 
-    assertEquals(5, retention.neededAfter(START_NS));
-    assertEquals(LogRetention.NONE, retention.neededAfter(START_NS + settings.expiryNs()));
+    assertEquals(5, retention.neededAfter(5, START_NS));
+    assertEquals(LogRetention.NONE, retention.neededAfter(5, START_NS + settings.expiryNs()));
   }
 }

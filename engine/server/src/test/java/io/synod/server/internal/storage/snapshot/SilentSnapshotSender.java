@@ -24,7 +24,7 @@ class SilentSnapshotSender implements SnapshotSender {
   }
 
   @Override
-  public boolean retainLog(final int to, final long after) {
+  public boolean retainLog(final int to, final long after, final boolean isCatchingUp) {
     return true;
   }
 }

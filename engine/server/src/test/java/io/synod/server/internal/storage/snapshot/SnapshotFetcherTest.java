@@ -259,6 +259,7 @@ class SnapshotFetcherTest {
             partLength,
             RETRY_NS,
             reserveBytes,
+            0,
             ""),
         SnapshotDisk.SYSTEM,
         new Asked(),

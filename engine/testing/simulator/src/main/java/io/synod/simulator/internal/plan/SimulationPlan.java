@@ -9,6 +9,7 @@ import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.Role;
 import io.synod.server.internal.replica.rsm.BatchBuilder;
 import io.synod.server.internal.replica.rsm.ReplyCache;
+import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.server.internal.storage.snapshot.SnapshotSettings;
 import io.synod.simulator.Simulation;
 import java.util.ArrayList;
@@ -419,6 +420,7 @@ public record SimulationPlan(
           WHOLE_SNAPSHOT,
           2 * retryNs,
           0,
+          lagBytes(),
           "");
     }
     final SeededRandom drawn = random("snapshots");
@@ -440,6 +442,7 @@ public record SimulationPlan(
         partLength >> drawn.nextInt(3),
         2 * retryNs,
         has(Fault.SNAPSHOT_ERROR) ? 1 : 0,
+        lagBytes(),
         "");
   }
 
@@ -451,6 +454,18 @@ public record SimulationPlan(
   /** The number of snapshots that each node retains. */
   public int keptSnapshots() {
     return has(Fault.LAGGING_SUCCESSOR) || oneIn(2, "kept snapshots") ? 1 : 2;
+  }
+
+  /** The budget of the history. In most runs a lagging node still needs a snapshot. */
+  public long historyBytes() {
+    if (keptSnapshots() == 1) {
+      return 0;
+    }
+    return oneIn(3, "unlimited history") ? Long.MAX_VALUE : 1L << random("history").nextInt(18);
+  }
+
+  private long lagBytes() {
+    return historyBytes() < JournalSettings.TINY_SEGMENT_LENGTH_BYTES ? 0 : historyBytes();
   }
 
   /** Returns the server that should lead, or 0 if there is no preference. */

@@ -18,6 +18,7 @@ import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.ReplayPhase;
 import io.synod.server.internal.storage.journal.DiskQuota;
+import io.synod.server.internal.storage.journal.HistoryDirectory;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.LogSpace;
 import io.synod.server.internal.storage.journal.TestSettings;
@@ -30,10 +31,12 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +44,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Node 1 runs a real journal that its snapshots compact. The test runs the workers' tasks and plays
@@ -81,6 +86,9 @@ class CompactionTest {
   private boolean isAsked;
   private boolean isSegmentLate;
   private long extraJournalBytes;
+  private long lagBytes;
+  private long historyBytes;
+  private int dropWarnings;
   private long spareBytes = Long.MAX_VALUE;
   private final FixedPhase replay = new FixedPhase();
   private long nowNs;
@@ -200,7 +208,7 @@ class CompactionTest {
   void shouldKeepTheLogThatAPeerNeedsUntilThePeerFallsSilent() {
     start(SERVERS, 0, 1, 0);
     followThrough(100);
-    snapshots.onRetainLog(3, 40);
+    snapshots.onRetainLog(3, 40, true);
     take();
     pass(RETRY_NS);
     work(ofFiles);
@@ -214,7 +222,7 @@ class CompactionTest {
   void shouldNotKeepTheLogForAPeerIfTheJournalIsOutOfSpace() {
     start(SERVERS, 0, 1, 6);
     final long last = fill();
-    snapshots.onRetainLog(3, 1);
+    snapshots.onRetainLog(3, 1, true);
     take();
     pass(RETRY_NS);
 
@@ -225,7 +233,7 @@ class CompactionTest {
   void shouldLimitTheLogThatItKeepsForAPeer() {
     start(SERVERS, 0, 1, 0);
     followThrough(100);
-    snapshots.onRetainLog(3, 40);
+    snapshots.onRetainLog(3, 40, true);
     take();
     pass(RETRY_NS);
     work(ofFiles);
@@ -234,6 +242,56 @@ class CompactionTest {
     pass(RETRY_NS);
 
     assertEquals(100, replica.prefix().compactedThrough());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1000000, 2000000, 9000000000",
+    "9000000000, 2000000000, 9000000000",
+    "1000000, 0, 200000"
+  })
+  void shouldKeepTheLogForASilentMemberWithinTheBudgetTheBoundAndTheDisk(
+      final long budget, final long growth, final long spare) {
+    lagBytes = budget;
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    snapshots.onRetainLog(2, 100, false);
+    snapshots.onRetainLog(3, 80, false);
+    take();
+    pass(LONG_NS);
+    work(ofFiles);
+    assertEquals(80 - LogCompactor.LAG_MARGIN_INSTANCES, replica.prefix().compactedThrough());
+
+    extraJournalBytes = growth;
+    spareBytes = spare;
+    pass(RETRY_NS);
+    work(ofFiles);
+    assertEquals(100, replica.prefix().compactedThrough());
+
+    // Node 3 needs a snapshot now, so it holds nothing back.
+    extraJournalBytes = 0;
+    spareBytes = Long.MAX_VALUE;
+    follow(101);
+    snapshots.onRetainLog(2, 101, false);
+    take();
+    pass(RETRY_NS);
+    assertEquals(101, replica.prefix().compactedThrough());
+  }
+
+  @Test
+  void shouldWarnOnceThatItDropsHistoryWhichNoArchiveHas() {
+    historyBytes = 1;
+    start(SERVERS, 0, 1, 0);
+    for (long last = 20; last <= 60; last += 20) {
+      final boolean isArchived = last == 20;
+      LongStream.rangeClosed(last - 19, last).forEach(this::follow);
+      snapshots.retainAfter(Long.MAX_VALUE, isArchived ? last : Long.MAX_VALUE);
+      take();
+      pass(RETRY_NS);
+      work(ofFiles);
+      pass(RETRY_NS);
+      assertEquals(isArchived ? 0 : 1, dropWarnings);
+    }
   }
 
   @Test
@@ -365,7 +423,7 @@ class CompactionTest {
                 .withBootstrap(true)
                 .withSegmentLengthBytes(SEGMENT_LENGTH)
                 .withMaxValueLength(VALUE_LENGTH)
-                .withQuota(new DiskQuota(0, (long) maxSegments * SEGMENT_LENGTH, 0, 0))
+                .withQuota(new DiskQuota(0, (long) maxSegments * SEGMENT_LENGTH, 0, historyBytes))
                 .build());
     truncations = journal::truncate;
     replica = SnapshotManagerTest.replica(configuration, journal);
@@ -374,7 +432,17 @@ class CompactionTest {
     snapshots =
         new SnapshotManager(
             new SnapshotSettings(
-                CLUSTER, configuration, 1, intervalBytes, 0, 1 << 20, 1 << 20, RETRY_NS, 0, ""),
+                CLUSTER,
+                configuration,
+                1,
+                intervalBytes,
+                0,
+                1 << 20,
+                1 << 20,
+                RETRY_NS,
+                0,
+                lagBytes,
+                ""),
             directory,
             machine,
             new CommandApplier(
@@ -495,8 +563,10 @@ class CompactionTest {
     }
 
     @Override
-    public boolean retainLog(final int to, final long after) {
-      retained.put(to, after);
+    public boolean retainLog(final int to, final long after, final boolean isCatchingUp) {
+      if (isCatchingUp) {
+        retained.put(to, after);
+      }
       return true;
     }
   }
@@ -519,7 +589,10 @@ class CompactionTest {
   private final class Errors implements ErrorLogger {
     @Override
     public void onWarning(final String words) {
-      throw new AssertionError(words);
+      if (!words.contains("drop history")) {
+        throw new AssertionError(words);
+      }
+      dropWarnings++;
     }
 
     @Override
@@ -529,6 +602,11 @@ class CompactionTest {
   }
 
   private final class Space implements LogSpace {
+    @Override
+    public Optional<HistoryDirectory> history() {
+      return journal.history();
+    }
+
     @Override
     public String outOfSpaceReason() {
       return isSegmentLate ? "" : journal.outOfSpaceReason();

@@ -59,7 +59,7 @@ class SnapshotManagerTest {
   private static final long CLUSTER = 7;
   private static final Configuration CONFIGURATION = Configuration.servers(1, 2, 3);
   private static final SnapshotSettings SETTINGS =
-      new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 0, 0, 1 << 20, 1 << 20, 100, 0, "");
+      new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 0, 0, 1 << 20, 1 << 20, 100, 0, 0, "");
 
   @TempDir private Path temp;
 
@@ -311,7 +311,7 @@ class SnapshotManagerTest {
     final SnapshotManager snapshots =
         new SnapshotManager(
             new SnapshotSettings(
-                CLUSTER, origin, 1, intervalBytes, 0, 1 << 20, 1 << 20, 100, 0, ""),
+                CLUSTER, origin, 1, intervalBytes, 0, 1 << 20, 1 << 20, 100, 0, 0, ""),
             own,
             machine,
             applier,
@@ -341,7 +341,7 @@ class SnapshotManagerTest {
     final Replica replica = replica();
     try (SnapshotManager snapshots =
         new SnapshotManager(
-            new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 1, 0, 1 << 20, 1 << 20, 100, 0, ""),
+            new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 1, 0, 1 << 20, 1 << 20, 100, 0, 0, ""),
             own,
             machine,
             new CommandApplier(machine, new NoReplies(), 1),

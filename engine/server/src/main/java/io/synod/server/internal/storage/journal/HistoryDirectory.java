@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>This class is thread-safe. Every operation starts from a new listing, so an operator may
  * delete files too. No lock is held during a deletion, which can take seconds.
  */
-public final class History {
+public final class HistoryDirectory {
   /** The history leaves room for this many segments, in addition to the disk's reserve. */
   private static final int FREE_SEGMENTS = 2;
 
@@ -51,7 +51,7 @@ public final class History {
   private volatile long modifiedMs = -1;
 
   /** Touches no file. The mark says where the journal starts. */
-  History(final JournalSettings settings, final Host host, final TruncationMark mark) {
+  HistoryDirectory(final JournalSettings settings, final Host host, final TruncationMark mark) {
     this.host = host;
     this.mark = mark;
     home = settings.directory();
@@ -80,7 +80,11 @@ public final class History {
     return droppedThrough.get();
   }
 
-  public Path directory() {
+  public Path dataDirectory() {
+    return home;
+  }
+
+  Path directory() {
     return directory;
   }
 
