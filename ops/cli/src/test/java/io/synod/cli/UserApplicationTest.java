@@ -214,8 +214,8 @@ class UserApplicationTest {
   void shouldLoadASnapshotOnlyIntoItsOwnApplication() {
     assertContains(succeed("snapshot", "list", data, "--json"), "\"application\": \"ledger\"");
     assertContains(
-        succeed("snapshot", "verify", data, jar, "--application=ledger"), "state hash matches");
-    assertContains(succeed("snapshot", "verify", data, "--json"), "\"stateHashChecked\": false");
+        succeed("snapshot", "verify", data, jar, "--application=ledger"), "rehearsed a restart");
+    assertContains(succeed("snapshot", "verify", data, "--json"), "\"checked\": \"bytes\"");
     assertFails(
         "application ledger, but --application is SumMachine", "snapshot", "verify", data, SUM);
     assertFails(

@@ -218,7 +218,7 @@ class JournalCommandTest {
     assertEquals(hash(toChosen), json.get("stateHash").getAsString());
     final CommandRun behind = run("replay", "--from-snapshot=" + snapshot, "--to=90");
     assertEquals(1, behind.exitCode());
-    assertTrue(behind.err().contains("but --to is instance 90"), behind.err());
+    assertTrue(behind.err().contains("but its target is instance 90"), behind.err());
     final CommandRun both = run("replay", "--from=1", "--from-snapshot=" + snapshot);
     assertEquals(2, both.exitCode());
   }

@@ -39,7 +39,7 @@ class SnapshotCommandTest {
     final CommandRun verify = CommandRun.of("snapshot", "verify", data.toString());
     assertEquals(0, verify.exitCode(), verify.out());
     assertEquals(2, verify.out().lines().filter(line -> line.startsWith("intact")).count());
-    assertTrue(verify.out().contains("state hash not checked"), verify.out());
+    assertTrue(verify.out().contains("checked only the bytes"), verify.out());
 
     final byte[] bytes = Files.readAllBytes(snapshots.file(20));
     bytes[bytes.length / 2]++;
@@ -53,13 +53,13 @@ class SnapshotCommandTest {
   }
 
   @Test
-  void shouldNameEverySnapshotThatCannotBeLoaded() {
+  void shouldFailIfTheNewestSnapshotCannotBeLoaded() {
     save();
     final CommandRun run =
         CommandRun.of(
             "snapshot", "verify", data.toString(), "--application=" + SumMachine.class.getName());
     assertEquals(1, run.exitCode());
-    assertEquals(2, run.err().lines().filter(line -> line.contains("cannot load")).count());
+    assertTrue(run.err().matches("(?s).*cannot load .*20.synod.*"), run.err());
   }
 
   @Test

@@ -69,6 +69,10 @@ final class SnapshotDiagnosis {
   SimulationFailure find(
       final History history, final List<AppliedCommand> log, final List<AppliedEvent> events) {
     addCalls(log, events);
+    if (calls.isEmpty()) {
+      // A node may have failed to load a snapshot of the initial state.
+      callsOf(0);
+    }
     history.operations().stream().filter(Operation::isQuery).forEach(this::addQuery);
     try {
       final SimulationFailure failure = compare(Target.NEW);
