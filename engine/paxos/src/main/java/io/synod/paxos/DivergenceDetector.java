@@ -19,8 +19,9 @@ import java.util.stream.IntStream;
  *       has diverged.
  *   <li>If a majority of them share its own hash, the node is correct.
  *   <li>Otherwise the node waits until all learners have reported or a grace period has passed. It
- *       is correct if more than half of the reported hashes equal its own. If not, the correct
- *       state is unknown, and the node must stop.
+ *       is correct if more than half of the reported hashes equal its own. A tie is counted again
+ *       without the nodes that have only replayed, because the clients got their answers from the
+ *       others. Without a winner, the correct state is unknown, and the node must stop.
  * </ul>
  *
  * <p>The leader is therefore checked like any other node, and observers cannot outvote a majority
@@ -120,6 +121,9 @@ public final class DivergenceDetector implements StateHashHandler {
     /** The configuration at the instance, or null until this node has reported. */
     private Configuration configuration;
 
+    /** The reports of nodes that have not used their states yet. */
+    private long fromReplay;
+
     /** The index of this node's report. */
     private int own;
 
@@ -135,6 +139,7 @@ public final class DivergenceDetector implements StateHashHandler {
     void begin(final long ofInstance) {
       instance = ofInstance;
       size = 0;
+      fromReplay = 0;
       configuration = null;
       differs = false;
       isSettled = false;
@@ -153,6 +158,11 @@ public final class DivergenceDetector implements StateHashHandler {
     /** Returns how many of the reports in {@code among} have this node's hash. */
     int agreeing(final long among) {
       return count(hashes[own], among);
+    }
+
+    /** Whether more than half of the given reports have this node's hash. */
+    boolean winsAmong(final long reports) {
+      return agreeing(reports) * 2 > Long.bitCount(reports);
     }
 
     /** Returns the set that holds a node's report, which is empty if it has not reported. */
@@ -299,7 +309,8 @@ public final class DivergenceDetector implements StateHashHandler {
             machineHash,
             hashVersion,
             origin.snapshot(),
-            origin.build());
+            origin.build(),
+            origin.isFromReplay());
     if (round != null) {
       round.configuration = applied;
       round.own = round.size - 1;
@@ -314,7 +325,8 @@ public final class DivergenceDetector implements StateHashHandler {
       final long machineHash,
       final int version,
       final long snapshot,
-      final int build) {
+      final int build,
+      final boolean isFromReplay) {
     if (from == nodeId) {
       return;
     }
@@ -325,7 +337,8 @@ public final class DivergenceDetector implements StateHashHandler {
     // The hashes of a peer that replays an old log must not displace the current rounds.
     final Round round =
         isUseful
-            ? storeHash(from, instance, systemHash, machineHash, version, snapshot, build)
+            ? storeHash(
+                from, instance, systemHash, machineHash, version, snapshot, build, isFromReplay)
             : null;
     if (round == null || round.configuration == null) {
       return;
@@ -390,6 +403,11 @@ public final class DivergenceDetector implements StateHashHandler {
     return agreedThrough;
   }
 
+  /** Whether this node's hashes differ from a peer's, and it waits for others to decide that. */
+  public boolean isInDispute() {
+    return disputed != null && !disputed.isSettled;
+  }
+
   /** Returns the agreement about a checkpoint, which is known only for the recent ones. */
   public Agreement agreementAt(final long instance) {
     for (final Round round : rounds) {
@@ -413,7 +431,8 @@ public final class DivergenceDetector implements StateHashHandler {
       final long machineHash,
       final int version,
       final long snapshot,
-      final int build) {
+      final int build,
+      final boolean isFromReplay) {
     final Round round = roundOf(instance);
     if (round.hasReported(id) || round.size == round.ids.length) {
       return null;
@@ -422,6 +441,9 @@ public final class DivergenceDetector implements StateHashHandler {
     round.versions[round.size] = version;
     round.snapshots[round.size] = snapshot;
     round.builds[round.size] = build;
+    if (isFromReplay) {
+      round.fromReplay |= 1L << round.size;
+    }
     round.systemHashes[round.size] = systemHash;
     round.machineHashes[round.size++] = machineHash;
     needsComparison = true;
@@ -495,7 +517,7 @@ public final class DivergenceDetector implements StateHashHandler {
     final boolean isUpgrading = (reports & ~round.ofOwnVersion()) != 0;
     if (isUpgrading || !isCurrentMember(round)) {
       listener.onUndecided(round.instance, describe(round, reports));
-    } else if (round.agreeing(reports) * 2 > Long.bitCount(reports)) {
+    } else if (round.winsAmong(reports) || round.winsAmong(reports & ~round.fromReplay)) {
       listener.onPeersDiverged(round.instance, describe(round, reports));
     } else {
       listener.onDiverged(

@@ -7,11 +7,11 @@ package io.synod.paxos;
 public interface StateHashHandler {
   /** Ignores state hashes. */
   StateHashHandler NONE =
-      (from, instance, systemHash, machineHash, hashVersion, snapshot, build) -> {};
+      (from, instance, systemHash, machineHash, hashVersion, snapshot, build, isFromReplay) -> {};
 
   /**
    * Handles {@link StateHashSender#stateHash}. The instance and the version are at least 1. The
-   * last two parameters are the sender's {@link StateOrigin}.
+   * last three parameters are the sender's {@link StateOrigin}.
    */
   void onStateHash(
       int from,
@@ -20,7 +20,8 @@ public interface StateHashHandler {
       long machineHash,
       int hashVersion,
       long snapshot,
-      int build);
+      int build,
+      boolean isFromReplay);
 
   /** Handles {@link StateHashSender#requestCheckpoint}. By default the request is ignored. */
   default void onRequestCheckpoint(final int from, final long after) {}

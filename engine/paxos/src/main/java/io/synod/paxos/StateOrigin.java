@@ -8,8 +8,15 @@ import java.util.HexFormat;
  * @param snapshot the instance of the snapshot that the node has loaded, or 0 if it has applied the
  *     whole log.
  * @param build a checksum of the service's classes, or 0 if it is unknown.
+ * @param isFromReplay whether the node has rebuilt its state, and has neither served nor saved it
+ *     yet.
  */
-public record StateOrigin(long snapshot, int build) {
+public record StateOrigin(long snapshot, int build, boolean isFromReplay) {
+  /** Creates the origin of a state that is in use. */
+  public StateOrigin(final long snapshot, final int build) {
+    this(snapshot, build, false);
+  }
+
   /** Names the likely causes of a difference between the states of two origins. */
   public String suspects(final StateOrigin other) {
     final StringBuilder text = new StringBuilder();

@@ -102,11 +102,22 @@ class DivergenceDetectorTest {
   }
 
   @Test
+  void shouldStopOnlyTheNodeThatHasReplayedIfTwoDiffer() {
+    start(Configuration.servers(1, 2));
+    nodes.get(1).record(10, RIGHT, 0, applied, ORIGIN);
+    nodes.get(2).record(10, WRONG, 0, applied, new StateOrigin(0, 1, true));
+    work();
+
+    assertEquals(Set.of(2), diverged.keySet());
+    assertEquals(Set.of(1), right.keySet());
+  }
+
+  @Test
   void shouldNotStopInTheCycleInWhichItSendsItsHash() {
     start(Configuration.servers(1, 2));
     final DivergenceDetector divergence = nodes.get(1);
     divergence.record(10, 0, RIGHT, applied, ORIGIN);
-    divergence.onStateHash(2, 10, 0, WRONG, 1, 0, 0);
+    divergence.onStateHash(2, 10, 0, WRONG, 1, 0, 0, false);
     divergence.doWork(nowNs);
     assertEquals(List.of("1>2"), sent.subList(sent.size() - 1, sent.size()));
     assertEquals(Set.of(), diverged.keySet());
@@ -240,12 +251,12 @@ class DivergenceDetectorTest {
     start(Configuration.servers(1, 2, 3));
     final DivergenceDetector divergence = nodes.get(1);
     divergence.record(90, 0, RIGHT, applied, ORIGIN);
-    divergence.onStateHash(2, 10, 0, WRONG, 1, 0, 0);
+    divergence.onStateHash(2, 10, 0, WRONG, 1, 0, 0, false);
     divergence.doWork(nowNs);
     assertEquals(Map.of(), right);
-    divergence.onStateHash(2, 90, 0, RIGHT, 1, 0, 0);
-    divergence.onStateHash(3, 10, 0, WRONG, 1, 0, 0);
-    divergence.onStateHash(3, 90, 0, WRONG, 1, 0, 0);
+    divergence.onStateHash(2, 90, 0, RIGHT, 1, 0, 0, false);
+    divergence.onStateHash(3, 10, 0, WRONG, 1, 0, 0, false);
+    divergence.onStateHash(3, 90, 0, WRONG, 1, 0, 0, false);
     divergence.doWork(nowNs);
     assertEquals(Set.of(1), right.keySet());
     assertTrue(right.get(1).contains("instance=90"), right.get(1));
@@ -265,12 +276,12 @@ class DivergenceDetectorTest {
   @Test
   void shouldIgnoreHashesOfOtherInstancesOrNonMembers() {
     start(Configuration.servers(1, 2, 3));
-    nodes.get(1).onStateHash(1, 10, 0, WRONG, 1, 0, 0);
+    nodes.get(1).onStateHash(1, 10, 0, WRONG, 1, 0, 0, false);
     nodes.get(1).record(10, 0, RIGHT, applied, ORIGIN);
-    nodes.get(1).onStateHash(2, 11, 0, WRONG, 1, 0, 0);
-    nodes.get(1).onStateHash(9, 10, 0, WRONG, 1, 0, 0);
-    nodes.get(1).onStateHash(2, 10, 0, RIGHT, 1, 0, 0);
-    nodes.get(1).onStateHash(3, 10, 0, RIGHT, 1, 0, 0);
+    nodes.get(1).onStateHash(2, 11, 0, WRONG, 1, 0, 0, false);
+    nodes.get(1).onStateHash(9, 10, 0, WRONG, 1, 0, 0, false);
+    nodes.get(1).onStateHash(2, 10, 0, RIGHT, 1, 0, 0, false);
+    nodes.get(1).onStateHash(3, 10, 0, RIGHT, 1, 0, 0, false);
     work();
     assertEquals(10, nodes.get(1).agreedThrough());
     assertEquals(Map.of(), right);
@@ -297,7 +308,7 @@ class DivergenceDetectorTest {
     for (long instance = INTERVAL; instance <= 8 * INTERVAL; instance += INTERVAL) {
       detector.record(instance, 0, RIGHT, applied, ORIGIN);
     }
-    detector.onStateHash(2, INTERVAL, 0, RIGHT, 1, 0, 0);
+    detector.onStateHash(2, INTERVAL, 0, RIGHT, 1, 0, 0, false);
     work();
     assertEquals(INTERVAL, detector.agreedThrough());
   }
@@ -418,7 +429,7 @@ class DivergenceDetectorTest {
   void shouldCompareAfterAReportForADistantInstance() {
     startAt(3, 1, 2, 3);
     for (int i = 0; i < 100; i++) {
-      nodes.get(3).onStateHash(1, (1L << 30) * RARELY + i * RARELY, 0, RIGHT, 1, 0, 0);
+      nodes.get(3).onStateHash(1, (1L << 30) * RARELY + i * RARELY, 0, RIGHT, 1, 0, 0, false);
     }
 
     run(2, 1, 3);
@@ -468,9 +479,9 @@ class DivergenceDetectorTest {
     start(Configuration.servers(1, 2, 3));
     nodes.get(1).record(1_000, 0, RIGHT, applied, ORIGIN);
     for (int instance = 1; instance < 100; instance++) {
-      nodes.get(1).onStateHash(3, instance, 0, RIGHT, 1, 0, 0);
+      nodes.get(1).onStateHash(3, instance, 0, RIGHT, 1, 0, 0, false);
     }
-    nodes.get(1).onStateHash(2, 1_000, 0, RIGHT, 1, 0, 0);
+    nodes.get(1).onStateHash(2, 1_000, 0, RIGHT, 1, 0, 0, false);
     work();
     assertEquals(1_000, nodes.get(1).agreedThrough());
   }
@@ -586,7 +597,14 @@ class DivergenceDetectorTest {
         nodes
             .get(to)
             .onStateHash(
-                from, instance, systemHash, hash, version, origin.snapshot(), origin.build());
+                from,
+                instance,
+                systemHash,
+                hash,
+                version,
+                origin.snapshot(),
+                origin.build(),
+                origin.isFromReplay());
       }
       return true;
     }

@@ -150,9 +150,17 @@ public final class LogReplay implements ValueVisitor {
     return applier.commands();
   }
 
-  /** Returns how many of them precede the last hash that has matched its record. */
+  /**
+   * Returns how many of them precede the last hash that has matched its record. The result is 0 if
+   * the hashes cover neither the answers nor the state.
+   */
   public long confirmedCommands() {
-    return applier.checkpoints().matchedCommands();
+    return isHashed() ? applier.checkpoints().matchedCommands() : 0;
+  }
+
+  /** Whether the recorded hashes say anything about the service itself. */
+  boolean isHashed() {
+    return machine.hasEqualOutput() || applier.checkpoints().newest().machineHash() != 0;
   }
 
   private boolean isAwaitingRecord() {

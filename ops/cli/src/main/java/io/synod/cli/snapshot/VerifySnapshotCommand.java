@@ -143,7 +143,7 @@ final class VerifySnapshotCommand implements Callable<Integer> {
           application.name(),
           application.createStateMachine(),
           new SystemState());
-      return new Rehearsal(newest.instance(), 0, 0);
+      return new Rehearsal(newest.instance(), 0, 0, true);
     }
     try (ClusterHistory history = new DirectoryHistory(manifest.getParent(), false)) {
       return Rehearsal.run(history, ReplayStart.of(history, newest.file()), application);

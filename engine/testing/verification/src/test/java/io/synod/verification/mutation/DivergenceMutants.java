@@ -35,7 +35,10 @@ final class DivergenceMutants {
               .caughtBy("did not stop"),
           mutant("loaded state never hashed", "a node compares its state after a load")
               .needs(Fault.DIVERGED_NODE)
-              .edit("HashRecorder", "replay.origin().snapshot()", "0")
+              .edit(
+                  "ReplayGuard",
+                  "applier.lastCallInstance(), origin.snapshot()",
+                  "applier.lastCallInstance(), 0")
               .caughtBy("did not stop"),
           mutant("recorded hash ignored", "a replay is compared with the recorded hashes")
               .needs(Fault.CHANGED_CODE, Fault.CRASH)
@@ -57,7 +60,7 @@ final class DivergenceMutants {
               .caughtBy("released events"),
           mutant("query answered during a replay", "an unchecked state is not served")
               .needs(Fault.CHANGED_CODE, Fault.CRASH)
-              .edit("ReplicaGroup", "|| replay.phase() == ReplayPhase.REPLAYING", "")
+              .edit("ReplicaGroup", "|| replay.phase().isChecking()", "")
               .caughtBy("answered a query"),
           mutant("leader records its hash alone", "a faulty leader cannot stop its followers")
               .needs(Fault.DIVERGED_NODE)
@@ -66,6 +69,13 @@ final class DivergenceMutants {
           mutant("votes left out of a stalled replay", "a vote for a recorded hash is evidence")
               .edit("ReplayGuard", "compareWithVotes();", "")
               .failsTest(NODES_TEST, "shouldStopALoneNodeWhoseLastRecordIsOnlyAVote"),
+          mutant("replay ties with a live node", "a bad deployment stops only its own node")
+              .edit("DivergenceDetector", "reports & ~round.fromReplay", "reports")
+              .failsTest(TEST, "shouldStopOnlyTheNodeThatHasReplayedIfTwoDiffer"),
+          mutant("end of a replay not confirmed", "the peers confirm what no record covers")
+              .edit("ReplayGuard", "if (asksForCheckpoints &&", "if (false &&")
+              .failsTest(
+                  NODES_TEST, "shouldStopOnlyTheChangedNodeIfNothingWasRecordedInItsAbsence"),
           mutant("grace period ignores a laggard", "a tie waits for a learner that is heard")
               .edit("DivergenceDetector", "&& !round.hasHeardLaggard", "")
               .failsTest(TEST, "shouldWaitForATieBreakerThatSavesASnapshot"),

@@ -85,11 +85,8 @@ final class GroupMutants {
           mutant("diverged node keeps running", "a node with a wrong state stops")
               .edit(
                   "ReplicaGroup",
-                  "throw new DivergenceException(description, instance, agreedThrough(), false);",
-                  "")
-              .failsTest(
-                  "server.internal.node.host.DivergenceTest",
-                  "shouldStopBothWhenTwoDifferAndThereIsNoThird"),
+                  "throw new DivergenceException( description, instance, agreedThrough(), replay.phase() != ReplayPhase.LIVE);",
+                  ""),
           mutant("transfer requests ignored", "every admin request is answered")
               .edit("ReplicaGroup", "transfer.doSlowWork(nowNs);", ""),
           mutant(

@@ -142,7 +142,7 @@ final class SnapshotMutants {
               .needs(Fault.UNLOADABLE_SNAPSHOT)
               .edit("SnapshotLoader", "if (thrown != null) {", "if (false) {"),
           mutant("replayed state saved", "a state is saved only after its replay has been checked")
-              .edit("SnapshotSaver", "|| replay.phase() == ReplayPhase.REPLAYING", "")
+              .edit("SnapshotSaver", "|| replay.phase().isChecking()", "")
               .failsTest(COMPACTION_TEST, "shouldSaveNothingUntilItsReplayIsOver"),
           mutant(
                   "first offer replaces a live state",

@@ -1,6 +1,7 @@
 package io.synod.server.internal.clients.feed;
 
 import io.synod.codec.frame.EventMessage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -24,7 +25,7 @@ final class EventGate {
   private final ControlledMessageHandler passer = this::pass;
   private final ControlledMessageHandler spiller = this::spill;
   private ControlledMessageHandler target;
-  private long passedMessages;
+  private final AtomicLong passedMessages = new AtomicLong();
   private volatile long heldAfter = Long.MAX_VALUE;
 
   /** The number of the event at which the gate has last stopped. */
@@ -33,7 +34,7 @@ final class EventGate {
   /** Among the first so many messages, those after {@link #discardedAfter} are dropped. */
   private volatile long discardedMessages;
 
-  private volatile long discardedAfter = Long.MAX_VALUE;
+  private volatile long discardedAfter;
 
   /** Creates an open gate. {@code lacks} tells whether the feed has yet to store an event. */
   EventGate(final OneToOneRingBuffer ring, final EventSpill spill, final LongPredicate lacks) {
@@ -54,7 +55,10 @@ final class EventGate {
 
   /** Drops the held events, given the number of messages that the ring has ever received. */
   void discardHeld(final long messages) {
-    discardedAfter = Math.min(discardedAfter, heldAfter);
+    // An earlier discard that is still under way keeps its lower bound.
+    if (passedMessages.get() >= discardedMessages) {
+      discardedAfter = heldAfter;
+    }
     discardedMessages = messages;
   }
 
@@ -90,7 +94,7 @@ final class EventGate {
     // The limit is read first, because the node raises it after it has discarded the held events.
     final long released = heldAfter;
     final long number = numberOf(type, source, index, length);
-    if (passedMessages >= discardedMessages || number <= discardedAfter) {
+    if (passedMessages.get() >= discardedMessages || number <= discardedAfter) {
       if (number > released && lacks.test(number)) {
         stoppedAt = number;
         return Action.ABORT;
@@ -99,7 +103,7 @@ final class EventGate {
         return Action.ABORT;
       }
     }
-    passedMessages++;
+    passedMessages.lazySet(passedMessages.get() + 1);
     return Action.CONTINUE;
   }
 

@@ -265,7 +265,7 @@ public final class NodeAgent implements Agent {
    * their hashes and votes if all nodes stop together.
    */
   void recordLastHash() {
-    group.prepareToStop(nowNs);
+    group.prepareToStop();
     final IdleStrategy idle = config.idleStrategy().create();
     final long deadlineNs = System.nanoTime() + LAST_HASH_TIMEOUT_NS;
     while (group.awaitsLastHash() && nowNs - deadlineNs < 0) {
@@ -548,7 +548,8 @@ public final class NodeAgent implements Agent {
 
           %s --to %d
 
-        The correct side has the system hash or the machine hash that this replay prints.
+        The correct side has the system hash or the machine hash that this replay prints, provided
+        that it starts before the suspected snapshot. If not, replay the archive or another node's files.
         Continue with "A replica diverged" in the recovery runbook.
         """,
         cause.getMessage(),

@@ -612,7 +612,8 @@ public final class PeerDecoder {
     stateHash.wrap(buffer, body, blockLength, version);
     if (!isInstance(stateHash.instance())
         || stateHash.hashVersion() < 1
-        || !isThrough(stateHash.snapshot())) {
+        || !isThrough(stateHash.snapshot())
+        || stateHash.fromReplayRaw() > Flag.YES.value()) {
       return false;
     }
     stateHashes.onStateHash(
@@ -622,7 +623,8 @@ public final class PeerDecoder {
         stateHash.machineHash(),
         stateHash.hashVersion(),
         stateHash.snapshot(),
-        stateHash.build());
+        stateHash.build(),
+        stateHash.fromReplay() == Flag.YES);
     return true;
   }
 

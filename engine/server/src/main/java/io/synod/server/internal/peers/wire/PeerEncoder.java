@@ -430,7 +430,8 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         .machineHash(machineHash)
         .hashVersion(hashVersion)
         .snapshot(origin.snapshot())
-        .build(origin.build());
+        .build(origin.build())
+        .fromReplay(origin.isFromReplay() ? Flag.YES : Flag.NO);
     return commit();
   }
 

@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <ol>
  *   <li>A learner whose state has changed since the last checkpoint asks for another, after an
- *       interval or before it stops. The leader appends one.
- *   <li>Each live learner passes its hashes at that checkpoint to the {@link DivergenceDetector}.
+ *       interval, at the end of a replay, or before it stops. The leader appends one.
+ *   <li>Each learner that has caught up passes its hashes at that checkpoint to the {@link
+ *       DivergenceDetector}.
  *   <li>The leader appends its hashes after a majority has reported the same. A leader whose state
  *       is wrong therefore records nothing that could stop the others.
  * </ol>
@@ -49,10 +50,8 @@ final class HashRecorder implements StateHashHandler {
   private final StateHashSender peers;
   private final long intervalNs;
   private Next next = Next.UNWANTED;
-  private long requestDueNs;
-
-  /** The newest checkpoint that the detector has received from this node. */
-  private long reportedThrough;
+  private long intervalEndNs;
+  private long retryNs;
 
   /** The newest checkpoint whose hashes this leader has appended. */
   private long appendedThrough;
@@ -84,7 +83,8 @@ final class HashRecorder implements StateHashHandler {
 
   /** Starts the time after which a change of the state needs a checkpoint. */
   void startInterval(final long nowNs) {
-    requestDueNs = stopAfter == NOT_STOPPING ? nowNs + intervalNs : nowNs;
+    intervalEndNs = nowNs + intervalNs;
+    retryNs = nowNs;
   }
 
   @Override
@@ -95,8 +95,10 @@ final class HashRecorder implements StateHashHandler {
       final long machineHash,
       final int hashVersion,
       final long snapshot,
-      final int build) {
-    detector.onStateHash(from, instance, systemHash, machineHash, hashVersion, snapshot, build);
+      final int build,
+      final boolean isFromReplay) {
+    detector.onStateHash(
+        from, instance, systemHash, machineHash, hashVersion, snapshot, build, isFromReplay);
     hasNews = true;
   }
 
@@ -132,11 +134,10 @@ final class HashRecorder implements StateHashHandler {
   }
 
   void doSlowWork(final long nowNs) {
-    report();
     if (checkpoints.newest().instance() >= lastChange()) {
       startInterval(nowNs);
-    } else if (nowNs - requestDueNs >= 0 && canRequest()) {
-      requestDueNs = nowNs + REQUEST_RETRY_NS;
+    } else if (isRequestDue(nowNs) && canRequest()) {
+      retryNs = nowNs + REQUEST_RETRY_NS;
       if (status.isLeader()) {
         onRequestCheckpoint(status.leaderId(), status.appliedThrough());
       } else {
@@ -146,9 +147,8 @@ final class HashRecorder implements StateHashHandler {
   }
 
   /** Asks at once for a checkpoint that covers the log so far. */
-  void prepareToStop(final long nowNs) {
+  void prepareToStop() {
     stopAfter = status.tail();
-    requestDueNs = nowNs;
   }
 
   /** After {@link #prepareToStop}, returns true while the last record can still be expected. */
@@ -157,29 +157,31 @@ final class HashRecorder implements StateHashHandler {
         && (status.appliedThrough() < stopAfter || checkpoints.matchedThrough() < lastChange());
   }
 
+  private boolean isRequestDue(final long nowNs) {
+    final boolean isUrgent = stopAfter != NOT_STOPPING || replay.phase() == ReplayPhase.CONFIRMING;
+    return nowNs - retryNs >= 0 && (isUrgent || nowNs - intervalEndNs >= 0);
+  }
+
   private boolean canRequest() {
     return intervalNs > 0
-        && replay.phase() == ReplayPhase.LIVE
+        && replay.phase().hasCaughtUp()
         && status.leaderId() != Replica.NO_LEADER
         && !status.isApplyingPaused();
   }
 
-  /** Returns the instance that a checkpoint must reach. A loaded snapshot counts as a change. */
   private long lastChange() {
-    return Math.min(stopAfter, Math.max(applier.lastCallInstance(), replay.origin().snapshot()));
+    return Math.min(stopAfter, replay.lastChange());
   }
 
-  /** The hashes of a replay are not reported, because they could outvote a correct node. */
+  /** Old checkpoints are not reported, because they could outvote a correct node. */
   private void report() {
     final Checkpoint newest = checkpoints.newest();
-    if (replay.phase() == ReplayPhase.LIVE
-        && newest.instance() > Math.max(reportedThrough, checkpoints.matchedThrough())) {
-      reportedThrough = newest.instance();
+    if (replay.phase().hasCaughtUp()) {
       detector.record(
           newest.instance(),
           newest.systemHash(),
           newest.machineHash(),
-          newest.configuration(),
+          applier.configuration(),
           replay.origin());
       hasNews = true;
     }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.group;
 
+import io.synod.paxos.DivergenceDetector;
 import io.synod.paxos.Replica;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.ValueView;
@@ -16,8 +17,9 @@ import java.util.concurrent.TimeUnit;
  * Moves a node through the {@link ReplayPhase}s, so that nothing of a rebuilt state leaves the node
  * or reaches its disk before the recorded hashes have confirmed it.
  *
- * <p>The node's own log may end before the last recorded hash. The replay therefore ends like a
- * linearizable read: after the node has applied a read index that the leader has confirmed.
+ * <p>The node's own log may end before the last recorded hash. The node therefore counts as caught
+ * up only after it has applied a read index, as for a linearizable read. If no record covers its
+ * state by then, it waits for one more.
  */
 final class ReplayGuard implements SnapshotListener {
   private static final long NO_ROUND = Long.MAX_VALUE;
@@ -32,11 +34,14 @@ final class ReplayGuard implements SnapshotListener {
   private final Replica replica;
   private final VoteStore store;
   private final CommandApplier applier;
+  private final DivergenceDetector detector;
+  private final boolean asksForCheckpoints;
   private final long stallNs;
   private ReplayPhase phase;
   private StateOrigin origin;
   private long round = NO_ROUND;
   private long confirmedEvents;
+  private long caughtUpAt;
   private long waitedNs;
   private long lastNs;
 
@@ -44,13 +49,17 @@ final class ReplayGuard implements SnapshotListener {
       final Replica replica,
       final VoteStore store,
       final CommandApplier applier,
+      final DivergenceDetector detector,
       final int build,
-      final long electionTimeoutNs) {
+      final GroupConfig config) {
+    this.detector = detector;
+    asksForCheckpoints = config.stateHashIntervalNs() > 0;
     this.replica = replica;
     this.store = store;
     this.applier = applier;
-    stallNs = Math.max(MIN_STALL_NS, STALL_ELECTION_TIMEOUTS * electionTimeoutNs);
-    origin = new StateOrigin(0, build);
+    stallNs =
+        Math.max(MIN_STALL_NS, STALL_ELECTION_TIMEOUTS * config.replica().electionTimeoutNs());
+    origin = new StateOrigin(0, build, true);
     phase = replica.status().applies() ? ReplayPhase.REPLAYING : ReplayPhase.LIVE;
     applier.events().holdAfter(0);
   }
@@ -64,6 +73,15 @@ final class ReplayGuard implements SnapshotListener {
     return origin;
   }
 
+  /**
+   * Returns the instance that a checkpoint must reach to cover the state. A load is a change too.
+   */
+  long lastChange() {
+    return phase == ReplayPhase.CONFIRMING
+        ? caughtUpAt + 1
+        : Math.max(applier.lastCallInstance(), origin.snapshot());
+  }
+
   @Override
   public void onSaving() {
     endReplay();
@@ -71,7 +89,7 @@ final class ReplayGuard implements SnapshotListener {
 
   @Override
   public void onLoaded(final long instance) {
-    origin = new StateOrigin(instance, origin.build());
+    origin = new StateOrigin(instance, origin.build(), true);
     round = NO_ROUND;
     applier.events().discardHeld();
     confirmedEvents = applier.systemState().published();
@@ -80,7 +98,7 @@ final class ReplayGuard implements SnapshotListener {
 
   /** Called after each instance that the node has applied. */
   void onApplied() {
-    if (phase != ReplayPhase.LIVE) {
+    if (!phase.hasCaughtUp()) {
       continueReplay();
     }
   }
@@ -95,12 +113,37 @@ final class ReplayGuard implements SnapshotListener {
     }
     waitedNs += Math.min(nowNs - lastNs, MAX_STEP_NS);
     lastNs = nowNs;
-    if (replica.reads().readable() >= round) {
-      endReplay();
+    if (phase == ReplayPhase.CONFIRMING) {
+      awaitConfirmation();
+    } else if (replica.reads().readable() >= round) {
+      onCaughtUp();
     } else if (phase == ReplayPhase.REPLAYING && waitedNs >= stallNs) {
       compareWithVotes();
       releaseConfirmedEvents();
       phase = ReplayPhase.STALLED;
+    }
+  }
+
+  private void onCaughtUp() {
+    if (asksForCheckpoints && applier.checkpoints().matchedThrough() < lastChange()) {
+      phase = ReplayPhase.CONFIRMING;
+      caughtUpAt = replica.status().appliedThrough();
+      waitedNs = 0;
+      awaitConfirmation();
+    } else {
+      endReplay();
+    }
+  }
+
+  /**
+   * A leader answers clients, so it cannot keep its state to itself. No record can come while half
+   * of the servers are down, so only a dispute prolongs the wait of another node.
+   */
+  private void awaitConfirmation() {
+    if (replica.status().isLeader()
+        || applier.checkpoints().matchedThrough() > caughtUpAt
+        || (waitedNs >= stallNs && !detector.isInDispute())) {
+      endReplay();
     }
   }
 
@@ -112,6 +155,7 @@ final class ReplayGuard implements SnapshotListener {
 
   private void endReplay() {
     phase = ReplayPhase.LIVE;
+    origin = new StateOrigin(origin.snapshot(), origin.build());
     applier.events().holdAfter(Long.MAX_VALUE);
   }
 

@@ -157,13 +157,12 @@ public final class ReplicaGroup implements AutoCloseable {
     proposer = createProposer();
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
     lifecycle = createLifecycle(stateMachine);
-    replay =
-        new ReplayGuard(replica, store, applier, env.build(), config.replica().electionTimeoutNs());
+    divergence = createDivergenceDetector(members, encoder, listener);
+    replay = new ReplayGuard(replica, store, applier, divergence, env.build(), config);
     snapshots = createSnapshotManager(stateMachine, env);
     logReaders = new LogReaders(replica);
     archive = new ArchiveProgress(env.wallClock());
     queries = createQueries(stateMachine, env);
-    divergence = createDivergenceDetector(members, encoder, listener);
     hashes =
         new HashRecorder(
             replica.status(),
@@ -372,8 +371,8 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   /** Asks the cluster to record a hash that covers the log so far, before a planned stop. */
-  public void prepareToStop(final long nowNs) {
-    hashes.prepareToStop(nowNs);
+  public void prepareToStop() {
+    hashes.prepareToStop();
   }
 
   /** After {@link #prepareToStop}, returns true while that hash can still be expected. */
@@ -509,7 +508,7 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private boolean isStateBusy() {
-    return snapshots.isSnapshotInProgress() || replay.phase() == ReplayPhase.REPLAYING;
+    return snapshots.isSnapshotInProgress() || replay.phase().isChecking();
   }
 
   private long agreedThrough() {
@@ -788,7 +787,7 @@ public final class ReplicaGroup implements AutoCloseable {
     @Override
     public void onPeersDiverged(final long instance, final String description) {
       peerDivergedInstance = instance;
-      logger.onWarning(description + ". This node agrees with the majority and continues");
+      logger.onWarning(description + ". This node is not outvoted, and continues");
     }
 
     @Override
@@ -802,15 +801,12 @@ public final class ReplicaGroup implements AutoCloseable {
 
     @Override
     public void onDiverged(final long instance, final String description) {
-      throw new DivergenceException(description, instance, agreedThrough(), false);
+      throw new DivergenceException(
+          description, instance, agreedThrough(), replay.phase() != ReplayPhase.LIVE);
     }
 
     private void onMismatch(final HashMismatch mismatch) {
-      throw new DivergenceException(
-          mismatch.describe(replay.origin()),
-          mismatch.last(),
-          agreedThrough(),
-          replay.phase() != ReplayPhase.LIVE);
+      onDiverged(mismatch.last(), mismatch.describe(replay.origin()));
     }
   }
 }

@@ -113,7 +113,6 @@ public final class Checkpoints {
     checkpoint.clusterTimeNs = applier.clusterTimeNs();
     checkpoint.systemHash = applier.systemHash();
     checkpoint.machineHash = applier.machineHash();
-    checkpoint.configuration = applier.configuration();
     checkpoint.commands = applier.commands();
     checkpoint.published = applier.systemState().published();
   }

@@ -19,6 +19,22 @@ public enum ReplayPhase {
    */
   STALLED,
 
-  /** The replay is over, and the node compares its hashes with those of its peers. */
-  LIVE
+  /**
+   * The node has caught up, but no recorded hash covers the end of its replay. It still keeps its
+   * state to itself, and compares it with the states of its peers at a new checkpoint.
+   */
+  CONFIRMING,
+
+  /** The replay is over, and the node serves and saves its state. */
+  LIVE;
+
+  /** Whether queries and snapshots must wait for a check that is under way. */
+  public boolean isChecking() {
+    return this == REPLAYING || this == CONFIRMING;
+  }
+
+  /** Whether the node has caught up, and so compares its hashes with those of its peers. */
+  public boolean hasCaughtUp() {
+    return this == CONFIRMING || this == LIVE;
+  }
 }

@@ -5,7 +5,6 @@ import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.ReplayPhase;
 import io.synod.server.internal.replica.rsm.SystemState;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -102,7 +101,7 @@ final class SnapshotLoader {
    */
   boolean acceptsOffer(final long nowNs) {
     final ReplicaStatus status = replica.status();
-    if (!status.applies() || replay.phase() != ReplayPhase.LIVE) {
+    if (!status.applies() || !replay.phase().hasCaughtUp()) {
       return true;
     }
     final long position = Math.min(status.chosenThrough(), status.firstFaulty() - 1);

@@ -457,8 +457,10 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       if (instance <= newest || loader.installing() != 0) {
         return false;
       }
-      return compactor.needsSnapshot()
-          || (replica.prefix().lacks(instance) ? loader.acceptsOffer(nowNs) : wantsCopy());
+      if (!replica.prefix().lacks(instance)) {
+        return compactor.needsSnapshot() || wantsCopy();
+      }
+      return compactor.needsSnapshot() ? !saver.saveToFreeSpace() : loader.acceptsOffer(nowNs);
     }
 
     @Override

@@ -78,6 +78,10 @@ final class SnapshotSaver {
   /** The request that the current save answers, or null. */
   private CompletableFuture<Long> waiting;
 
+  /** The last attempt to free a full journal, and the applied instance at that time. */
+  private CompletableFuture<Long> rescue;
+
+  private long rescuedAt = -1;
   private long nowNs;
   private long saveStartNs;
 
@@ -144,8 +148,14 @@ final class SnapshotSaver {
     }
   }
 
-  /** Whether the node wants a peer's snapshot instead of taking its own. */
+  /**
+   * Whether the node wants a peer's snapshot instead of taking its own. A long replay needs one too
+   * if space is short, because it may not save.
+   */
   boolean wantsCopy() {
+    if (replay.phase() == ReplayPhase.REPLAYING) {
+      return state != State.IDLE && store.isShortOfSpace();
+    }
     return status.isLeader() && (state == State.COPYING || state == State.OVERDUE);
   }
 
@@ -159,9 +169,31 @@ final class SnapshotSaver {
     }
     final CompletableFuture<Long> request = isBusy() ? null : requests.get();
     if (request != null) {
-      serve(request);
+      serve(request, "on request");
     }
     takeIfDue();
+  }
+
+  /**
+   * Frees a full journal as an operator's request would, so that a live state need not be replaced
+   * with a peer's snapshot. Returns false if that cannot help, or has failed.
+   */
+  boolean saveToFreeSpace() {
+    if (!status.applies() || replay.phase() != ReplayPhase.LIVE) {
+      return false;
+    }
+    if (isBusy()) {
+      return true;
+    }
+    if (status.appliedThrough() < status.tail()) {
+      return false;
+    }
+    if (rescuedAt != status.appliedThrough() || !rescue.isCompletedExceptionally()) {
+      rescuedAt = status.appliedThrough();
+      rescue = new CompletableFuture<>();
+      serve(rescue, "because its journal is full");
+    }
+    return !rescue.isCompletedExceptionally();
   }
 
   long failures() {
@@ -188,10 +220,10 @@ final class SnapshotSaver {
   }
 
   private boolean isBusy() {
-    return state == State.SAVING || task.isInProgress() || replay.phase() == ReplayPhase.REPLAYING;
+    return state == State.SAVING || task.isInProgress() || replay.phase().isChecking();
   }
 
-  private void serve(final CompletableFuture<Long> request) {
+  private void serve(final CompletableFuture<Long> request, final String cause) {
     if (!status.applies()) {
       refuse(request, "is a witness and has no state machine; ask a follower that has one");
     } else if (status.isLeader() && !isAlone) {
@@ -202,7 +234,7 @@ final class SnapshotSaver {
       complete(request);
     } else {
       waiting = request;
-      take("on request");
+      take(cause);
     }
   }
 

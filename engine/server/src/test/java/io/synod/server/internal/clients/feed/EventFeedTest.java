@@ -112,9 +112,14 @@ class EventFeedTest {
       events.holdAfter(Long.MAX_VALUE);
       publish(events, 6, 7);
       events.sync();
+
+      events.holdAfter(2_000);
+      publish(events, 8, 2_001);
+      events.discardHeld();
     }
 
-    assertEquals(List.of(1L, 2L, 6L, 7L), tail());
+    assertEquals(
+        LongStream.rangeClosed(1, 2_000).filter(n -> n < 3 || n > 5).boxed().toList(), tail());
   }
 
   private EventFeed holdingFeed() {

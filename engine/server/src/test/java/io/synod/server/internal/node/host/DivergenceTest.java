@@ -119,6 +119,24 @@ class DivergenceTest {
   }
 
   @Test
+  void shouldStopOnlyTheChangedNodeIfNothingWasRecordedInItsAbsence() {
+    try (TestCluster cluster =
+        new TestCluster(directory, BASE_PORT, "server", "server", "witness")) {
+      cluster.startAll(3);
+      cluster.awaitLeader();
+      cluster.stop(2);
+      final SynodClient client = connect(cluster);
+      run(cluster, client, 1);
+
+      startChanged(cluster, 2, cluster.context(2));
+
+      run(cluster, client, COMMANDS);
+      cluster.start(2, false, new EchoMachine());
+      awaitRecord(cluster, 2);
+    }
+  }
+
+  @Test
   void shouldAppendNothingToTheLogOfAnIdleCluster() {
     try (TestCluster cluster = cluster(3)) {
       final SynodClient client = connect(cluster);
@@ -195,14 +213,21 @@ class DivergenceTest {
 
   private static void assertReplayIsRefused(
       final TestCluster cluster, final int id, final NodeContext context) {
+    final String error = startChanged(cluster, id, context);
+    assertTrue(error.startsWith("instances 1 to "), error);
+  }
+
+  /** Starts a node with another initial state, and returns the error with which it stops. */
+  private static String startChanged(
+      final TestCluster cluster, final int id, final NodeContext context) {
     final EchoMachine wrong = new EchoMachine();
     wrong.diverge();
     cluster.start(id, context, wrong);
     final StateDivergedException thrown =
         assertThrows(StateDivergedException.class, () -> cluster.await("its end", () -> false));
-    assertTrue(thrown.getMessage().startsWith("instances 1 to "), thrown::getMessage);
     assertTrue(thrown.getMessage().endsWith("--from-beginning"), thrown::getMessage);
     cluster.stop(id);
+    return thrown.getMessage();
   }
 
   private void awaitRecord(final TestCluster cluster, final int id) {

@@ -35,7 +35,8 @@ public final class CheckingHandler
       final long machineHash,
       final int hashVersion,
       final long snapshot,
-      final int build) {
+      final int build,
+      final boolean isFromReplay) {
     check(
         from,
         hashVersion >= 1 && snapshot >= 0 && instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);

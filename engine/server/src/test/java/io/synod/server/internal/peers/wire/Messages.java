@@ -204,7 +204,14 @@ public final class Messages {
                   .encodedLength();
           case STATE_HASH -> {
             final var message = new StateHashEncoder().wrapAndApplyHeader(buffer, 0, header);
-            message.instance(3).systemHash(-5).machineHash(7).hashVersion(1).snapshot(2).build(-9);
+            message
+                .instance(3)
+                .systemHash(-5)
+                .machineHash(7)
+                .hashVersion(1)
+                .snapshot(2)
+                .build(-9)
+                .fromReplay(Flag.YES);
             yield message.encodedLength();
           }
         };

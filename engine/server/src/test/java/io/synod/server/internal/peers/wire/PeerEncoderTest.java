@@ -161,7 +161,7 @@ class PeerEncoderTest {
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
       case REQUEST_CHECKPOINT -> encoder.requestCheckpoint(2, 3);
-      case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1, new StateOrigin(2, -9));
+      case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1, new StateOrigin(2, -9, true));
     };
   }
 

@@ -66,7 +66,7 @@ final class ChangedCode {
 
   /** Checks a duty cycle, given the number of the last event that the feed may store. */
   void onCycleEnd(final long releasedEvents) {
-    require(group.replayPhase() != ReplayPhase.LIVE, "ended its replay");
+    require(!group.replayPhase().hasCaughtUp(), "ended its replay");
     require(releasedEvents <= correctEvents, "released events");
     if (isActive() && group.replayPhase() == ReplayPhase.STALLED) {
       // The node cannot reach the record. The operator stops it before requesting a snapshot.

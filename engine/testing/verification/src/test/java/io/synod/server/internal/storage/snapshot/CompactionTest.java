@@ -168,6 +168,36 @@ class CompactionTest {
   }
 
   @Test
+  void shouldFreeAFullJournalWithoutReplacingALiveState() {
+    start(SERVERS, 0, 2, 6);
+    final long last = fill();
+    pass(LONG_NS);
+
+    snapshots.onSnapshotChunk(2, last + 1_000, 0, VALUE_LENGTH, value, 0, 0);
+    work(ofState);
+    work(ofFiles);
+    pass(RETRY_NS);
+    work(ofFiles);
+
+    assertEquals(last, snapshots.newest());
+    awaitSpace();
+  }
+
+  @Test
+  void shouldLookForACopyIfSpaceRunsShortDuringAReplay() {
+    start(SERVERS, INTERVAL, 1, 0);
+    replay.phase = ReplayPhase.REPLAYING;
+    followThrough(1);
+    snapshots.onApplied(1, INTERVAL);
+    pass(RETRY_NS);
+    assertFalse(isAsked);
+
+    spareBytes = 1;
+    pass(RETRY_NS);
+    assertTrue(isAsked);
+  }
+
+  @Test
   void shouldRetryAFailedDeletion() throws IOException {
     start(SERVERS, 0, 1, 0);
     followThrough(100);
