@@ -81,6 +81,7 @@ class StatusTest {
             metric.name().startsWith("FEED_")
                     || metric.name().startsWith("ARCHIVE_")
                     || metric.name().contains("_EXPIRY_")
+                    || metric == Metric.HISTORY_START_TIME_NANOSECONDS
                     || metric.label().equals("peer")
                 ? 0
                 : Math.max(1, metric.labelValues().size()),

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /**
  * Keeps the segments and snapshots that the node no longer needs, so that corrected code can
@@ -29,6 +30,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HistoryDirectory {
   /** The history leaves room for this many segments, in addition to the disk's reserve. */
   private static final int FREE_SEGMENTS = 2;
+
+  /** Freed space that the file system has not reported is expected for this many seconds. */
+  private static final int CREDIT_POLLS = 5;
 
   /**
    * A file that can be dropped.
@@ -49,6 +53,12 @@ public final class HistoryDirectory {
   private volatile long bytes;
   private volatile long unbrokenAfter;
   private volatile long modifiedMs = -1;
+
+  /** The bytes that were dropped, but that the file system does not report as free yet. */
+  private long creditBytes;
+
+  private long lastFreeBytes;
+  private int pollsSinceDrop;
 
   /** Touches no file. The mark says where the journal starts. */
   HistoryDirectory(final JournalSettings settings, final Host host, final TruncationMark mark) {
@@ -112,16 +122,9 @@ public final class HistoryDirectory {
 
   /** Deletes the oldest files until so many bytes can be written without filling the disk. */
   public void makeRoom(final long neededBytes) {
-    final long lackingBytes;
-    try {
-      final long freeBytes = host.freeSpace().freeBytes(directory);
-      lackingBytes = neededBytes + headroomBytes - (freeBytes - quota.reserveBytes());
-    } catch (final IOException ex) {
-      // The directory does not exist before the first compaction.
-      return;
-    }
+    final long lackingBytes = lackingBytes(neededBytes);
     if (lackingBytes > 0) {
-      drop(refresh(), lackingBytes, false);
+      credit(drop(refresh(), lackingBytes, false));
     }
   }
 
@@ -133,8 +136,12 @@ public final class HistoryDirectory {
     pool = segmentPool;
   }
 
-  /** Notices the files of earlier incarnations, and the changes that other processes make. */
+  /**
+   * Notices the files of earlier incarnations, and the changes that other processes make. Call this
+   * once a second.
+   */
   void poll() {
+    expireCredit();
     if (directory.toFile().lastModified() != modifiedMs) {
       refresh();
     }
@@ -147,6 +154,11 @@ public final class HistoryDirectory {
    * @param through the highest instance that they hold.
    */
   void addSegments(final List<Path> files, final long through) {
+    if (isEnabled() && lackingBytes(0) > bytes) {
+      // On a full disk, a recycled file may be the only way to get the next segment.
+      droppedThrough.accumulateAndGet(through, Math::max);
+      return;
+    }
     long after = through;
     for (int i = files.size() - 1; i >= 0 && isEnabled(); i--) {
       final Path file = files.get(i);
@@ -180,19 +192,72 @@ public final class HistoryDirectory {
     Files.move(file, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Counts the bytes itself, because a file system may report the freed space much later. */
-  private void drop(final List<Item> items, final long wantedBytes, final boolean recycles) {
+  /** Returns how many bytes must be dropped before so many can be written. It may be negative. */
+  private synchronized long lackingBytes(final long neededBytes) {
+    try {
+      final long freeBytes = host.freeSpace().freeBytes(home.resolve(DataDirectory.SEGMENTS));
+      creditBytes -= Math.min(creditBytes, Math.max(0, freeBytes - lastFreeBytes));
+      lastFreeBytes = freeBytes;
+      return neededBytes + headroomBytes - creditBytes - (freeBytes - quota.reserveBytes());
+    } catch (final IOException ex) {
+      // An error does not mean that the disk is full.
+      return 0;
+    }
+  }
+
+  /**
+   * Some file systems report freed space late, and each write would otherwise drop another file.
+   */
+  private synchronized void credit(final long droppedBytes) {
+    if (droppedBytes > 0) {
+      creditBytes += droppedBytes;
+      pollsSinceDrop = 0;
+      // This settles the credit at once on the other file systems.
+      lackingBytes(0);
+    }
+  }
+
+  private synchronized void expireCredit() {
+    if (++pollsSinceDrop > CREDIT_POLLS) {
+      creditBytes = 0;
+    }
+  }
+
+  /** Removes items from the list and from the disk, and returns their bytes. */
+  private long drop(final List<Item> items, final long wantedBytes, final boolean recycles) {
     long droppedBytes = 0;
-    for (int i = 0; i < items.size() && droppedBytes < wantedBytes; i++) {
-      final Item item = items.get(i);
+    while (!items.isEmpty() && droppedBytes < wantedBytes) {
+      final Item redundant = redundantSnapshot(items);
+      final Item item = redundant == null ? items.get(0) : redundant;
+      items.remove(item);
       if (remove(item.file(), recycles && item.isSegment())) {
         droppedBytes += item.bytes();
-        droppedThrough.accumulateAndGet(item.through(), Math::max);
+        droppedThrough.accumulateAndGet(redundant == null ? item.through() : 0, Math::max);
       }
     }
     if (droppedBytes > 0) {
       refresh();
     }
+    return droppedBytes;
+  }
+
+  /**
+   * A repair needs the log and one old snapshot, so the snapshots of a large state must not
+   * displace them. If they take more space than the log, this returns the one that follows its
+   * predecessor most closely, and otherwise null.
+   */
+  private static Item redundantSnapshot(final List<Item> items) {
+    final List<Item> snapshots = items.stream().filter(item -> !item.isSegment()).toList();
+    if (2 * total(snapshots) <= total(items)) {
+      return null;
+    }
+    return IntStream.range(1, snapshots.size())
+        .boxed()
+        .min(
+            Comparator.comparingLong(
+                i -> snapshots.get(i).through() - snapshots.get(i - 1).through()))
+        .map(snapshots::get)
+        .orElse(null);
   }
 
   private boolean remove(final Path file, final boolean recycles) {

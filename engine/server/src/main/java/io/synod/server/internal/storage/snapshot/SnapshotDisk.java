@@ -94,6 +94,12 @@ public interface SnapshotDisk {
       public void makeRoom(final long bytes) {
         history.makeRoom(bytes);
       }
+
+      /** The history counts as free, because each write makes room for itself. */
+      @Override
+      public long freeBytes(final Path directory) throws IOException {
+        return SnapshotDisk.super.freeBytes(directory) + history.bytes();
+      }
     };
   }
 }

@@ -372,7 +372,6 @@ final class SnapshotFetcher implements AutoCloseable {
   }
 
   private void checkSpace(final long neededBytes) throws IOException {
-    disk.makeRoom(neededBytes);
     if (reserveBytes > 0 && disk.freeBytes(file.getParent()) - neededBytes < reserveBytes) {
       throw new IOException(
           "the disk is full: neededBytes=" + neededBytes + " reserveBytes=" + reserveBytes);

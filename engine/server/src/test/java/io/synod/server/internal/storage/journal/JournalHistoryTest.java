@@ -3,6 +3,7 @@ package io.synod.server.internal.storage.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.DataDirectory;
@@ -31,9 +32,12 @@ class JournalHistoryTest {
   private static final String VALUE = "v".repeat(3_000);
 
   @TempDir private Path temp;
+  @TempDir private Path probes;
 
   /** The space that is left for the history and for new files. */
   private volatile long diskBytes = 1L << 40;
+
+  private volatile boolean reportsFreedSpace = true;
 
   @Test
   void shouldKeepTheWholeLogAcrossRestarts() {
@@ -119,6 +123,50 @@ class JournalHistoryTest {
   }
 
   @Test
+  void shouldNotDropMoreIfTheFreedSpaceIsReportedLate() {
+    try (Journal journal = open(UNLIMITED)) {
+      compact(journal, 1, 600);
+      reportsFreedSpace = false;
+
+      for (int write = 0; write < 100; write++) {
+        journal.history().orElseThrow().makeRoom(diskBytes);
+      }
+
+      assertTrue(unbrokenAfter() > 0 && unbrokenAfter() < 200);
+    }
+  }
+
+  @Test
+  void shouldRecycleReleasedSegmentsIfTheDiskStaysFull() throws IOException {
+    assumeTrue(Disk.SYSTEM.zero(Files.writeString(probes.resolve("probe"), "x"), 1));
+    try (Journal journal = open(UNLIMITED)) {
+      append(journal, 1, 300);
+      reportsFreedSpace = false;
+      diskBytes = 0;
+
+      journal.truncate(300).run();
+
+      assertTrue(journal.recycledSegments() > 0);
+    }
+  }
+
+  @Test
+  void shouldThinOutLargeSnapshotsBeforeItDropsAnyLog() throws IOException {
+    try (Journal journal = open(24 << 20)) {
+      final HistoryDirectory history = journal.history().orElseThrow();
+      for (long last = 10; last <= 100; last += 10) {
+        compact(journal, last - 9, last);
+        history.addSnapshot(Files.write(SnapshotDirectory.file(temp, last), new byte[4 << 20]));
+        history.trim(0);
+      }
+
+      assertTrue(history.bytes() <= 24 << 20);
+      assertEquals(0, history.unbrokenAfter());
+      assertEquals(10, HistoryFiles.list(temp).snapshots().get(0).instance());
+    }
+  }
+
+  @Test
   void shouldRememberTheGapOfAnInstalledSnapshot() {
     try (Journal journal = open(UNLIMITED)) {
       append(journal, 1, 50);
@@ -191,7 +239,10 @@ class JournalHistoryTest {
 
   private Host host() {
     return new Host(
-        Disk.SYSTEM, ThreadWorker::new, directory -> diskBytes - usedBytes(), Host.systemBootId());
+        Disk.SYSTEM,
+        ThreadWorker::new,
+        directory -> reportsFreedSpace ? diskBytes - usedBytes() : diskBytes,
+        Host.systemBootId());
   }
 
   private Journal open(final long budget) {
