@@ -97,11 +97,12 @@ final class SnapshotLoader {
   /**
    * Decides about an offered snapshot that covers instances which this node lacks. An offer shows
    * only that one peer has compacted them. A node with a live state therefore declines until it has
-   * had the time to ask the others.
+   * had the time to ask the others. So does one that has just installed a snapshot, whose source
+   * has the log after it.
    */
   boolean acceptsOffer(final long nowNs) {
     final ReplicaStatus status = replica.status();
-    if (!status.applies() || !replay.phase().hasCaughtUp()) {
+    if (!status.applies() || (!replay.phase().hasCaughtUp() && !isCatchingUp())) {
       return true;
     }
     final long position = Math.min(status.chosenThrough(), status.firstFaulty() - 1);
