@@ -19,9 +19,11 @@ import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.MutableBoolean;
@@ -40,6 +42,7 @@ public final class LogReplay implements ValueVisitor {
   private final ReplayStart start;
   private final StateOrigin origin;
   private final List<String> warnings = new ArrayList<>();
+  private final Queue<HashMismatch> unreported = new ArrayDeque<>();
   private final String application;
   private final StateMachine machine;
   private final CommandApplier applier;
@@ -48,10 +51,11 @@ public final class LogReplay implements ValueVisitor {
   private String lastFailedCall;
   private Throwable lastFailure;
 
-  /** The first difference from a recorded hash, or null. All later hashes differ too. */
-  private HashMismatch mismatch;
+  /** The first difference in the state machine's own hash, if that precedes any in the answers. */
+  private HashMismatch stateMismatch;
 
-  private boolean isMismatchReported;
+  /** The first difference in the answers, or null. All later hashes differ too. */
+  private HashMismatch outputMismatch;
 
   /** Loads the start into a new state machine, whose replies and events are discarded. */
   public LogReplay(
@@ -134,15 +138,22 @@ public final class LogReplay implements ValueVisitor {
   public String evidence() {
     return String.format(
         Locale.ROOT,
-        "recorded hashes confirm %d of the %d replayed commands%s",
+        "recorded hashes confirm %d of the %d replayed commands%s%s",
         confirmedCommands(),
         commands(),
-        mismatch == null
-            ? ""
-            : "; the history differs within instances "
-                + mismatch.first()
-                + " to "
-                + mismatch.last());
+        range("stateHash()", stateMismatch),
+        range("the history", outputMismatch));
+  }
+
+  private static String range(final String subject, final HashMismatch mismatch) {
+    return mismatch == null
+        ? ""
+        : "; "
+            + subject
+            + " differs within instances "
+            + mismatch.first()
+            + " to "
+            + mismatch.last();
   }
 
   /** Returns the number of commands that were applied after the start. */
@@ -164,7 +175,7 @@ public final class LogReplay implements ValueVisitor {
   }
 
   private boolean isAwaitingRecord() {
-    return mismatch == null
+    return outputMismatch == null
         && applier.checkpoints().newest().instance() > applier.checkpoints().matchedThrough();
   }
 
@@ -190,16 +201,23 @@ public final class LogReplay implements ValueVisitor {
     }
   }
 
+  /** A correction often changes {@code stateHash}, which must not hide later wrong answers. */
   private void onMismatch(final HashMismatch found) {
-    if (mismatch == null) {
-      mismatch = found;
+    if (outputMismatch != null) {
+      return;
+    }
+    unreported.add(found);
+    if (found.isInOutput()) {
+      outputMismatch = found;
+    } else {
+      stateMismatch = found;
+      applier.checkpoints().ignoreMachineHash();
     }
   }
 
   private void reportMismatch() {
-    if (mismatch != null && !isMismatchReported) {
-      isMismatchReported = true;
-      start.mismatches().accept(mismatch.describe(origin));
+    while (!unreported.isEmpty()) {
+      start.mismatches().accept(unreported.remove().describe(origin));
     }
   }
 

@@ -87,6 +87,6 @@ public final class StartOptions {
         description
             + ". Try the code that the cluster ran"
             + (start.head() == null || isFromBeginning ? "" : ", and --from-beginning")
-            + ". If this replay is right and the clients got wrong answers, add --accept-differences");
+            + ". If this replay is right and the cluster was wrong, or if you have corrected stateHash(), add --accept-differences");
   }
 }

@@ -32,6 +32,7 @@ public final class Checkpoints {
   private long matchedCommands;
   private long matchedEvents;
   private boolean hasWarned;
+  private boolean ignoresMachineHash;
 
   Checkpoints(final int hashVersion) {
     this.hashVersion = hashVersion;
@@ -41,6 +42,11 @@ public final class Checkpoints {
   /** Sets the listener for differences. It may throw, as the default does, to end the replay. */
   public void mismatchListener(final Consumer<HashMismatch> listener) {
     mismatches = listener;
+  }
+
+  /** Compares only the answers from now on, for a tool that continues with another state hash. */
+  public void ignoreMachineHash() {
+    ignoresMachineHash = true;
   }
 
   /** Returns the newest checkpoint that was applied. */
@@ -131,7 +137,9 @@ public final class Checkpoints {
       warnOfLostValues(own.instance);
     } else if (own.systemHash != recorded.systemHash()) {
       mismatches.accept(mismatch(own, recorded, true));
-    } else if (hashVersion == recorded.hashVersion() && own.machineHash != recorded.machineHash()) {
+    } else if (!ignoresMachineHash
+        && hashVersion == recorded.hashVersion()
+        && own.machineHash != recorded.machineHash()) {
       mismatches.accept(mismatch(own, recorded, false));
     } else {
       matchedThrough = own.instance;
