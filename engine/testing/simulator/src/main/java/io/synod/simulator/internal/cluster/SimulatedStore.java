@@ -145,6 +145,13 @@ public class SimulatedStore implements SimulatedDisk {
     maxSyncNs = maxNs;
   }
 
+  /** Records the chosen prefix now. This store otherwise does so only at intervals. */
+  public void markChosen() {
+    if (lastChosen > chosenNoted) {
+      append(new Entry(Kind.CHOSEN, lastChosen, Ballot.NONE, null));
+    }
+  }
+
   /** Syncs all records written so far. */
   public void sync() {
     syncedThrough(entries.size());
@@ -480,9 +487,7 @@ public class SimulatedStore implements SimulatedDisk {
 
   @Override
   public void seal(final Configuration configuration) {
-    if (lastChosen > chosenNoted) {
-      append(new Entry(Kind.CHOSEN, lastChosen, Ballot.NONE, null));
-    }
+    markChosen();
     sync();
     boundary.run();
     sealed = configuration;

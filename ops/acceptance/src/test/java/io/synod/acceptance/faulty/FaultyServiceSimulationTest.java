@@ -1,0 +1,254 @@
+package io.synod.acceptance.faulty;
+
+import static io.synod.acceptance.faulty.FaultyLedger.AUDIT;
+import static io.synod.acceptance.faulty.SimulatedLedgers.FOUNDERS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.acceptance.faulty.FaultyLedger.Hashed;
+import io.synod.server.internal.replica.membership.Edit;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the catalogue in the simulator, and compares the outcomes with the {@link Guide}. */
+class FaultyServiceSimulationTest {
+  /** With this default, a joining node gets an old snapshot, and is then offered a newer one. */
+  private final long seed = Long.getLong("synod.seed", 4);
+
+  private SimulatedLedgers cluster;
+
+  static Stream<Arguments> catalogue() {
+    return Stream.of(Mistake.values())
+        .flatMap(
+            mistake ->
+                Stream.of(
+                    Arguments.of(mistake, Hashed.OUTPUT),
+                    Arguments.of(mistake, Hashed.OUTPUT_AND_STATE)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("catalogue")
+  void shouldCheckAReplacement(final Mistake mistake, final Hashed hashed) throws IOException {
+    runWithoutRestarts(mistake, hashed);
+    cluster.awaitRecord();
+    final int id = cluster.addObserver();
+    cluster.startAndRequestSnapshot(id);
+    cluster.settle();
+
+    checkNode(id, Guide.cell(mistake, hashed, "restart or join"));
+    if (cluster.outcome(id) == Outcome.RIGHT) {
+      cluster.change(new Edit.Promote(id), new Edit.Remove(1));
+      cluster.crash(1);
+      cluster.settle();
+      cluster.transferTo(id);
+    }
+    checkService(List.of(2, 3));
+  }
+
+  @ParameterizedTest
+  @MethodSource("catalogue")
+  void shouldCheckARollingRestart(final Mistake mistake, final Hashed hashed) throws IOException {
+    runWithoutRestarts(mistake, hashed);
+    for (final int id : FOUNDERS) {
+      cluster.stop(List.of(id));
+      cluster.start(id);
+      cluster.settle();
+
+      checkNode(id, Guide.cell(mistake, hashed, "restart or join"));
+      checkService(List.of(2, 3));
+      if (cluster.outcome(id) != Outcome.RIGHT) {
+        break;
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("catalogue")
+  void shouldCheckARestartOfAllNodes(final Mistake mistake, final Hashed hashed)
+      throws IOException {
+    runWithoutRestarts(mistake, hashed);
+    cluster.stop(FOUNDERS);
+    FOUNDERS.forEach(cluster::startAndRequestSnapshot);
+    FOUNDERS.forEach(cluster::awaitAnswerOrStop);
+    cluster.settle();
+    for (final int id : FOUNDERS) {
+      checkNode(id, Guide.cell(mistake, hashed, "restart or join"));
+    }
+
+    if (cluster.outcome(1) == Outcome.RIGHT) {
+      checkService(FOUNDERS);
+      cluster.stop(FOUNDERS);
+    }
+    final String repair = Guide.cell(mistake, hashed, "repair");
+    cluster.deploy(repair.equals("none") ? mistake : Mistake.NONE);
+    FOUNDERS.forEach(cluster::start);
+    cluster.settle();
+    if (repair.equals("rebuild")) {
+      FOUNDERS.forEach(id -> checkNode(id, Outcome.LOAD_FAILS.label()));
+    } else {
+      checkService(FOUNDERS);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("catalogue")
+  void shouldCheckANodeThatFallsBehindTheLog(final Mistake mistake, final Hashed hashed)
+      throws IOException {
+    runWithoutRestarts(mistake, hashed);
+    cluster.isolate(1);
+    cluster.commit(1, 2, 3);
+    cluster.snapshot(2);
+    cluster.transferTo(2);
+    cluster.commit(1);
+    cluster.snapshot(3);
+    cluster.commit(1, AUDIT);
+    cluster.awaitRecord();
+    cluster.reconnect();
+    cluster.settle();
+
+    checkNode(1, Guide.cell(mistake, hashed, "fall behind"));
+    checkService(List.of(2, 3));
+  }
+
+  @Test
+  void shouldStopChangedCodeThatHasNoQuorumAfterACrash() {
+    cluster = new SimulatedLedgers(Mistake.CHANGED_CODE, Hashed.OUTPUT, seed);
+    cluster.commit(1);
+    cluster.awaitRecord();
+    cluster.settle();
+    FOUNDERS.forEach(cluster::crash);
+    for (final int id : FOUNDERS) {
+      cluster.start(id);
+      cluster.awaitAnswerOrStop(id);
+      checkNode(id, Outcome.REPLAY_STOPS.label());
+    }
+  }
+
+  /** The guide lists this case and the following ones as undetectable. */
+  @ParameterizedTest
+  @CsvSource({"1, DIVERGES, RIGHT", "2, RIGHT, DIVERGES", "3, RIGHT, RIGHT"})
+  void shouldMissALostFieldUntilACommandRevealsIt(
+      final int restarts, final Outcome ofFirst, final Outcome ofLast) {
+    loseFieldUnnoticed(restarts);
+    cluster.commit(AUDIT);
+    cluster.awaitRecord();
+    cluster.settle();
+    assertEquals(List.of(ofFirst, ofLast), List.of(cluster.outcome(1), cluster.outcome(3)));
+    assertEquals(
+        restarts < 3,
+        (cluster.error(1) + cluster.error(3)).contains("a fault in the snapshot of instance"));
+  }
+
+  @Test
+  void shouldStopAllNodesIfALostFieldLeavesNoMajority() {
+    loseFieldUnnoticed(2, 1);
+    cluster.commit(AUDIT);
+    cluster.awaitStop(FOUNDERS);
+    FOUNDERS.forEach(id -> assertEquals(Outcome.DIVERGES, cluster.outcome(id)));
+  }
+
+  @Test
+  void shouldMissChangedAnswersJustBeforeACrashOfAllNodes() {
+    cluster = new SimulatedLedgers(Mistake.CHANGED_CODE, Hashed.OUTPUT, seed);
+    cluster.commit(AUDIT);
+    cluster.awaitRecord();
+    cluster.commit(1);
+    FOUNDERS.forEach(cluster::crash);
+    FOUNDERS.forEach(cluster::start);
+    cluster.settle();
+    FOUNDERS.forEach(this::checkUndetected);
+  }
+
+  @Test
+  void shouldMissChangedAnswersUntilAnIsolatedNodeReceivesTheHash() {
+    cluster = new SimulatedLedgers(Mistake.CHANGED_CODE, Hashed.OUTPUT, seed);
+    cluster.failOverTo(3);
+    cluster.commit(AUDIT);
+    cluster.awaitRecord();
+    cluster.commit(1);
+    cluster.settle();
+    cluster.isolate(1);
+    cluster.stop(List.of(1));
+    cluster.start(1);
+    cluster.awaitAnswerOrStop(1);
+    assertEquals("", cluster.error(1));
+    assertFalse(cluster.hasRightState(1));
+
+    cluster.reconnect();
+    cluster.settle();
+    assertEquals(Outcome.REPLAY_STOPS, cluster.outcome(1));
+  }
+
+  @Test
+  void shouldMissChangedAnswersOfAServiceWithUnequalOutput() {
+    runWithoutRestarts(Mistake.CHANGED_CODE, Hashed.NOTHING);
+    cluster.stop(FOUNDERS);
+    FOUNDERS.forEach(cluster::start);
+    cluster.settle();
+    FOUNDERS.forEach(this::checkUndetected);
+  }
+
+  private void loseFieldUnnoticed(final int restarts, final int... betweenSnapshots) {
+    cluster = new SimulatedLedgers(Mistake.RESET_FIELD, Hashed.OUTPUT, seed);
+    cluster.commit(1);
+    snapshotAndFailOver(Mistake.RESET_FIELD, betweenSnapshots);
+    cluster.commit(1);
+    for (final int id : FOUNDERS.subList(0, restarts)) {
+      cluster.stop(List.of(id));
+      cluster.start(id);
+      cluster.settle();
+      checkUndetected(id);
+    }
+  }
+
+  /** No mistake may do harm here. Node 3 leads in the end, and has just replied to an audit. */
+  private void runWithoutRestarts(final Mistake mistake, final Hashed hashed) {
+    cluster = new SimulatedLedgers(mistake, hashed, seed);
+    snapshotAndFailOver(mistake, 1, 2, 3, AUDIT);
+    checkService(FOUNDERS);
+    cluster.commit(1, AUDIT);
+  }
+
+  /** Each node saves its state and then leads. */
+  private void snapshotAndFailOver(final Mistake mistake, final int... commands) {
+    cluster.failOverTo(3);
+    for (final int id : FOUNDERS) {
+      cluster.commit(commands);
+      cluster.settle();
+      assertEquals(mistake != Mistake.THROWING_SAVE, cluster.snapshot(id));
+      cluster.failOverTo(id);
+    }
+  }
+
+  private void checkService(final List<Integer> ids) {
+    cluster.commit(2, AUDIT);
+    cluster.settle();
+    ids.forEach(id -> checkNode(id, Outcome.RIGHT.label()));
+  }
+
+  private void checkNode(final int id, final String expected) {
+    assertEquals(expected, cluster.outcome(id).label(), "node " + id + ": " + cluster.error(id));
+    assertEquals(List.of(), cluster.wrongAnswers());
+    if (cluster.outcome(id) == Outcome.RIGHT) {
+      assertTrue(cluster.hasRightState(id), cluster.ledger(id).state());
+    } else {
+      assertEquals(0, cluster.ledger(id).exposures(), "the queries and saves of a wrong state");
+    }
+  }
+
+  private void checkUndetected(final int id) {
+    cluster.awaitAnswerOrStop(id);
+    cluster.settle();
+    assertEquals("", cluster.error(id));
+    assertFalse(cluster.hasRightState(id));
+    assertNotEquals(List.of(), cluster.wrongAnswers());
+  }
+}
