@@ -14,6 +14,7 @@ import io.synod.net.tls.TlsContext;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -31,7 +32,8 @@ import org.agrona.CloseHelper;
  * of {@code synod init}. An address such as 10.0.0.1:9000 stands for 127.0.0.1:29000, and /etc and
  * /var for directories of the host. {@code synod node} starts a process in the background, and
  * {@code systemctl} starts and stops that process. Other {@code synod} commands run in this JVM,
- * and all remaining commands in a shell.
+ * and all remaining commands in a shell. A host runs the account example, unless its synod.env
+ * names a class path.
  */
 final class RunbookHosts extends ProcessCluster {
   /** The host that runs the blocks that name none. */
@@ -39,7 +41,8 @@ final class RunbookHosts extends ProcessCluster {
 
   private static final int STATUS_ATTEMPTS = 300;
   private static final Pattern ADDRESS = Pattern.compile("10(\\.0\\.[0-9]+\\.[0-9]+):(9[0-9]{3})");
-  private static final Pattern DIRECTORY = Pattern.compile("(?<=[ =])/(?=etc/|var/)");
+  private static final Pattern DIRECTORY = Pattern.compile("(?<=[ =])/(?=etc/|var/|opt/ledger)");
+  private static final String ETC_PROPERTY = "synod.etc";
   private static final String SERVICE = "synod node /etc/synod/node.properties";
   private static final List<String> JVM =
       List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
@@ -54,11 +57,17 @@ final class RunbookHosts extends ProcessCluster {
 
   private final Path directory;
   private final Path cluster;
+  private final String furtherSettings;
   private final List<String> names = new ArrayList<>();
   private final Set<String> started = new HashSet<>();
   private int release = 1;
 
   RunbookHosts(final Path directory) {
+    this(directory, "");
+  }
+
+  RunbookHosts(final Path directory, final String furtherSettings) {
+    this.furtherSettings = furtherSettings;
     this.directory = directory;
     cluster = directory.resolve("cluster");
   }
@@ -89,7 +98,8 @@ final class RunbookHosts extends ProcessCluster {
   void run(final String host, final String line) throws IOException, InterruptedException {
     // Fail before the test's own timeout, which would not say what the command was waiting for.
     final boolean waits = line.matches("synod members (wait|ok-to-stop|promote|replace) .*");
-    final String command = translate(host, waits ? line + " --timeout 3m" : line);
+    final String limited = waits ? line + " --timeout 3m" : line;
+    final String command = translate(host, limited);
     final List<String> words = List.of(command.split(" "));
     record(host + "$ " + line + "\n");
     if (line.startsWith("synod node ")) {
@@ -104,23 +114,16 @@ final class RunbookHosts extends ProcessCluster {
         run(host, SERVICE + " --supervised");
       }
     } else if (words.get(0).equals("synod")) {
-      final List<String> all = new ArrayList<>(words.subList(1, words.size()));
-      if (line.startsWith("synod restore")) {
-        all.add(application());
-      } else if (line.contains(" --nodes ")) {
-        all.add("--identity=" + cluster.resolve(OPERATOR));
-      }
-      final String[] arguments = all.toArray(String[]::new);
-      CommandRun result = CommandRun.of(arguments);
+      CommandRun result = synod(host, limited);
       // A cluster is degraded until a node that has just started is ready.
       for (int i = 0;
           i < STATUS_ATTEMPTS && line.startsWith("synod status") && result.exitCode() != 0;
           i++) {
         Thread.sleep(100);
-        result = CommandRun.of(arguments);
+        result = synod(host, limited);
       }
       record(result.out() + result.err());
-      assertEquals(0, result.exitCode(), line);
+      assertEquals(0, result.exitCode(), line + ": " + result.err());
     } else {
       assertEquals(
           0,
@@ -131,6 +134,23 @@ final class RunbookHosts extends ProcessCluster {
               .start()
               .waitFor(),
           line);
+    }
+  }
+
+  /** Runs a {@code synod} command, which may fail. It finds the node of a host with a synod.env. */
+  CommandRun synod(final String host, final String line) {
+    final List<String> words = new ArrayList<>(List.of(translate(host, line).split(" ")));
+    if (Files.exists(variables(host))) {
+      System.setProperty(ETC_PROPERTY, variables(host).getParent().toString());
+    } else if (line.startsWith("synod restore")) {
+      words.add(application(host));
+    } else if (line.contains(" --nodes ")) {
+      words.add("--identity=" + cluster.resolve(OPERATOR));
+    }
+    try {
+      return CommandRun.of(words.stream().skip(1).toArray(String[]::new));
+    } finally {
+      System.clearProperty(ETC_PROPERTY);
     }
   }
 
@@ -189,6 +209,15 @@ final class RunbookHosts extends ProcessCluster {
     started.remove(host);
   }
 
+  /** Waits until a node has logged an error, after which its process may end. */
+  void awaitFailure(final String host, final String error)
+      throws IOException, InterruptedException {
+    allowExit(id(host));
+    while (!Files.readString(directory.resolve(host + ".log")).contains(error)) {
+      Thread.sleep(100);
+    }
+  }
+
   void awaitMembers() throws IOException, InterruptedException {
     run(OPERATOR, "synod members wait --nodes " + seeds());
   }
@@ -215,12 +244,23 @@ final class RunbookHosts extends ProcessCluster {
   protected ChildProcess launch(final int id, final List<String> words) {
     final String host = names.get(id);
     final List<String> arguments = new ArrayList<>(words);
-    arguments.add(application());
+    arguments.add(application(host));
     return ChildProcess.start(host, directory.resolve(host + ".log"), JVM, arguments);
   }
 
-  private String application() {
-    return "--application=account=io.synod.examples.upgrade.AccountV" + release;
+  private String application(final String host) {
+    if (!Files.exists(variables(host))) {
+      return "--application=account=io.synod.examples.upgrade.AccountV" + release;
+    }
+    try {
+      return Files.readString(variables(host)).strip().replace("SYNOD_CLASS_PATH", "--class-path");
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Path variables(final String host) {
+    return directory.resolve(host + "/etc/synod/synod.env");
   }
 
   private int id(final String host) {
@@ -246,7 +286,7 @@ final class RunbookHosts extends ProcessCluster {
     run(host, "sed -i 's|^data.dir=.*|data.dir=/var/lib/synod|' /etc/synod/node.properties");
     Files.writeString(
         directory.resolve(host + "/etc/synod/node.properties"),
-        SETTINGS,
+        SETTINGS + furtherSettings,
         StandardOpenOption.APPEND);
   }
 
