@@ -43,7 +43,7 @@ public final class TestJournal {
                 64 * 1024,
                 4096,
                 1 << 16,
-                new DiskQuota(0, 0, 2, 0),
+                new DiskQuota(0, 0, 2, Long.MAX_VALUE),
                 ""));
     journal.recover(
         new VoteStore.Recovery() {

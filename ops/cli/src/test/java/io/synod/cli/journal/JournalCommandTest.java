@@ -19,6 +19,7 @@ import io.synod.paxos.ConfigurationCodec;
 import io.synod.server.internal.replica.rsm.BatchBuilder;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.SessionTable;
+import io.synod.server.internal.storage.journal.HistoryFiles;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import io.synod.server.internal.storage.journal.tools.JournalCorruption;
@@ -29,6 +30,8 @@ import io.synod.server.internal.storage.journal.tools.UnsafeRecovery;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -397,6 +400,48 @@ class JournalCommandTest {
     assertEquals(1, other.exitCode());
     assertTrue(other.err().contains("not a data directory"), other.err());
     Files.delete(empty);
+  }
+
+  @Test
+  void shouldStartFromTheEarliestStateThatTheHistoryContinues() throws IOException {
+    final Path source = directory;
+    directory = temp.resolve("compacted");
+    // Each start begins a new segment.
+    for (long first = 1; first <= CHOSEN; first += 60) {
+      try (Journal journal = open(first == 1)) {
+        for (long instance = first; instance < first + 60 && instance <= CHOSEN; instance++) {
+          final UnsafeBuffer value = new Found(instance, source).value;
+          journal.learned(instance, Ballot.of(1, 1), value, 0, value.capacity());
+          journal.chosenThrough(instance);
+        }
+      }
+    }
+    try (Journal journal = open(false)) {
+      journal.truncate(CHOSEN).run();
+      assertContains(run("replay").out(), hash(toChosen));
+      journal.history().orElseThrow().addSnapshot(snapshotOfHalf());
+    }
+    assertEquals(0, earliest());
+
+    Files.delete(HistoryFiles.list(directory).segments().get(0).file());
+    assertEquals(INSTANCES / 2, earliest());
+    assertContains(run("replay").out(), hash(toChosen));
+
+    try (Journal journal = open(false)) {
+      journal.installed(2 * INSTANCES);
+    }
+    new SnapshotDirectory(directory.resolve("snapshots"), 5, 2)
+        .save(
+            new SnapshotMetadata(5, null, 2 * INSTANCES, TIME_NS, 0, 0, 1, "", 1, 1),
+            half::saveSnapshot,
+            toHalf.systemState()::save);
+    assertEquals(2 * INSTANCES, earliest());
+  }
+
+  private long earliest() {
+    try (DirectoryHistory history = new DirectoryHistory(directory, false)) {
+      return ReplayStart.earliest(history, new PrintWriter(Writer.nullWriter())).instance();
+    }
   }
 
   private Path snapshotOfHalf() {

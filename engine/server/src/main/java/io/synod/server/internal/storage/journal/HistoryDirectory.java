@@ -34,6 +34,8 @@ public final class HistoryDirectory {
   /** Freed space that the file system has not reported is expected for this many seconds. */
   private static final int CREDIT_POLLS = 5;
 
+  private static final long UNLISTED = -1;
+
   /**
    * A file that can be dropped.
    *
@@ -52,7 +54,9 @@ public final class HistoryDirectory {
   private volatile SegmentPool pool;
   private volatile long bytes;
   private volatile long unbrokenAfter;
-  private volatile long modifiedMs = -1;
+
+  /** The time of the listed directory. It is too coarse to show every change by this process. */
+  private volatile long modifiedMs = UNLISTED;
 
   /** The bytes that were dropped, but that the file system does not report as free yet. */
   private long creditBytes;
@@ -188,6 +192,7 @@ public final class HistoryDirectory {
   }
 
   private void move(final Path file, final String name) throws IOException {
+    modifiedMs = UNLISTED;
     Directories.createForOwner(directory);
     Files.move(file, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
   }
@@ -261,6 +266,7 @@ public final class HistoryDirectory {
   }
 
   private boolean remove(final Path file, final boolean recycles) {
+    modifiedMs = UNLISTED;
     try {
       // The pool must never zero the target of a link.
       if (!recycles || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || !pool.offer(file)) {

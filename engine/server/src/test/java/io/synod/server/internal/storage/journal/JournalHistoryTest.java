@@ -17,6 +17,7 @@ import io.synod.server.internal.storage.journal.tools.JournalRecord;
 import io.synod.server.internal.storage.journal.tools.JournalVisitor;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotDisk;
+import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -115,8 +117,14 @@ class JournalHistoryTest {
       compact(journal, 1, 300);
       final SnapshotDisk disk =
           SnapshotDisk.withHistory(SnapshotDisk.SYSTEM, journal.history().orElseThrow());
-      diskBytes = usedBytes() + (1 << 20);
-      disk.makeRoom(1 << 20);
+      new SnapshotDirectory(temp.resolve("snapshots"), Held.CLUSTER, 2, disk)
+          .write(
+              new SnapshotMetadata(Held.CLUSTER, null, 300, 0, 0, 0, 1, "", 1, 1),
+              output -> {
+                diskBytes = usedBytes();
+                output.write(new UnsafeBuffer(new byte[100]), 0, 100);
+              },
+              output -> {});
 
       assertTrue(unbrokenAfter() > 0 && unbrokenAfter() < 200);
     }
