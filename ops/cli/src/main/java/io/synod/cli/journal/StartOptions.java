@@ -16,7 +16,7 @@ public final class StartOptions {
   @Option(
       names = "--from-beginning",
       description =
-          "Replay all the history that the source holds: from instance 1, or else from the oldest snapshot that an unbroken log follows.")
+          "Replay all the history that the source holds: from instance 1, or else from its oldest usable snapshot.")
   private boolean isFromBeginning;
 
   @Option(

@@ -322,9 +322,9 @@ final class GroupObserver implements Interceptor, EventSink {
       final int version = group.applier().applicationVersion();
       checker.states().onApplied(node.id(), instance, machine.wholeHash(version));
     }
-    if (group.isSnapshotInProgress()) {
-      onSaving();
-    } else if (instance % plan.checkpointInterval() == 0 && !changedCode.isStateWrong()) {
+    if (!group.isSnapshotInProgress()
+        && instance % plan.checkpointInterval() == 0
+        && !changedCode.isStateWrong()) {
       final byte[] snapshot = state.save();
       checker.snapshots().onSaved(node.id(), instance, state, snapshot);
       if (plan.reloads(node.id(), instance)) {

@@ -257,6 +257,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     final String unused = Arrays.toString(arguments);
     if (format.startsWith("is taking a snapshot")) {
       saves.onSaving();
+      observer.onSaving();
     }
   }
 
@@ -326,7 +327,6 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
   }
 
   private void doSlowWork(final long nowNs) {
-    final boolean wasInProgress = group.isSnapshotInProgress();
     final long compacted = replica().prefix().compactedThrough();
     final Runnable slowWork = () -> observer.runDetector(() -> group.doSlowWork(nowNs));
     if (archiver == null) {
@@ -337,9 +337,6 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     if (replica().status().isLeader() && replica().prefix().compactedThrough() > compacted) {
       checker.onLeaderTruncated(
           node.id(), replica().status().ballot(), replica().prefix().compactedThrough());
-    }
-    if (!wasInProgress && group.isSnapshotInProgress()) {
-      observer.onSaving();
     }
     saves.afterSlowWork();
   }
