@@ -134,6 +134,8 @@ class SynodClusterTest {
       cluster.awaitSameState();
       assertEquals(0, mismatches(cluster, follower));
       cluster.takeSnapshot(follower);
+      cluster.stop(follower);
+      cluster.restart(follower);
 
       await(() -> !call("count").isEmpty() && mismatches(cluster, follower) > 0);
     }

@@ -276,7 +276,7 @@ paths:
   /v1/snapshot:
     post:
       operationId: takeSnapshot
-      summary: Saves a snapshot and loads it back. A witness refuses, and so does a leader that is not alone.
+      summary: Saves a snapshot. A witness refuses, and so does a leader that is not alone.
       security: [{adminToken: []}]
       responses:
         "200":

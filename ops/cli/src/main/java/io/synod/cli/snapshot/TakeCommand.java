@@ -19,8 +19,7 @@ import picocli.CommandLine.Spec;
 /** {@code synod snapshot take}: makes a running node take a snapshot. */
 @Command(
     name = "take",
-    description =
-        "Makes a running node take a snapshot, and waits until the node has loaded it back.")
+    description = "Makes a running node take a snapshot, and waits until it is on disk.")
 final class TakeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 

@@ -66,8 +66,13 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
           with(Fault.THROWING_CALLBACK, Fault.CLIENT_CUT)
               .reach("CallbackFailures", "FAILURE_RESENT"),
           with(Fault.UNLOADABLE_SNAPSHOT, Fault.FULL_DISK)
-              .reach("SnapshotManager.onLoadedBack", "SnapshotManager.pollRequests"),
+              .reach(
+                  "SnapshotLoader.onLoaded",
+                  "SnapshotSaver.serve",
+                  "SnapshotSaver.saveToFreeSpace"),
           with(Fault.RECONFIGURATION, Fault.SLOW_SNAPSHOT, Fault.SNAPSHOT_ERROR).reach("Snapshot"),
+          with(Fault.CHANGED_CODE, Fault.SHUTDOWN, Fault.CRASH, Fault.PARTITION)
+              .reach("ReplayGuard", "HashRecorder"),
           with(Fault.GREEDY_CLIENT).reach("SessionAdmission", "SessionExpiry", "QueryApplier"),
           with(Fault.SLOW_CLIENT, Fault.CLIENT_CUT)
               .reach("Session", "ReplyCache", "CommandApplier"),

@@ -101,6 +101,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "needs the interrupt of a thread",
                   "SnapshotFetcher.execute: } catch (final RuntimeException",
                   "needs a defect or a lack of memory")),
+          new ProtocolArea("recorded hashes", List.of("ReplayGuard", "HashRecorder"), Map.of()),
           new ProtocolArea(
               "sessions",
               List.of(

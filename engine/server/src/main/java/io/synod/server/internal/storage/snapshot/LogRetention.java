@@ -16,7 +16,7 @@ import java.util.List;
  * LogCompactor} limits the disk space that the requests can occupy.
  *
  * <p>Every learner also reports its position regularly. A report does not expire, so a member that
- * is paused or cut off can catch up from the log, and need not trust a snapshot.
+ * is paused or partitioned can catch up from the log, and need not trust a snapshot.
  */
 final class LogRetention {
   /** Means that no log needs to be retained. */

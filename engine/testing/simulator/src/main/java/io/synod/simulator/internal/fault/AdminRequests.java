@@ -62,6 +62,11 @@ public final class AdminRequests {
   }
 
   private void shutDownDuringRequests(final SimulatedNode node) {
+    if (node.runs()) {
+      final ReplicaGroup group = GroupProcess.of(node).group();
+      group.prepareToStop();
+      cluster.runUntil(() -> !node.runs() || !group.awaitsLastHash(), plan.retryNs());
+    }
     for (int i = 0; i < 2 && node.runs(); i++) {
       requestTransfer();
       requestSnapshot(node);
