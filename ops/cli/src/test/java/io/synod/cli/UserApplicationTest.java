@@ -216,10 +216,13 @@ class UserApplicationTest {
     assertContains(
         succeed("snapshot", "verify", data, jar, "--application=ledger"), "rehearsed a restart");
     assertContains(succeed("snapshot", "verify", data, "--json"), "\"checked\": \"bytes\"");
-    assertFails(
-        "application ledger, but --application is SumMachine", "snapshot", "verify", data, SUM);
-    assertFails(
-        "application ledger, but --application is SumMachine", "archive", "verify", backup, SUM);
+    for (final CommandRun run :
+        List.of(
+            CommandRun.of("snapshot", "verify", data, SUM),
+            CommandRun.of("archive", "verify", backup, SUM))) {
+      assertEquals(1, run.exitCode());
+      assertContains(run.err(), "application ledger, but --application is SumMachine");
+    }
   }
 
   @Test

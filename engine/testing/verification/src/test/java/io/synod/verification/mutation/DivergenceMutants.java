@@ -60,7 +60,7 @@ final class DivergenceMutants {
               .caughtBy("released events"),
           mutant("query answered during a replay", "an unchecked state is not served")
               .needs(Fault.CHANGED_CODE, Fault.CRASH)
-              .edit("ReplicaGroup", "|| replay.phase().isChecking()", "")
+              .edit("ReplicaGroup", "|| replay.holdsQueries()", "")
               .caughtBy("answered a query"),
           mutant("leader records its hash alone", "a faulty leader cannot stop its followers")
               .needs(Fault.DIVERGED_NODE)

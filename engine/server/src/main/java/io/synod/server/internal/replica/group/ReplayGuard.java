@@ -69,6 +69,11 @@ final class ReplayGuard implements SnapshotListener {
     return phase;
   }
 
+  /** Whether queries must wait. The initial state, as of a new cluster, needs no check. */
+  boolean holdsQueries() {
+    return phase.isChecking() && lastChange() > 0;
+  }
+
   StateOrigin origin() {
     return origin;
   }

@@ -163,15 +163,7 @@ public final class ReplicaGroup implements AutoCloseable {
     logReaders = new LogReaders(replica);
     archive = new ArchiveProgress(env.wallClock());
     queries = createQueries(stateMachine, env);
-    hashes =
-        new HashRecorder(
-            replica.status(),
-            applier,
-            proposer,
-            divergence,
-            replay,
-            encoder,
-            isLearner ? config.stateHashIntervalNs() : 0);
+    hashes = createHashRecorder();
     applier.checkpoints().mismatchListener(listener::onMismatch);
     health = createHealth();
     roles = new RoleLogger(replica.status(), config.replica().electionTimeoutNs(), logger);
@@ -508,7 +500,7 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private boolean isStateBusy() {
-    return snapshots.isSnapshotInProgress() || replay.phase().isChecking();
+    return snapshots.isSnapshotInProgress() || replay.holdsQueries();
   }
 
   private long agreedThrough() {
@@ -681,6 +673,12 @@ public final class ReplicaGroup implements AutoCloseable {
         STATE_HASH_GRACE_NS,
         encoder,
         listener);
+  }
+
+  private HashRecorder createHashRecorder() {
+    final long intervalNs = isLearner ? config.stateHashIntervalNs() : 0;
+    return new HashRecorder(
+        replica.status(), applier, proposer, divergence, replay, encoder, intervalNs);
   }
 
   private void registerMetrics() {
