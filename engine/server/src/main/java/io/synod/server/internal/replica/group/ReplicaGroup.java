@@ -169,14 +169,7 @@ public final class ReplicaGroup implements AutoCloseable {
     roles = new RoleLogger(replica.status(), config.replica().electionTimeoutNs(), logger);
     crashes =
         new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), logger);
-    decoder =
-        new PeerDecoder(
-            config.wire(),
-            replica.inbox(),
-            snapshots,
-            hashes,
-            this::onClockProbe,
-            peers.decoderListener());
+    decoder = createDecoder();
     port = new PortCheck(replica.status(), env.clients(), frontend, encoder);
     decoder.portUnreachableHandler(port::onReport);
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
@@ -673,6 +666,16 @@ public final class ReplicaGroup implements AutoCloseable {
         STATE_HASH_GRACE_NS,
         encoder,
         listener);
+  }
+
+  private PeerDecoder createDecoder() {
+    return new PeerDecoder(
+        config.wire(),
+        replica.inbox(),
+        snapshots,
+        hashes,
+        this::onClockProbe,
+        peers.decoderListener());
   }
 
   private HashRecorder createHashRecorder() {
