@@ -110,13 +110,14 @@ class ResumedSessionTest {
         SynodClient client = client(cluster, "", 0)) {
       send(cluster, client, 1);
       final int leader = cluster.awaitLeader();
+      final long connections = client.connectionCount();
       try (RawClient next = RawClient.authenticated(cluster, leader % IDS.length + 1)) {
         next.awaitLeader(leader);
         next.connect(SessionToken.parse(client.sessionToken()), Long.MAX_VALUE);
         next.awaitLeader(leader);
 
         send(cluster, client, 1);
-        assertEquals(1, client.connectionCount());
+        assertEquals(connections, client.connectionCount());
       }
     }
   }
