@@ -13,6 +13,11 @@ final class JournalMutants {
 
   static final List<Mutant> ALL =
       List.of(
+          mutant("interrupt taken for damage", "a node that stops keeps its history")
+              .edit("HistoryDirectory", "|| ex instanceof ClosedByInterruptException", "")
+              .failsTest(
+                  JOURNAL + "JournalHistoryTest",
+                  "shouldKeepTheWholeLogIfACompactionIsInterruptedAtAnySync"),
           mutant("record of a promise not synced", "a promise is on disk before it is sent")
               .edit(
                   "Journal",

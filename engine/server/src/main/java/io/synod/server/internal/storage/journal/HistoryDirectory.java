@@ -8,6 +8,8 @@ import io.synod.server.internal.storage.datadir.TruncationMark;
 import io.synod.server.internal.storage.journal.HistoryFiles.OldSegment;
 import io.synod.server.internal.storage.journal.HistoryFiles.OldSnapshot;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -156,8 +158,9 @@ public final class HistoryDirectory {
    *
    * @param files consecutive segments below a durable truncation mark, oldest first.
    * @param through the highest instance that they hold.
+   * @throws IOException after a passing fault. The caller must keep the remaining files.
    */
-  void addSegments(final List<Path> files, final long through) {
+  void addSegments(final List<Path> files, final long through) throws IOException {
     if (isEnabled() && lackingBytes(0) > bytes) {
       // On a full disk, a recycled file may be the only way to get the next segment.
       droppedThrough.accumulateAndGet(through, Math::max);
@@ -166,12 +169,8 @@ public final class HistoryDirectory {
     long after = through;
     for (int i = files.size() - 1; i >= 0 && isEnabled(); i--) {
       final Path file = files.get(i);
+      after = highestBefore(file, after);
       try {
-        // A segment that a killed process had only preallocated has no header.
-        final SegmentOwner header = SegmentOwner.read(file);
-        if (header != null) {
-          after = header.highestBefore();
-        }
         move(
             file,
             HistoryFiles.segmentName(
@@ -182,6 +181,28 @@ public final class HistoryDirectory {
         // Compaction must go on. The missing number shows that the log is broken here.
         droppedThrough.accumulateAndGet(after, Math::max);
       }
+    }
+  }
+
+  /**
+   * Whether an error from reading or syncing a file says that its data is lost. A failure to open
+   * the file does not, and neither does the interrupt with which a node stops its workers.
+   */
+  static boolean isDamage(final IOException ex) {
+    return !(ex instanceof FileSystemException || ex instanceof ClosedByInterruptException);
+  }
+
+  /** Returns the highest instance before a segment, or an upper bound if it has no header. */
+  private static long highestBefore(final Path file, final long bound) throws IOException {
+    try {
+      // A segment that a killed process had only preallocated has no header.
+      final SegmentOwner header = SegmentOwner.read(file);
+      return header == null ? bound : header.highestBefore();
+    } catch (final IOException ex) {
+      if (isDamage(ex)) {
+        return bound;
+      }
+      throw ex;
     }
   }
 
@@ -231,8 +252,10 @@ public final class HistoryDirectory {
   /** Removes items from the list and from the disk, and returns their bytes. */
   private long drop(final List<Item> items, final long wantedBytes, final boolean recycles) {
     long droppedBytes = 0;
+    boolean hasBeginning = unbrokenAfter == 0;
     while (!items.isEmpty() && droppedBytes < wantedBytes) {
-      final Item redundant = redundantSnapshot(items);
+      final Item redundant = redundantSnapshot(items, hasBeginning);
+      hasBeginning &= redundant != null;
       final Item item = redundant == null ? items.get(0) : redundant;
       items.remove(item);
       if (remove(item.file(), recycles && item.isSegment())) {
@@ -247,20 +270,22 @@ public final class HistoryDirectory {
   }
 
   /**
-   * A repair needs the log and one old snapshot, so the snapshots of a large state must not
-   * displace them. If they take more space than the log, this returns the one that follows its
-   * predecessor most closely, and otherwise null.
+   * A repair needs the log and one old start, so the snapshots of a large state must not displace
+   * them. If they take more space than the log, this returns the one that follows the previous
+   * start most closely, and otherwise null.
+   *
+   * @param hasBeginning whether the log reaches back to instance 1, which is a start too.
    */
-  private static Item redundantSnapshot(final List<Item> items) {
+  private static Item redundantSnapshot(final List<Item> items, final boolean hasBeginning) {
     final List<Item> snapshots = items.stream().filter(item -> !item.isSegment()).toList();
     if (2 * total(snapshots) <= total(items)) {
       return null;
     }
-    return IntStream.range(1, snapshots.size())
+    return IntStream.range(hasBeginning ? 0 : 1, snapshots.size())
         .boxed()
         .min(
             Comparator.comparingLong(
-                i -> snapshots.get(i).through() - snapshots.get(i - 1).through()))
+                i -> snapshots.get(i).through() - (i == 0 ? 0 : snapshots.get(i - 1).through())))
         .map(snapshots::get)
         .orElse(null);
   }

@@ -5,7 +5,6 @@ import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.TruncationMark;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,11 +99,10 @@ public final class Truncation implements LogSpace.Deletion {
   private void syncOrDelete(final Path file) throws IOException {
     try {
       disk.sync(file);
-    } catch (final FileSystemException ex) {
-      // A failure to open the file loses no data.
-      throw ex;
     } catch (final IOException ex) {
-      Files.delete(file);
+      if (HistoryDirectory.isDamage(ex)) {
+        Files.delete(file);
+      }
       throw ex;
     }
   }

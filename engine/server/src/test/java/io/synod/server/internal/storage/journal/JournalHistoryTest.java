@@ -10,6 +10,7 @@ import io.synod.server.internal.storage.datadir.DataDirectory;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Host;
+import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.TruncationMark;
 import io.synod.server.internal.storage.journal.tools.JournalCorruption;
 import io.synod.server.internal.storage.journal.tools.JournalReader;
@@ -19,6 +20,7 @@ import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotDisk;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +42,10 @@ class JournalHistoryTest {
   private volatile long diskBytes = 1L << 40;
 
   private volatile boolean reportsFreedSpace = true;
+
+  /** The thread that makes the last of these syncs is interrupted after it. */
+  @SuppressWarnings("ThreadLocalUsage")
+  private final ThreadLocal<Integer> syncsUntilInterrupt = ThreadLocal.withInitial(() -> 0);
 
   @Test
   void shouldKeepTheWholeLogAcrossRestarts() {
@@ -170,7 +176,20 @@ class JournalHistoryTest {
 
       assertTrue(history.bytes() <= 24 << 20);
       assertEquals(0, history.unbrokenAfter());
-      assertEquals(10, HistoryFiles.list(temp).snapshots().get(0).instance());
+      assertTrue(HistoryFiles.list(temp).snapshots().get(0).instance() < 50);
+    }
+  }
+
+  @Test
+  void shouldKeepTheWholeLogInsteadOfASnapshotThatExceedsTheBudget() throws IOException {
+    try (Journal journal = open(8 << 20)) {
+      final HistoryDirectory history = journal.history().orElseThrow();
+      compact(journal, 1, 100);
+      history.addSnapshot(Files.write(SnapshotDirectory.file(temp, 90), new byte[9 << 20]));
+      history.trim(0);
+
+      assertEquals(0, history.unbrokenAfter());
+      assertEquals(List.of(), HistoryFiles.list(temp).snapshots());
     }
   }
 
@@ -207,6 +226,35 @@ class JournalHistoryTest {
 
     open(UNLIMITED).close();
     assertEquals(before, HistoryFiles.list(temp));
+  }
+
+  /** A node that stops interrupts the thread that compacts, at any step of its work. */
+  @Test
+  void shouldKeepTheWholeLogIfACompactionIsInterruptedAtAnySync() {
+    long last = 0;
+    boolean isInterrupted = true;
+    for (int syncs = 1; isInterrupted; syncs++) {
+      try (Journal journal = open(UNLIMITED)) {
+        append(journal, last + 1, last + 50);
+        last += 50;
+        isInterrupted = runInterrupted(journal.truncate(last), syncs);
+      }
+      open(UNLIMITED).close();
+      assertEquals(0, unbrokenAfter(), "after sync " + syncs);
+    }
+    assertEquals(range(1, last), read(0, instance -> {}));
+  }
+
+  /** Returns false if the compaction has needed fewer syncs. */
+  private boolean runInterrupted(final LogSpace.Deletion truncation, final int syncs) {
+    syncsUntilInterrupt.set(syncs);
+    try {
+      truncation.run();
+    } catch (final JournalException ex) {
+      assertTrue(Thread.currentThread().isInterrupted(), ex::toString);
+    }
+    syncsUntilInterrupt.remove();
+    return Thread.interrupted();
   }
 
   @Test
@@ -247,7 +295,7 @@ class JournalHistoryTest {
 
   private Host host() {
     return new Host(
-        Disk.SYSTEM,
+        new InterruptingDisk(),
         ThreadWorker::new,
         directory -> reportsFreedSpace ? diskBytes - usedBytes() : diskBytes,
         Host.systemBootId());
@@ -309,5 +357,21 @@ class JournalHistoryTest {
 
   private static List<Long> range(final long first, final long last) {
     return LongStream.rangeClosed(first, last).boxed().toList();
+  }
+
+  private final class InterruptingDisk implements Disk {
+    @Override
+    public void sync(final Path file, final FileChannel channel) throws IOException {
+      SYSTEM.sync(file, channel);
+    }
+
+    @Override
+    public void sync(final Path path) throws IOException {
+      SYSTEM.sync(path);
+      syncsUntilInterrupt.set(syncsUntilInterrupt.get() - 1);
+      if (syncsUntilInterrupt.get() == 0) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 }
