@@ -8,6 +8,7 @@ import io.synod.cli.UserException;
 import io.synod.paxos.StateOrigin;
 import io.synod.server.internal.node.host.ServiceBuild;
 import io.synod.server.internal.replica.rsm.BatchReader;
+import io.synod.server.internal.replica.rsm.Checkpoints;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.replica.rsm.HashMismatch;
@@ -138,9 +139,10 @@ public final class LogReplay implements ValueVisitor {
   public String evidence() {
     return String.format(
         Locale.ROOT,
-        "recorded hashes confirm %d of the %d replayed commands%s%s",
+        "recorded hashes confirm %d of the %d replayed commands%s%s%s",
         confirmedCommands(),
         commands(),
+        caveat().isEmpty() ? "" : "; " + caveat(),
         range("stateHash()", stateMismatch),
         range("the history", outputMismatch));
   }
@@ -162,16 +164,24 @@ public final class LogReplay implements ValueVisitor {
   }
 
   /**
-   * Returns how many of them precede the last hash that has matched its record. The result is 0 if
-   * the hashes cover neither the answers nor the state.
+   * Returns how many of them precede the last matching hash that covers the answers or the state of
+   * the service.
    */
   public long confirmedCommands() {
-    return isHashed() ? applier.checkpoints().matchedCommands() : 0;
+    final Checkpoints checkpoints = applier.checkpoints();
+    return machine.hasEqualOutput()
+        ? checkpoints.matchedCommands()
+        : checkpoints.machineMatchedCommands();
   }
 
-  /** Whether the recorded hashes say anything about the service itself. */
-  boolean isHashed() {
-    return machine.hasEqualOutput() || applier.checkpoints().newest().machineHash() != 0;
+  /** Says what the recorded hashes could not show, or returns an empty string. */
+  String caveat() {
+    if (applier.checkpoints().hasSkippedMachineHash()) {
+      return "stateHash() was not compared, because the log has it for another maxVersion()";
+    }
+    return machine.hasEqualOutput() || machine.stateHash() != 0
+        ? ""
+        : "the hashes cover neither the answers nor the state of this service";
   }
 
   private boolean isAwaitingRecord() {

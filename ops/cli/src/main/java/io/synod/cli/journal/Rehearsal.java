@@ -13,9 +13,9 @@ import java.util.Locale;
  * @param snapshot the instance of the snapshot, or 0 if the replay began with the first instance.
  * @param commands the number of commands that were replayed.
  * @param confirmedCommands how many of them precede the last recorded hash.
- * @param isHashed false if the hashes cover neither the answers nor the state of the service.
+ * @param caveat what the recorded hashes could not show, or an empty string.
  */
-public record Rehearsal(long snapshot, long commands, long confirmedCommands, boolean isHashed) {
+public record Rehearsal(long snapshot, long commands, long confirmedCommands, String caveat) {
   /** What a command says if it has no application with which to rehearse. */
   public static final String BYTES_ONLY =
       "checked only the bytes: to rehearse a restart, give the application with --class-path or --application";
@@ -32,7 +32,7 @@ public record Rehearsal(long snapshot, long commands, long confirmedCommands, bo
       start.play(history, Moment.END, replay);
       replay.compareWithLaterRecords(Moment.END);
       return new Rehearsal(
-          start.instance(), replay.commands(), replay.confirmedCommands(), replay.isHashed());
+          start.instance(), replay.commands(), replay.confirmedCommands(), replay.caveat());
     } catch (final UserException | StateMachineException e) {
       throw new UserException(
           "the rehearsal of a restart failed: "
@@ -58,8 +58,8 @@ public record Rehearsal(long snapshot, long commands, long confirmedCommands, bo
             snapshot == 0 ? "the beginning of the log" : "the snapshot of instance " + snapshot,
             confirmedCommands,
             commands);
-    if (!isHashed) {
-      return result + ", because they cover neither the answers nor the state of this service";
+    if (!caveat.isEmpty()) {
+      return result + "; " + caveat;
     }
     return snapshot > 0 && confirmedCommands == 0
         ? result + ". The snapshot loads, but only later commands can show whether it is complete"

@@ -57,7 +57,9 @@ public record ReplayStart(Path file, SnapshotMetadata head, Consumer<String> mis
     Collections.reverse(snapshots);
     final ReplayStart start = firstUsable(history, snapshots, "a newer", err);
     err.println(
-        "starting after instance " + start.instance() + ": the source has no earlier state");
+        "starting after instance "
+            + start.instance()
+            + ": the source has no earlier state. If that snapshot is faulty, use a source with more history");
     return start;
   }
 

@@ -326,9 +326,9 @@ public final class RestoreCommand implements Callable<Integer> {
     out.println("cluster time  " + Moment.time(head.clusterTimeNs()));
     out.printf("state hash    %016x%n", head.stateHash());
     out.printf("full hash     %016x%n", fullHash);
-    if (replay != null) {
-      out.println("evidence      " + replay.evidence());
-    }
+    out.println(
+        "evidence      "
+            + (replay == null ? "no log after the snapshot was replayed" : replay.evidence()));
     out.println("Restore every other node to the same instance and full hash.");
   }
 }

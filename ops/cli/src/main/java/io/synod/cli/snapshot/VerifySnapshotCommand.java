@@ -64,6 +64,9 @@ final class VerifySnapshotCommand implements Callable<Integer> {
   /** The newest intact snapshot, or null. */
   private ReplayStart newest;
 
+  /** The intact snapshot before it, or null. */
+  private Path previous;
+
   private int exitCode;
 
   @Override
@@ -102,6 +105,8 @@ final class VerifySnapshotCommand implements Callable<Integer> {
       say(String.format("intact: instance %s, full hash %s, %s", head.instance(), fullHash, file));
       if (newest == null) {
         newest = new ReplayStart(file, head);
+      } else if (previous == null) {
+        previous = file;
       }
     } catch (final SnapshotException e) {
       // A running node may have dropped its oldest snapshot meanwhile.
@@ -120,6 +125,9 @@ final class VerifySnapshotCommand implements Callable<Integer> {
           rehearse(loader.forData(newest.head().application(), newest.file()));
       report.put("rehearsal", rehearsal);
       say(rehearsal.toString());
+      if (rehearsal.commands() == 0 && previous != null) {
+        say("To check an older snapshot against its log, repeat this command with " + previous);
+      }
     } catch (final UserException e) {
       report.put("rehearsalFailure", e.getMessage());
       spec.commandLine().getErr().println("synod: " + e.getMessage());
@@ -143,7 +151,7 @@ final class VerifySnapshotCommand implements Callable<Integer> {
           application.name(),
           application.createStateMachine(),
           new SystemState());
-      return new Rehearsal(newest.instance(), 0, 0, true);
+      return new Rehearsal(newest.instance(), 0, 0, "");
     }
     try (ClusterHistory history = new DirectoryHistory(manifest.getParent(), false)) {
       return Rehearsal.run(history, ReplayStart.of(history, newest.file()), application);

@@ -31,6 +31,8 @@ public final class Checkpoints {
   private long matchedThrough;
   private long matchedCommands;
   private long matchedEvents;
+  private long machineMatchedCommands;
+  private boolean hasSkippedMachineHash;
   private boolean hasWarned;
   private boolean ignoresMachineHash;
 
@@ -67,6 +69,16 @@ public final class Checkpoints {
   /** Returns how many of the {@link CommandApplier#commands} precede {@link #matchedThrough}. */
   public long matchedCommands() {
     return matchedCommands;
+  }
+
+  /** Like {@link #matchedCommands}, but counts only records that compared a {@code stateHash}. */
+  public long machineMatchedCommands() {
+    return machineMatchedCommands;
+  }
+
+  /** Whether the last match left out a {@code stateHash}, because its version was another. */
+  public boolean hasSkippedMachineHash() {
+    return hasSkippedMachineHash;
   }
 
   /** Returns the number of the last event that precedes {@link #matchedThrough}. */
@@ -133,18 +145,22 @@ public final class Checkpoints {
   }
 
   private void compare(final Checkpoint own, final RecordedHashDecoder recorded) {
+    final boolean isSameVersion = hashVersion == recorded.hashVersion();
+    final boolean comparesMachine = isSameVersion && !ignoresMachineHash;
     if (own.logBytes != recorded.logBytes()) {
       warnOfLostValues(own.instance);
     } else if (own.systemHash != recorded.systemHash()) {
       mismatches.accept(mismatch(own, recorded, true));
-    } else if (!ignoresMachineHash
-        && hashVersion == recorded.hashVersion()
-        && own.machineHash != recorded.machineHash()) {
+    } else if (comparesMachine && own.machineHash != recorded.machineHash()) {
       mismatches.accept(mismatch(own, recorded, false));
     } else {
       matchedThrough = own.instance;
       matchedCommands = own.commands;
       matchedEvents = own.published;
+      hasSkippedMachineHash = !isSameVersion && own.machineHash != 0;
+      if (comparesMachine && own.machineHash != 0) {
+        machineMatchedCommands = own.commands;
+      }
     }
   }
 
