@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -68,6 +69,7 @@ class RepairRunbookTest {
     STOP,
     RESTORE_FILES,
     RESTORE_ARCHIVE,
+    RESTORE_BOTH,
     RESTORE_OTHERS,
     START,
     RECONCILE
@@ -149,6 +151,39 @@ class RepairRunbookTest {
 
   @Test
   void shouldRebuildFromTheArchiveIfTheNodesHaveNoHistory() throws Exception {
+    archiveAndDropHistory();
+
+    assertContains("the source has no earlier state", output(1, steps.get(Step.REPLAY_FILES)));
+    assertContains("from          instance 1", output(0, steps.get(Step.REPLAY_ARCHIVE)));
+    run(Step.STOP, HOSTS);
+    output(0, steps.get(Step.RESTORE_ARCHIVE));
+    startNewCluster();
+  }
+
+  @Test
+  void shouldContinueFromTheEndOfTheArchiveWithANodesLog() throws Exception {
+    archiveAndDropHistory();
+    reconnect();
+    client.commit(1, 2, 3);
+    client.close();
+    hosts.awaitSameInstance();
+
+    run(Step.STOP, HOSTS);
+    final List<String> restores = steps.get(Step.RESTORE_BOTH).lines().toList();
+    output(0, restores.get(0));
+    assertContains("of the 3 replayed commands", output(0, expandWildcard(restores.get(1))));
+    startNewCluster();
+  }
+
+  @Test
+  void shouldUndoABadDeploymentAndALoadThatThrows() throws Exception {
+    bootstrap(Mistake.NONE, Hashed.OUTPUT, "1GiB");
+    deployAndRepair(Mistake.CHANGED_CODE, "than the log records");
+    snapshotEachNode();
+    deployAndRepair(Mistake.THROWING_LOAD, "Repair a faulty snapshot");
+  }
+
+  private void archiveAndDropHistory() throws Exception {
     bootstrap(Mistake.IGNORED_FIELD, Hashed.OUTPUT, "0");
     try (BackgroundArchiver archiver =
         new BackgroundArchiver(
@@ -161,20 +196,15 @@ class RepairRunbookTest {
       client.close();
       archiver.awaitLog();
     }
-
-    assertContains("the source has no earlier state", output(1, steps.get(Step.REPLAY_FILES)));
-    assertContains("from          instance 1", output(0, steps.get(Step.REPLAY_ARCHIVE)));
-    run(Step.STOP, HOSTS);
-    output(0, steps.get(Step.RESTORE_ARCHIVE));
-    startNewCluster();
   }
 
-  @Test
-  void shouldUndoABadDeploymentAndALoadThatThrows() throws Exception {
-    bootstrap(Mistake.NONE, Hashed.OUTPUT, "1GiB");
-    deployAndRepair(Mistake.CHANGED_CODE, "than the log records");
-    snapshotEachNode();
-    deployAndRepair(Mistake.THROWING_LOAD, "Repair a faulty snapshot");
+  /** The commands run without a shell. */
+  private String expandWildcard(final String line) throws IOException {
+    try (Stream<Path> files =
+        Files.list(directory.resolve(FIRST + "/var/tmp/archived/snapshots"))) {
+      return line.replace(
+          "*", files.map(file -> file.getFileName().toString()).collect(Collectors.joining(" ")));
+    }
   }
 
   private void deployAndRepair(final Mistake mistake, final String error) throws Exception {
