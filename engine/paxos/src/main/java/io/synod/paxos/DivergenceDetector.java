@@ -19,10 +19,13 @@ import java.util.stream.IntStream;
  *       has diverged.
  *   <li>If a majority of them share its own hash, the node is correct.
  *   <li>Otherwise the node waits until all learners have reported or a grace period has passed. It
- *       is correct if more than half of the reported hashes equal its own. A tie is counted again
- *       without the nodes that have only replayed, because the clients got their answers from the
- *       others. Without a winner, the correct state is unknown, and the node must stop.
+ *       is correct if more than half of the reported hashes equal its own. Without a winner, the
+ *       correct state is unknown, and the node must stop.
  * </ul>
+ *
+ * <p>Clients got their answers from the nodes whose states are in use. Nodes that have only
+ * replayed can therefore decide between those, but never outvote all of them. Such a node has
+ * diverged if no state in use agrees with it, however many other replays do.
  *
  * <p>The leader is therefore checked like any other node, and observers cannot outvote a majority
  * of the servers. A node decides as soon as it has enough hashes, without waiting for the rest.
@@ -158,6 +161,11 @@ public final class DivergenceDetector implements StateHashHandler {
     /** Returns how many of the reports in {@code among} have this node's hash. */
     int agreeing(final long among) {
       return count(hashes[own], among);
+    }
+
+    /** Returns the reports in {@code among} whose states are in use. */
+    long inUse(final long among) {
+      return among & ~fromReplay;
     }
 
     /** Whether more than half of the given reports have this node's hash. */
@@ -484,19 +492,26 @@ public final class DivergenceDetector implements StateHashHandler {
     }
     final long comparable = round.selectHashes(reports);
     final int compared = Long.bitCount(comparable);
-    if (round.agreeing(ofLeaders & comparable) > leaders / 2) {
+    final long inUse = round.inUse(comparable);
+    final int supporters = round.agreeing(inUse);
+    final int opponents = Long.bitCount(inUse) - supporters;
+    if (supporters > 0 && round.agreeing(ofLeaders & comparable) > leaders / 2) {
       confirmedThrough = Math.max(confirmedThrough, round.instance);
     }
     round.isSettled = true;
     if (round.agreeing(comparable) == compared) {
       round.isSettled = isComplete;
       agreedThrough = compared > 1 ? Math.max(agreedThrough, round.instance) : agreedThrough;
-    } else if (round.largestOtherGroup(ofLeaders & comparable) > leaders / 2) {
+    } else if (opponents > 0 && round.largestOtherGroup(ofLeaders & comparable) > leaders / 2) {
       listener.onDiverged(round.instance, describe(round, reports));
     } else if (confirmedThrough >= round.instance) {
       listener.onPeersDiverged(round.instance, describe(round, reports));
     } else if (isComplete || isGraceOver(round, nowNs)) {
-      decideWithoutMajority(round, reports);
+      if (supporters == 0 && opponents > 0) {
+        listener.onDiverged(round.instance, describe(round, reports));
+      } else {
+        decideWithoutMajority(round, reports);
+      }
     } else {
       round.isSettled = false;
       disputed = disputed == null || disputed.isSettled ? round : disputed;
@@ -517,7 +532,7 @@ public final class DivergenceDetector implements StateHashHandler {
     final boolean isUpgrading = (reports & ~round.ofOwnVersion()) != 0;
     if (isUpgrading || !isCurrentMember(round)) {
       listener.onUndecided(round.instance, describe(round, reports));
-    } else if (round.winsAmong(reports) || round.winsAmong(reports & ~round.fromReplay)) {
+    } else if (round.winsAmong(reports) || round.winsAmong(round.inUse(reports))) {
       listener.onPeersDiverged(round.instance, describe(round, reports));
     } else {
       listener.onDiverged(

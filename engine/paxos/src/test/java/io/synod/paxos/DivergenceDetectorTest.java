@@ -20,6 +20,7 @@ class DivergenceDetectorTest {
   private static final long RIGHT = 0xA;
   private static final long WRONG = 0xB;
   private static final StateOrigin ORIGIN = new StateOrigin(0, 0xC0DE);
+  private static final StateOrigin REPLAYED = new StateOrigin(0, 1, true);
   private static final long INTERVAL = 10;
   private static final long RARELY = 1_000_000;
   private static final long RESEND_NS = 100;
@@ -105,11 +106,45 @@ class DivergenceDetectorTest {
   void shouldStopOnlyTheNodeThatHasReplayedIfTwoDiffer() {
     start(Configuration.servers(1, 2));
     nodes.get(1).record(10, RIGHT, 0, applied, ORIGIN);
-    nodes.get(2).record(10, WRONG, 0, applied, new StateOrigin(0, 1, true));
+    nodes.get(2).record(10, WRONG, 0, applied, REPLAYED);
     work();
 
     assertEquals(Set.of(2), diverged.keySet());
     assertEquals(Set.of(1), right.keySet());
+  }
+
+  @Test
+  void shouldNotLetReplaysOutvoteTheOnlyStateInUse() {
+    start(Configuration.servers(1, 2, 3));
+    nodes.get(1).record(10, RIGHT, 0, applied, ORIGIN);
+    nodes.get(2).record(10, WRONG, 0, applied, REPLAYED);
+    nodes.get(3).record(10, WRONG, 0, applied, REPLAYED);
+    work();
+
+    assertEquals(Set.of(2, 3), diverged.keySet());
+    assertEquals(Set.of(1), right.keySet());
+  }
+
+  @Test
+  void shouldLetAReplayDecideBetweenTwoStatesInUse() {
+    start(Configuration.servers(1, 2, 3));
+    nodes.get(1).record(10, WRONG, 0, applied, ORIGIN);
+    nodes.get(2).record(10, RIGHT, 0, applied, ORIGIN);
+    nodes.get(3).record(10, RIGHT, 0, applied, REPLAYED);
+    work();
+
+    assertEquals(Set.of(1), diverged.keySet());
+  }
+
+  @Test
+  void shouldStopAReplayOfANewVersionWhoseAnswersDiffer() {
+    versions.put(2, 2);
+    start(Configuration.servers(1, 2));
+    nodes.get(1).record(10, RIGHT, 0, applied, ORIGIN);
+    nodes.get(2).record(10, WRONG, 0, applied, REPLAYED);
+    work();
+
+    assertEquals(Set.of(2), diverged.keySet());
   }
 
   @Test

@@ -8,9 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.acceptance.faulty.FaultyLedger.Hashed;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
+import io.synod.paxos.Quorums;
+import io.synod.paxos.Role;
 import io.synod.server.internal.replica.membership.Edit;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +25,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the catalogue in the simulator, and compares the outcomes with the {@link Guide}. */
 class FaultyServiceSimulationTest {
+  private static final Configuration WITH_WITNESS =
+      new Configuration(
+          1,
+          List.of(Member.server(1), Member.server(2), new Member(3, Set.of(Role.ACCEPTOR))),
+          Quorums.majority(3));
+
   /** With this default, a joining node gets an old snapshot, and is then offered a newer one. */
   private final long seed = Long.getLong("synod.seed", 4);
 
@@ -132,6 +143,52 @@ class FaultyServiceSimulationTest {
     }
   }
 
+  @Test
+  void shouldExposeNothingUntilAnIsolatedNodeReceivesTheHash() {
+    commitWithoutRecord();
+    cluster.isolate(1);
+    cluster.stop(List.of(1));
+    cluster.start(1);
+    assertFalse(cluster.snapshot(1));
+    cluster.runFor(10_000);
+    assertFalse(cluster.hasRightState(1));
+
+    cluster.reconnect();
+    cluster.settle();
+    checkNode(1, Outcome.REPLAY_STOPS.label());
+  }
+
+  @Test
+  void shouldKeepTheLeaderIfBothFollowersCrashAndReturnWithChangedCode() {
+    commitWithoutRecord();
+    final List<Integer> followers = List.of(1, 2);
+    followers.forEach(cluster::crash);
+    followers.forEach(cluster::start);
+    cluster.awaitStop(followers);
+    followers.forEach(id -> checkNode(id, Outcome.REPLAY_STOPS.label()));
+
+    cluster.deploy(Mistake.NONE);
+    followers.forEach(cluster::start);
+    checkService(FOUNDERS);
+  }
+
+  /** Nothing is recorded while one of two servers is down, so only its peer can check it. */
+  @Test
+  void shouldStopOnlyTheChangedServerAfterALongCatchUpUnderLoad() {
+    cluster = new SimulatedLedgers(WITH_WITNESS, Mistake.CHANGED_CODE, Hashed.OUTPUT, seed);
+    cluster.commit(AUDIT);
+    cluster.awaitRecord();
+    cluster.transferTo(1);
+    cluster.stop(List.of(2));
+    commitSteadily(1_200);
+    cluster.slowDown(25);
+    cluster.start(2);
+    commitSteadily(600);
+
+    checkNode(2, Outcome.REPLAY_STOPS.label());
+    checkNode(1, Outcome.RIGHT.label());
+  }
+
   /** The guide lists this case and the following ones as undetectable. */
   @ParameterizedTest
   @CsvSource({"1, DIVERGES, RIGHT", "2, RIGHT, DIVERGES", "3, RIGHT, RIGHT"})
@@ -168,32 +225,29 @@ class FaultyServiceSimulationTest {
   }
 
   @Test
-  void shouldMissChangedAnswersUntilAnIsolatedNodeReceivesTheHash() {
-    cluster = new SimulatedLedgers(Mistake.CHANGED_CODE, Hashed.OUTPUT, seed);
-    cluster.failOverTo(3);
-    cluster.commit(AUDIT);
-    cluster.awaitRecord();
-    cluster.commit(1);
-    cluster.settle();
-    cluster.isolate(1);
-    cluster.stop(List.of(1));
-    cluster.start(1);
-    cluster.awaitAnswerOrStop(1);
-    assertEquals("", cluster.error(1));
-    assertFalse(cluster.hasRightState(1));
-
-    cluster.reconnect();
-    cluster.settle();
-    assertEquals(Outcome.REPLAY_STOPS, cluster.outcome(1));
-  }
-
-  @Test
   void shouldMissChangedAnswersOfAServiceWithUnequalOutput() {
     runWithoutRestarts(Mistake.CHANGED_CODE, Hashed.NOTHING);
     cluster.stop(FOUNDERS);
     FOUNDERS.forEach(cluster::start);
     cluster.settle();
     FOUNDERS.forEach(this::checkUndetected);
+  }
+
+  /** Node 3 leads, and all nodes have applied a command that changed code answers differently. */
+  private void commitWithoutRecord() {
+    cluster = new SimulatedLedgers(Mistake.CHANGED_CODE, Hashed.OUTPUT, seed);
+    cluster.failOverTo(3);
+    cluster.commit(AUDIT);
+    cluster.awaitRecord();
+    cluster.commit(1);
+    cluster.settle();
+  }
+
+  private void commitSteadily(final int commands) {
+    for (int i = 0; i < commands; i++) {
+      cluster.commit(1);
+      cluster.runFor(100);
+    }
   }
 
   private void loseFieldUnnoticed(final int restarts, final int... betweenSnapshots) {

@@ -77,11 +77,18 @@ final class SimulatedLedgers {
   private final ClientCore writer;
   private final Hashed hashed;
   private Mistake deployed;
+  private long commandNs;
 
   SimulatedLedgers(final Mistake mistake, final Hashed hashed, final long seed) {
+    this(Configuration.servers(1, 2, 3), mistake, hashed, seed);
+  }
+
+  /** Starts a cluster whose first members are the {@link #FOUNDERS}, with any roles. */
+  SimulatedLedgers(
+      final Configuration members, final Mistake mistake, final Hashed hashed, final long seed) {
     this.hashed = hashed;
     deployed = mistake.atFirst();
-    plan = SimulationPlan.draw(seed).withServers(3).withFaults(Set.of()).withLoad(0, 8, 0);
+    plan = SimulationPlan.draw(seed).withMembers(members).withFaults(Set.of()).withLoad(0, 8, 0);
     cluster = new SimulatedCluster(plan.origin(), plan::replica, id -> new MarkingStore(), seed);
     events = new SimulatedClients(cluster, plan, null, null, null, plan.random("clients"));
     clients = new ScriptedClients(cluster, plan, events);
@@ -94,7 +101,7 @@ final class SimulatedLedgers {
             (sequence, instance, buffer, offset, length) ->
                 replies.add(buffer.getStringWithoutLengthAscii(offset, length)),
             null);
-    cluster.forEachNode(this::startReader);
+    cluster.nodes().stream().filter(node -> node.self().isLearner()).forEach(this::startReader);
     // The writer is client 0. A reader has the number of its node, and must not move to another.
     events.network().restrict((client, node) -> client == 0 || client == node);
   }
@@ -102,6 +109,15 @@ final class SimulatedLedgers {
   /** Sets the code of the nodes that start from now on. */
   void deploy(final Mistake mistake) {
     deployed = mistake;
+  }
+
+  /** Sets how long a command takes on the nodes that start from now on. */
+  void slowDown(final long commandMs) {
+    commandNs = commandMs * MS;
+  }
+
+  void runFor(final long durationMs) {
+    cluster.runFor(durationMs * MS);
   }
 
   /** Returns the replies and the answers to queries that the model would not have given. */
@@ -356,6 +372,9 @@ final class SimulatedLedgers {
     private Outcome outcome = Outcome.RIGHT;
     private String error = "";
     private long stopDeadlineNs = Long.MAX_VALUE;
+    private final long costNs = commandNs;
+    private long chargedInstance;
+    private long busyUntilNs = Long.MIN_VALUE;
 
     LedgerProcess(final SimulatedNode node, final SeededRandom random) {
       this.node = node;
@@ -367,7 +386,7 @@ final class SimulatedLedgers {
               config(node),
               ledger,
               new Environment(
-                  node::monotonicNs,
+                  this::nanoTime,
                   node::wallNs,
                   random.split(),
                   node.peers(),
@@ -382,6 +401,16 @@ final class SimulatedLedgers {
                   CommitTracer.UNTIMED,
                   this,
                   Interceptor.NONE));
+    }
+
+    /** The node reads its clock after each instance, so this charges it for every command. */
+    private long nanoTime() {
+      busyUntilNs = Math.max(busyUntilNs, node.monotonicNs());
+      if (ledger.lastInstance() != chargedInstance) {
+        chargedInstance = ledger.lastInstance();
+        busyUntilNs += costNs;
+      }
+      return busyUntilNs;
     }
 
     void beginStop() {
@@ -405,6 +434,9 @@ final class SimulatedLedgers {
         node.store().markChosen();
         node.store().sync();
         throw new CrashSignal();
+      }
+      if (nanoTime() > node.monotonicNs()) {
+        return 0;
       }
       try {
         final int work = node.advanceDisk() + group.doWork(nowNs);

@@ -62,6 +62,10 @@ final class DivergenceMutants {
               .needs(Fault.CHANGED_CODE, Fault.CRASH)
               .edit("ReplicaGroup", "|| replay.holdsQueries()", "")
               .caughtBy("answered a query"),
+          mutant("stalled replay trusted", "only a recorded hash confirms a stalled replay")
+              .needs(Fault.CHANGED_CODE, Fault.CRASH, Fault.PARTITION)
+              .edit("ReplayGuard", "isConfirmed() || !asksForCheckpoints", "true")
+              .caughtBy("contradicts a recorded hash"),
           mutant("leader records its hash alone", "a faulty leader cannot stop its followers")
               .needs(Fault.DIVERGED_NODE)
               .edit("HashRecorder", "agreement != Agreement.NONE", "true")
@@ -70,8 +74,17 @@ final class DivergenceMutants {
               .edit("ReplayGuard", "compareWithVotes();", "")
               .failsTest(NODES_TEST, "shouldStopALoneNodeWhoseLastRecordIsOnlyAVote"),
           mutant("replay ties with a live node", "a bad deployment stops only its own node")
-              .edit("DivergenceDetector", "reports & ~round.fromReplay", "reports")
+              .edit("DivergenceDetector", "among & ~fromReplay", "among")
               .failsTest(TEST, "shouldStopOnlyTheNodeThatHasReplayedIfTwoDiffer"),
+          mutant("replays outvote a live node", "a state in use yields only to another in use")
+              .edit("DivergenceDetector", "opponents > 0 && round", "round")
+              .failsTest(TEST, "shouldNotLetReplaysOutvoteTheOnlyStateInUse"),
+          mutant("replays confirm each other", "a replay needs the support of a state in use")
+              .edit("DivergenceDetector", "supporters > 0 &&", "")
+              .failsTest(TEST, "shouldNotLetReplaysOutvoteTheOnlyStateInUse"),
+          mutant("upgrade excuses a replay", "a new version must reproduce the old answers")
+              .edit("DivergenceDetector", "supporters == 0 && opponents > 0", "false")
+              .failsTest(TEST, "shouldStopAReplayOfANewVersionWhoseAnswersDiffer"),
           mutant("end of a replay not confirmed", "the peers confirm what no record covers")
               .edit("ReplayGuard", "if (asksForCheckpoints &&", "if (false &&")
               .failsTest(

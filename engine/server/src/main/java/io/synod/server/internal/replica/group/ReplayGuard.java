@@ -71,7 +71,7 @@ final class ReplayGuard implements SnapshotListener {
 
   /** Whether queries must wait. The initial state, as of a new cluster, needs no check. */
   boolean holdsQueries() {
-    return phase.isChecking() && lastChange() > 0;
+    return !phase.isTrusted() && lastChange() > 0;
   }
 
   StateOrigin origin() {
@@ -87,9 +87,12 @@ final class ReplayGuard implements SnapshotListener {
         : Math.max(applier.lastCallInstance(), origin.snapshot());
   }
 
+  /** A snapshot of an unconfirmed state is permanent, so other code can no longer undo it. */
   @Override
   public void onSaving() {
-    endReplay();
+    if (!isConfirmed()) {
+      endReplay();
+    }
   }
 
   @Override
@@ -116,7 +119,9 @@ final class ReplayGuard implements SnapshotListener {
       round = replica.reads().join();
       lastNs = nowNs;
     }
-    waitedNs += Math.min(nowNs - lastNs, MAX_STEP_NS);
+    if (!isBehindPeers()) {
+      waitedNs += Math.min(nowNs - lastNs, MAX_STEP_NS);
+    }
     lastNs = nowNs;
     if (phase == ReplayPhase.CONFIRMING) {
       awaitConfirmation();
@@ -125,8 +130,26 @@ final class ReplayGuard implements SnapshotListener {
     } else if (phase == ReplayPhase.REPLAYING && waitedNs >= stallNs) {
       compareWithVotes();
       releaseConfirmedEvents();
-      phase = ReplayPhase.STALLED;
+      phase =
+          isConfirmed() || !asksForCheckpoints
+              ? ReplayPhase.STALLED
+              : ReplayPhase.STALLED_UNCONFIRMED;
     }
+  }
+
+  /** Whether a recorded hash covers every call of the state machine since the last load. */
+  private boolean isConfirmed() {
+    return applier.lastCallInstance()
+        <= Math.max(applier.checkpoints().matchedThrough(), origin.snapshot());
+  }
+
+  /**
+   * A long replay ends far behind the others, which have forgotten their hashes of its checkpoints.
+   * Their silence means nothing until this node has applied the backlog.
+   */
+  private boolean isBehindPeers() {
+    return phase == ReplayPhase.CONFIRMING
+        && replica.status().appliedThrough() < replica.status().knownChosen();
   }
 
   private void onCaughtUp() {

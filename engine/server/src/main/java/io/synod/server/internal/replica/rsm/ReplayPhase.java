@@ -13,11 +13,17 @@ public enum ReplayPhase {
   REPLAYING,
 
   /**
-   * The replay cannot go on, usually because there is no leader. The state has matched every hash
-   * that the node holds, so it answers stale queries. It saves a snapshot only on request or to
-   * free its journal, which ends the replay.
+   * The replay cannot go on, usually because there is no leader. A recorded hash covers all that
+   * the node has replayed, so it answers stale queries and saves a snapshot on request.
    */
   STALLED,
+
+  /**
+   * The replay cannot go on, and only the peers may have a hash of its last commands. The node
+   * keeps its state to itself, unless it needs a snapshot to free a full journal. Such a snapshot
+   * ends the replay.
+   */
+  STALLED_UNCONFIRMED,
 
   /**
    * The node has caught up, but no recorded hash covers the end of its replay. It still keeps its
@@ -28,7 +34,12 @@ public enum ReplayPhase {
   /** The replay is over, and the node serves and saves its state. */
   LIVE;
 
-  /** Whether queries and snapshots must wait for a check that is under way. */
+  /** Whether the state may answer queries. */
+  public boolean isTrusted() {
+    return this == STALLED || this == LIVE;
+  }
+
+  /** Whether snapshots must wait for a check that is under way. */
   public boolean isChecking() {
     return this == REPLAYING || this == CONFIRMING;
   }

@@ -153,7 +153,7 @@ final class SnapshotSaver {
    * if space is short, because it may not save.
    */
   boolean wantsCopy() {
-    if (replay.phase() == ReplayPhase.REPLAYING) {
+    if (!replay.phase().hasCaughtUp()) {
       return state != State.IDLE && store.isShortOfSpace();
     }
     return status.isLeader() && (state == State.COPYING || state == State.OVERDUE);
@@ -232,6 +232,11 @@ final class SnapshotSaver {
       refuse(request, "is taking over as leader; try again");
     } else if (status.appliedThrough() <= owner.newest()) {
       complete(request);
+    } else if (!replay.phase().isTrusted() && status.hasCapacity()) {
+      refuse(
+          request,
+          "has replayed commands that only a leader can confirm; start a majority of the nodes, or"
+              + " run synod restore --from on this node's data directory");
     } else {
       waiting = request;
       take(cause);
@@ -265,7 +270,7 @@ final class SnapshotSaver {
   }
 
   private boolean maySave() {
-    return (replay.phase() == ReplayPhase.LIVE || !status.hasCapacity())
+    return (replay.phase() == ReplayPhase.LIVE || isFullWithoutLeader())
         && !mayHaveToLead()
         && (hasCaughtUp() || store.isShortOfSpace());
   }
@@ -277,6 +282,11 @@ final class SnapshotSaver {
   private boolean hasCaughtUp() {
     return status.knownChosen() - status.appliedThrough() <= MAX_LAG
         && (lastSaveNs == 0 || nowNs - saveStartNs >= 2 * lastSaveNs);
+  }
+
+  /** If all journals are full, no leader can confirm a replay until a snapshot has freed one. */
+  private boolean isFullWithoutLeader() {
+    return status.leaderId() == Replica.NO_LEADER && !status.hasCapacity();
   }
 
   private boolean mayHaveToLead() {

@@ -61,15 +61,21 @@ final class ChangedCode {
   }
 
   void onAnswer() {
-    require(group.replayPhase() == ReplayPhase.STALLED, "answered a query");
+    forbid("answered a query");
   }
 
   /** Checks a duty cycle, given the number of the last event that the feed may store. */
   void onCycleEnd(final long releasedEvents) {
-    require(!group.replayPhase().hasCaughtUp(), "ended its replay");
-    require(releasedEvents <= correctEvents, "released events");
-    if (isActive() && group.replayPhase() == ReplayPhase.STALLED) {
-      // The node cannot reach the record. The operator stops it before requesting a snapshot.
+    if (group.replayPhase().hasCaughtUp()) {
+      forbid("ended its replay");
+    }
+    if (releasedEvents > correctEvents) {
+      forbid("released events");
+    }
+    if (isStateWrong
+        && group.replayPhase() == ReplayPhase.STALLED_UNCONFIRMED
+        && !group.replica().status().hasCapacity()) {
+      // Only a snapshot can free the journal, so the operator starts the former code first.
       throw new CrashSignal();
     }
   }
@@ -82,8 +88,8 @@ final class ChangedCode {
     return instance <= changedThrough;
   }
 
-  private void require(final boolean holds, final String action) {
-    if (isStateWrong && !holds) {
+  private void forbid(final String action) {
+    if (isStateWrong) {
       throw new SimulationFailure(
           "a node whose state contradicts a recorded hash has " + action + ": node=" + nodeId);
     }

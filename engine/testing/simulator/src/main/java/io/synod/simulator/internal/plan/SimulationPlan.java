@@ -299,8 +299,12 @@ public record SimulationPlan(
 
   /** Returns a copy whose cluster consists of this many servers. */
   public SimulationPlan withServers(final int count) {
-    final Configuration smaller = Configuration.servers(IntStream.rangeClosed(1, count).toArray());
-    return with(seed, workload, smaller, clients, clientWindow, commandsPerClient, rounds, faults);
+    return withMembers(Configuration.servers(IntStream.rangeClosed(1, count).toArray()));
+  }
+
+  /** Returns a copy with another first configuration. */
+  public SimulationPlan withMembers(final Configuration first) {
+    return with(seed, workload, first, clients, clientWindow, commandsPerClient, rounds, faults);
   }
 
   /**

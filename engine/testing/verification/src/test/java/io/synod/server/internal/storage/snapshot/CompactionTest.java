@@ -425,6 +425,20 @@ class CompactionTest {
   }
 
   @Test
+  void shouldRefuseToSaveCommandsThatNoHashConfirms() {
+    start(SERVERS, 0, 1, 0);
+    followThrough(10);
+    replay.phase = ReplayPhase.STALLED_UNCONFIRMED;
+    final CompletableFuture<Long> request = new CompletableFuture<>();
+    question = request;
+
+    snapshots.doSlowWork(nowNs);
+
+    assertTrue(request.isCompletedExceptionally());
+    assertFalse(snapshots.isSnapshotInProgress());
+  }
+
+  @Test
   void shouldDeclineASnapshotWhileAnotherPeerSuppliesTheLog() {
     start(SERVERS, 0, 1, 0);
     for (long instance = 1; instance <= 3; instance++) {
