@@ -23,9 +23,9 @@ import java.util.stream.IntStream;
  *       correct state is unknown, and the node must stop.
  * </ul>
  *
- * <p>Clients got their answers from the nodes whose states are in use. Nodes that have only
- * replayed can therefore decide between those, but never outvote all of them. Such a node has
- * diverged if no state in use agrees with it, however many other replays do.
+ * <p>Clients got their answers from the nodes whose states are in use, so a node that has only
+ * replayed loses a tie. If it has also started with other code than all of them, it has diverged
+ * unless one of them agrees with it, however many other replays do.
  *
  * <p>The leader is therefore checked like any other node, and observers cannot outvote a majority
  * of the servers. A node decides as soon as it has enough hashes, without waiting for the rest.
@@ -166,6 +166,20 @@ public final class DivergenceDetector implements StateHashHandler {
     /** Returns the reports in {@code among} whose states are in use. */
     long inUse(final long among) {
       return among & ~fromReplay;
+    }
+
+    /** Returns the reports in {@code among} that come from the code of a state in use. */
+    long ofCodeInUse(final long among) {
+      long reports = 0;
+      for (long rest = inUse(among); rest != 0; rest &= rest - 1) {
+        final int used = Long.numberOfTrailingZeros(rest);
+        for (int i = 0; i < size; i++) {
+          if (builds[i] == builds[used] && versions[i] == versions[used]) {
+            reports |= 1L << i;
+          }
+        }
+      }
+      return reports & among;
     }
 
     /** Whether more than half of the given reports have this node's hash. */
@@ -492,9 +506,9 @@ public final class DivergenceDetector implements StateHashHandler {
     }
     final long comparable = round.selectHashes(reports);
     final int compared = Long.bitCount(comparable);
-    final long inUse = round.inUse(comparable);
-    final int supporters = round.agreeing(inUse);
-    final int opponents = Long.bitCount(inUse) - supporters;
+    final long established = round.ofCodeInUse(comparable);
+    final int supporters = round.agreeing(established);
+    final int opponents = Long.bitCount(established) - supporters;
     if (supporters > 0 && round.agreeing(ofLeaders & comparable) > leaders / 2) {
       confirmedThrough = Math.max(confirmedThrough, round.instance);
     }

@@ -114,7 +114,7 @@ class DivergenceDetectorTest {
   }
 
   @Test
-  void shouldNotLetReplaysOutvoteTheOnlyStateInUse() {
+  void shouldNotLetReplaysWithOtherCodeOutvoteAStateInUse() {
     start(Configuration.servers(1, 2, 3));
     nodes.get(1).record(10, RIGHT, 0, applied, ORIGIN);
     nodes.get(2).record(10, WRONG, 0, applied, REPLAYED);
@@ -123,6 +123,19 @@ class DivergenceDetectorTest {
 
     assertEquals(Set.of(2, 3), diverged.keySet());
     assertEquals(Set.of(1), right.keySet());
+  }
+
+  /** The live node may have loaded a faulty snapshot, which must not stop the others. */
+  @Test
+  void shouldLetReplaysWithTheSameCodeOutvoteAStateInUse() {
+    start(Configuration.servers(1, 2, 3));
+    final StateOrigin sameCode = new StateOrigin(0, ORIGIN.build(), true);
+    nodes.get(1).record(10, WRONG, 0, applied, ORIGIN);
+    nodes.get(2).record(10, RIGHT, 0, applied, sameCode);
+    nodes.get(3).record(10, RIGHT, 0, applied, sameCode);
+    work();
+
+    assertEquals(Set.of(1), diverged.keySet());
   }
 
   @Test

@@ -76,12 +76,16 @@ final class DivergenceMutants {
           mutant("replay ties with a live node", "a bad deployment stops only its own node")
               .edit("DivergenceDetector", "among & ~fromReplay", "among")
               .failsTest(TEST, "shouldStopOnlyTheNodeThatHasReplayedIfTwoDiffer"),
-          mutant("replays outvote a live node", "a state in use yields only to another in use")
+          mutant("replays outvote a live node", "a deployment cannot outvote the running code")
               .edit("DivergenceDetector", "opponents > 0 && round", "round")
-              .failsTest(TEST, "shouldNotLetReplaysOutvoteTheOnlyStateInUse"),
+              .failsTest(TEST, "shouldNotLetReplaysWithOtherCodeOutvoteAStateInUse"),
           mutant("replays confirm each other", "a replay needs the support of a state in use")
               .edit("DivergenceDetector", "supporters > 0 &&", "")
-              .failsTest(TEST, "shouldNotLetReplaysOutvoteTheOnlyStateInUse"),
+              .failsTest(TEST, "shouldNotLetReplaysWithOtherCodeOutvoteAStateInUse"),
+          mutant("live node vetoes its own code", "one wrong node cannot stop a correct majority")
+              .edit(
+                  "DivergenceDetector", "round.ofCodeInUse(comparable)", "round.inUse(comparable)")
+              .failsTest(TEST, "shouldLetReplaysWithTheSameCodeOutvoteAStateInUse"),
           mutant("upgrade excuses a replay", "a new version must reproduce the old answers")
               .edit("DivergenceDetector", "supporters == 0 && opponents > 0", "false")
               .failsTest(TEST, "shouldStopAReplayOfANewVersionWhoseAnswersDiffer"),

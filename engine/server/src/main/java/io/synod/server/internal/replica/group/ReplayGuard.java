@@ -42,7 +42,13 @@ final class ReplayGuard implements SnapshotListener {
   private long round = NO_ROUND;
   private long confirmedEvents;
   private long caughtUpAt;
+
+  /** The time since the last instance was applied. */
+  private long idleNs;
+
+  /** The time for which the node has been confirming and level with its peers. */
   private long waitedNs;
+
   private long lastNs;
 
   ReplayGuard(
@@ -106,6 +112,7 @@ final class ReplayGuard implements SnapshotListener {
 
   /** Called after each instance that the node has applied. */
   void onApplied() {
+    idleNs = 0;
     if (!phase.hasCaughtUp()) {
       continueReplay();
     }
@@ -119,22 +126,28 @@ final class ReplayGuard implements SnapshotListener {
       round = replica.reads().join();
       lastNs = nowNs;
     }
-    if (!isBehindPeers()) {
-      waitedNs += Math.min(nowNs - lastNs, MAX_STEP_NS);
-    }
+    final long stepNs = Math.min(nowNs - lastNs, MAX_STEP_NS);
     lastNs = nowNs;
+    idleNs += stepNs;
     if (phase == ReplayPhase.CONFIRMING) {
-      awaitConfirmation();
+      awaitConfirmation(stepNs);
     } else if (replica.reads().readable() >= round) {
       onCaughtUp();
-    } else if (phase == ReplayPhase.REPLAYING && waitedNs >= stallNs) {
-      compareWithVotes();
-      releaseConfirmedEvents();
-      phase =
-          isConfirmed() || !asksForCheckpoints
-              ? ReplayPhase.STALLED
-              : ReplayPhase.STALLED_UNCONFIRMED;
     }
+    if (idleNs >= stallNs && (phase == ReplayPhase.REPLAYING || isBehindPeers())) {
+      stall();
+    }
+  }
+
+  /** The node needs a new read index, because it may fall far behind before it can go on. */
+  private void stall() {
+    compareWithVotes();
+    releaseConfirmedEvents();
+    round = NO_ROUND;
+    phase =
+        isConfirmed() || !asksForCheckpoints
+            ? ReplayPhase.STALLED
+            : ReplayPhase.STALLED_UNCONFIRMED;
   }
 
   /** Whether a recorded hash covers every call of the state machine since the last load. */
@@ -157,7 +170,8 @@ final class ReplayGuard implements SnapshotListener {
       phase = ReplayPhase.CONFIRMING;
       caughtUpAt = replica.status().appliedThrough();
       waitedNs = 0;
-      awaitConfirmation();
+      idleNs = 0;
+      awaitConfirmation(0);
     } else {
       endReplay();
     }
@@ -167,7 +181,10 @@ final class ReplayGuard implements SnapshotListener {
    * A leader answers clients, so it cannot keep its state to itself. No record can come while half
    * of the servers are down, so only a dispute prolongs the wait of another node.
    */
-  private void awaitConfirmation() {
+  private void awaitConfirmation(final long stepNs) {
+    if (!isBehindPeers()) {
+      waitedNs += stepNs;
+    }
     if (replica.status().isLeader()
         || applier.checkpoints().matchedThrough() > caughtUpAt
         || (waitedNs >= stallNs && !detector.isInDispute())) {
@@ -177,7 +194,7 @@ final class ReplayGuard implements SnapshotListener {
 
   private void continueReplay() {
     phase = ReplayPhase.REPLAYING;
-    waitedNs = 0;
+    idleNs = 0;
     releaseConfirmedEvents();
   }
 

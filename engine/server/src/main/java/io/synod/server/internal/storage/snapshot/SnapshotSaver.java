@@ -153,7 +153,7 @@ final class SnapshotSaver {
    * if space is short, because it may not save.
    */
   boolean wantsCopy() {
-    if (!replay.phase().hasCaughtUp()) {
+    if (replay.phase() != ReplayPhase.LIVE) {
       return state != State.IDLE && store.isShortOfSpace();
     }
     return status.isLeader() && (state == State.COPYING || state == State.OVERDUE);
@@ -270,7 +270,7 @@ final class SnapshotSaver {
   }
 
   private boolean maySave() {
-    return (replay.phase() == ReplayPhase.LIVE || isFullWithoutLeader())
+    return (replay.phase() == ReplayPhase.LIVE || mustFreeJournal())
         && !mayHaveToLead()
         && (hasCaughtUp() || store.isShortOfSpace());
   }
@@ -284,9 +284,13 @@ final class SnapshotSaver {
         && (lastSaveNs == 0 || nowNs - saveStartNs >= 2 * lastSaveNs);
   }
 
-  /** If all journals are full, no leader can confirm a replay until a snapshot has freed one. */
-  private boolean isFullWithoutLeader() {
-    return status.leaderId() == Replica.NO_LEADER && !status.hasCapacity();
+  /**
+   * An unconfirmed state is saved only if there is no leader, because all journals may be full.
+   * Otherwise the node waits for the snapshot of a peer.
+   */
+  private boolean mustFreeJournal() {
+    return !status.hasCapacity()
+        && (replay.phase().isTrusted() || status.leaderId() == Replica.NO_LEADER);
   }
 
   private boolean mayHaveToLead() {
