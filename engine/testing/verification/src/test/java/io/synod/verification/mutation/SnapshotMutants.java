@@ -144,6 +144,9 @@ final class SnapshotMutants {
           mutant("replayed state saved", "a state is saved only after its replay has been checked")
               .edit("SnapshotSaver", "|| replay.phase().isChecking()", "")
               .failsTest(COMPACTION_TEST, "shouldSaveNothingUntilItsReplayIsOver"),
+          mutant("unconfirmed state saved on request", "the former code can undo a bad deployment")
+              .edit("SnapshotSaver", "!replay.phase().isTrusted() && status.hasCapacity()", "false")
+              .failsTest(COMPACTION_TEST, "shouldRefuseToSaveCommandsThatNoHashConfirms"),
           mutant(
                   "first offer replaces a live state",
                   "a running node prefers the log to a snapshot")

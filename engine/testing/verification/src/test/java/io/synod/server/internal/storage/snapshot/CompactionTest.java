@@ -406,13 +406,15 @@ class CompactionTest {
   void shouldSaveNothingUntilItsReplayIsOver() {
     start(SERVERS, INTERVAL, 1, 0);
     replay.phase = ReplayPhase.REPLAYING;
-    question = new CompletableFuture<>();
+    final CompletableFuture<Long> request = new CompletableFuture<>();
+    question = request;
     for (long instance = 1; instance <= 100; instance++) {
       follow(instance);
       snapshots.onApplied(instance, VALUE_LENGTH);
       snapshots.doSlowWork(nowNs);
     }
     assertFalse(snapshots.isSnapshotInProgress());
+    assertFalse(request.isDone(), "the request waits for the end of the replay");
 
     question = null;
     replay.phase = ReplayPhase.STALLED;
