@@ -59,7 +59,9 @@ class MachineEventsInNodesTest {
 
   @Test
   void shouldFireOnEveryNodeAndWriteOneEntryForItWhenNothingElseIsWritten() {
-    try (TestCluster cluster = start(3, context -> context.sessionTimeoutMs(HOUR_MS))) {
+    // A checkpoint and its recorded hash would be entries too.
+    try (TestCluster cluster =
+        start(3, context -> context.sessionTimeoutMs(HOUR_MS).set("state.hash.interval.ms", 0))) {
       final PushRecorder pushes = new PushRecorder();
       final SynodClient client = connect(cluster, pushes, 1, 2, 3);
       cluster.await("the greeting", () -> pushes.count() == 1);
