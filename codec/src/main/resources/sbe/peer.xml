@@ -207,7 +207,7 @@
     <field name="hashVersion" id="4" type="int32" description="Newest application version of the sender's code, from 1. Only machine hashes of one version are comparable"/>
     <field name="build" id="6" type="int32" description="Checksum of the classes of the sender's service; 0 if it is unknown"/>
     <field name="snapshot" id="7" type="int64" description="Instance of the snapshot that the sender has loaded; 0 if it has applied the whole log"/>
-    <field name="fromReplay" id="8" type="Flag" description="YES if the sender has rebuilt its state, and has neither served nor saved it yet"/>
+    <field name="fromReplay" id="8" type="Flag" description="YES if the sender has rebuilt its state, and has not served it yet"/>
   </sbe:message>
 
   <sbe:message name="RequestCheckpoint" id="23" description="Asks the leader to append a checkpoint, at which all learners hash their states">

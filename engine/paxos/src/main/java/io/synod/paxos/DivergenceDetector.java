@@ -24,8 +24,9 @@ import java.util.stream.IntStream;
  * </ul>
  *
  * <p>Clients got their answers from the nodes whose states are in use, so a node that has only
- * replayed loses a tie. If it has also started with other code than all of them, it has diverged
- * unless one of them agrees with it, however many other replays do.
+ * replayed loses a tie. It has diverged unless one of them agrees with it, however many other
+ * replays do. The exception is a replay with the same code that began before the snapshot of a
+ * state in use. That snapshot is then the suspect, so the replay counts in full.
  *
  * <p>The leader is therefore checked like any other node, and observers cannot outvote a majority
  * of the servers. A node decides as soon as it has enough hashes, without waiting for the rest.
@@ -75,6 +76,8 @@ public final class DivergenceDetector implements StateHashHandler {
 
   /** The newest instance at which a majority shared this node's hashes. */
   private long confirmedThrough;
+
+  private long supportedThrough;
 
   /** The hashes that a majority of the nodes that can lead share with this node. */
   public enum Agreement {
@@ -168,13 +171,18 @@ public final class DivergenceDetector implements StateHashHandler {
       return among & ~fromReplay;
     }
 
-    /** Returns the reports in {@code among} that come from the code of a state in use. */
-    long ofCodeInUse(final long among) {
-      long reports = 0;
+    /**
+     * Returns the reports in {@code among} that may overrule a state in use: those states, and the
+     * replays that have applied more of the log than one of them, with the same code.
+     */
+    long established(final long among) {
+      long reports = inUse(among);
       for (long rest = inUse(among); rest != 0; rest &= rest - 1) {
         final int used = Long.numberOfTrailingZeros(rest);
         for (int i = 0; i < size; i++) {
-          if (builds[i] == builds[used] && versions[i] == versions[used]) {
+          if (builds[i] == builds[used]
+              && versions[i] == versions[used]
+              && snapshots[i] < snapshots[used]) {
             reports |= 1L << i;
           }
         }
@@ -376,14 +384,19 @@ public final class DivergenceDetector implements StateHashHandler {
   /**
    * Notes that a peer is alive. If it is a learner, its hashes are worth waiting for, because it
    * may only be saving or loading a snapshot.
+   *
+   * @return true if the peer is a learner that has yet to report on this node's newest checkpoint.
    */
-  public void onHeard(final int from) {
+  public boolean onHeard(final int from) {
     final int index = latest.indexOf(from);
+    boolean isLagging = false;
     if (index >= 0 && members.get(index).isLearner()) {
       for (final Round round : rounds) {
         round.hasHeardLaggard |= !round.hasReported(from);
+        isLagging |= round.instance == newest && !round.hasReported(from);
       }
     }
+    return isLagging;
   }
 
   /**
@@ -423,6 +436,15 @@ public final class DivergenceDetector implements StateHashHandler {
    */
   public long agreedThrough() {
     return agreedThrough;
+  }
+
+  /**
+   * Returns the newest instance at which a majority shared this node's hashes, and no missing
+   * report can overrule them, or 0 if there is none. A majority of replays is not enough while a
+   * silent learner may have kept running.
+   */
+  public long supportedThrough() {
+    return supportedThrough;
   }
 
   /** Whether this node's hashes differ from a peer's, and it waits for others to decide that. */
@@ -506,11 +528,15 @@ public final class DivergenceDetector implements StateHashHandler {
     }
     final long comparable = round.selectHashes(reports);
     final int compared = Long.bitCount(comparable);
-    final long established = round.ofCodeInUse(comparable);
+    final long established = round.established(comparable);
     final int supporters = round.agreeing(established);
     final int opponents = Long.bitCount(established) - supporters;
     if (supporters > 0 && round.agreeing(ofLeaders & comparable) > leaders / 2) {
       confirmedThrough = Math.max(confirmedThrough, round.instance);
+    }
+    final boolean isUnopposed = opponents == 0 && (isComplete || round.inUse(reports) != 0);
+    if ((isUnopposed || supporters > 0) && round.agreement() != Agreement.NONE) {
+      supportedThrough = Math.max(supportedThrough, round.instance);
     }
     round.isSettled = true;
     if (round.agreeing(comparable) == compared) {

@@ -8,8 +8,7 @@ import java.util.HexFormat;
  * @param snapshot the instance of the snapshot that the node has loaded, or 0 if it has applied the
  *     whole log.
  * @param build a checksum of the service's classes, or 0 if it is unknown.
- * @param isFromReplay whether the node has rebuilt its state, and has neither served nor saved it
- *     yet.
+ * @param isFromReplay whether the node has rebuilt its state, and has not served it yet.
  */
 public record StateOrigin(long snapshot, int build, boolean isFromReplay) {
   /** Creates the origin of a state that is in use. */

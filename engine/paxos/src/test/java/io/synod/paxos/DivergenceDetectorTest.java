@@ -116,7 +116,7 @@ class DivergenceDetectorTest {
   @Test
   void shouldNotLetReplaysWithOtherCodeOutvoteAStateInUse() {
     start(Configuration.servers(1, 2, 3));
-    nodes.get(1).record(10, RIGHT, 0, applied, ORIGIN);
+    nodes.get(1).record(10, RIGHT, 0, applied, new StateOrigin(5, ORIGIN.build()));
     nodes.get(2).record(10, WRONG, 0, applied, REPLAYED);
     nodes.get(3).record(10, WRONG, 0, applied, REPLAYED);
     work();
@@ -125,12 +125,48 @@ class DivergenceDetectorTest {
     assertEquals(Set.of(1), right.keySet());
   }
 
+  @Test
+  void shouldSupportAMajorityOfReplaysOnlyAfterAllLearnersHaveReported() {
+    start(Configuration.servers(1, 2, 3));
+    nodes.get(1).record(10, RIGHT, 0, applied, REPLAYED);
+    nodes.get(2).record(10, RIGHT, 0, applied, REPLAYED);
+    work();
+    assertEquals(0, nodes.get(1).supportedThrough());
+
+    nodes.get(3).record(10, RIGHT, 0, applied, REPLAYED);
+    work();
+    assertEquals(10, nodes.get(1).supportedThrough());
+  }
+
+  @Test
+  void shouldSupportAReplayThatFormsAMajorityWithAStateInUseOfAnotherVersion() {
+    versions.put(1, 2);
+    start(Configuration.servers(1, 2, 3));
+    nodes.get(1).record(10, RIGHT, 1, applied, REPLAYED);
+    nodes.get(2).record(10, RIGHT, 2, applied, ORIGIN);
+    work();
+
+    assertEquals(10, nodes.get(1).supportedThrough());
+  }
+
+  @Test
+  void shouldNotLetReplaysFromANewerSnapshotOutvoteAStateInUse() {
+    start(Configuration.servers(1, 2, 3));
+    final StateOrigin sameCode = new StateOrigin(5, ORIGIN.build(), true);
+    nodes.get(1).record(10, RIGHT, 0, applied, ORIGIN);
+    nodes.get(2).record(10, WRONG, 0, applied, sameCode);
+    nodes.get(3).record(10, WRONG, 0, applied, sameCode);
+    work();
+
+    assertEquals(Set.of(2, 3), diverged.keySet());
+  }
+
   /** The live node may have loaded a faulty snapshot, which must not stop the others. */
   @Test
-  void shouldLetReplaysWithTheSameCodeOutvoteAStateInUse() {
+  void shouldLetLongerReplaysWithTheSameCodeOutvoteAStateInUse() {
     start(Configuration.servers(1, 2, 3));
     final StateOrigin sameCode = new StateOrigin(0, ORIGIN.build(), true);
-    nodes.get(1).record(10, WRONG, 0, applied, ORIGIN);
+    nodes.get(1).record(10, WRONG, 0, applied, new StateOrigin(5, ORIGIN.build()));
     nodes.get(2).record(10, RIGHT, 0, applied, sameCode);
     nodes.get(3).record(10, RIGHT, 0, applied, sameCode);
     work();

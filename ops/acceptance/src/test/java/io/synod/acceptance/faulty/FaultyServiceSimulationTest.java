@@ -13,6 +13,7 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Role;
 import io.synod.server.internal.replica.membership.Edit;
+import io.synod.server.internal.replica.rsm.ReplayPhase;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the catalogue in the simulator, and compares the outcomes with the {@link Guide}. */
 class FaultyServiceSimulationTest {
@@ -158,9 +160,13 @@ class FaultyServiceSimulationTest {
     checkNode(1, Outcome.REPLAY_STOPS.label());
   }
 
-  @Test
-  void shouldKeepTheLeaderIfBothFollowersCrashAndReturnWithChangedCode() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldKeepTheLeaderIfBothFollowersCrashAndReturnWithChangedCode(final boolean hasInterval) {
     commitWithoutRecord();
+    if (!hasInterval) {
+      cluster.turnOffHashInterval();
+    }
     final List<Integer> followers = List.of(1, 2);
     followers.forEach(cluster::crash);
     followers.forEach(cluster::start);
@@ -170,6 +176,59 @@ class FaultyServiceSimulationTest {
     cluster.deploy(Mistake.NONE);
     followers.forEach(cluster::start);
     checkService(FOUNDERS);
+  }
+
+  @Test
+  void shouldStopChangedCodeThatIsElectedBesideANodeThatKeptRunning() {
+    commitWithoutRecord();
+    final List<Integer> followers = List.of(1, 2);
+    cluster.isolate(3);
+    cluster.holdState(3, true);
+    final String rightReply = cluster.send(1);
+    followers.forEach(cluster::crash);
+    followers.forEach(cluster::start);
+    cluster.awaitPhase(1, ReplayPhase.CONFIRMING);
+    cluster.runFor(1_200);
+    cluster.reconnect();
+    cluster.runFor(8_000);
+    followers.forEach(id -> assertFalse(cluster.isReady(id)));
+
+    cluster.holdState(3, false);
+    cluster.awaitStop(followers);
+    followers.forEach(id -> checkNode(id, Outcome.REPLAY_STOPS.label()));
+
+    cluster.deploy(Mistake.NONE);
+    followers.forEach(cluster::start);
+    cluster.awaitReply(rightReply);
+    checkService(FOUNDERS);
+  }
+
+  @Test
+  void shouldServeAfterACrashAlthoughOneNodeStaysDown() {
+    commitWithoutRecord();
+    FOUNDERS.forEach(cluster::crash);
+    cluster.deploy(Mistake.REORDERED_MAP);
+    cluster.start(1);
+    cluster.start(2);
+
+    cluster.awaitPhase(1, ReplayPhase.LIVE);
+    cluster.awaitRecord();
+    checkService(List.of(1, 2));
+  }
+
+  @Test
+  void shouldExposeNothingIfANodeIsCutOffWhileItConfirmsItsReplay() {
+    commitWithoutRecord();
+    cluster.crash(1);
+    cluster.start(1);
+    cluster.awaitPhase(1, ReplayPhase.CONFIRMING);
+    cluster.isolate(1);
+    assertFalse(cluster.snapshot(1));
+    cluster.runFor(10_000);
+
+    cluster.reconnect();
+    cluster.settle();
+    checkNode(1, Outcome.REPLAY_STOPS.label());
   }
 
   /** Nothing is recorded while one of two servers is down, so only its peer can check it. */

@@ -7,6 +7,7 @@ import io.synod.api.Durability;
 import io.synod.api.ReadConsistency;
 import io.synod.client.QueryListener;
 import io.synod.client.internal.core.ClientCore;
+import io.synod.codec.peer.Fitness;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.node.config.NodeConfig;
@@ -78,6 +79,7 @@ final class SimulatedLedgers {
   private final Hashed hashed;
   private Mistake deployed;
   private long commandNs;
+  private long hashIntervalMs = 1000;
 
   SimulatedLedgers(final Mistake mistake, final Hashed hashed, final long seed) {
     this(Configuration.servers(1, 2, 3), mistake, hashed, seed);
@@ -116,6 +118,11 @@ final class SimulatedLedgers {
     commandNs = commandMs * MS;
   }
 
+  /** Makes the nodes that start from now on leave the requests for checkpoints to their peers. */
+  void turnOffHashInterval() {
+    hashIntervalMs = 0;
+  }
+
   void runFor(final long durationMs) {
     cluster.runFor(durationMs * MS);
   }
@@ -143,15 +150,32 @@ final class SimulatedLedgers {
 
   void commit(final int... accounts) {
     for (final int account : accounts) {
-      final String expected = model.apply(account);
-      rightStates.add(model.state());
-      await("an offer", () -> writer.offer(FaultyLedger.command(account, 1), 0, 1) > 0);
-      await("a reply", () -> !replies.isEmpty());
-      final String reply = replies.remove();
-      if (!reply.equals(expected)) {
-        wrongAnswers.add(reply);
-      }
+      awaitReply(send(account));
     }
+  }
+
+  /** Sends a command without waiting, and returns the right reply. */
+  String send(final int account) {
+    final String expected = model.apply(account);
+    rightStates.add(model.state());
+    await("an offer", () -> writer.offer(FaultyLedger.command(account, 1), 0, 1) > 0);
+    return expected;
+  }
+
+  void awaitReply(final String expected) {
+    await("a reply", () -> !replies.isEmpty());
+    final String reply = replies.remove();
+    if (!reply.equals(expected)) {
+      wrongAnswers.add(reply);
+    }
+  }
+
+  void awaitPhase(final int id, final ReplayPhase phase) {
+    await("the phase " + phase, () -> group(id).replayPhase() == phase);
+  }
+
+  boolean isReady(final int id) {
+    return group(id).health().fitness() == Fitness.READY;
   }
 
   /** Waits until the log has a hash of all commands. */
@@ -203,6 +227,15 @@ final class SimulatedLedgers {
 
   void isolate(final int id) {
     cluster.network().filter((from, to, message) -> from != id && to != id);
+  }
+
+  /** Keeps a node from applying the log, as a long snapshot does, or lets it continue. */
+  void holdState(final int id, final boolean isHeld) {
+    cluster.node(id).disk().stallsState(isHeld);
+    if (isHeld) {
+      final CompletableFuture<?> unused = group(id).fullStateHash();
+      await("a pause", group(id)::isSnapshotInProgress);
+    }
   }
 
   void reconnect() {
@@ -302,6 +335,7 @@ final class SimulatedLedgers {
             .set(NodeSettings.DATA_DIR, "simulated")
             .set(NodeSettings.DURABILITY, Durability.DURABLE)
             .set(NodeSettings.MAX_COMMAND_LENGTH, SimulationPlan.MAX_COMMAND_LENGTH)
+            .set(NodeSettings.STATE_HASH_INTERVAL_MS, hashIntervalMs)
             .set(NodeSettings.MAX_REPLY_LENGTH, 1024)
             .set(NodeSettings.REPLY_BUFFER_LENGTH, 16_384)
             .build()
@@ -396,7 +430,7 @@ final class SimulatedLedgers {
                   node.disk().openSnapshots(Addresses.CLUSTER_ID, 1, null),
                   name -> node.disk().createWorker(name, random.split()),
                   EventSink.NONE,
-                  deployed.label().hashCode(),
+                  node.deploy(deployed.label().hashCode()),
                   new Metrics(),
                   CommitTracer.UNTIMED,
                   this,

@@ -42,7 +42,8 @@ class FixtureWriterTest {
 
   /** The first two describe this host, and a node creates the others at each start. */
   private static final Set<String> OMITTED =
-      Set.of("lock", "feed/boot", "counters.dat", "safety-stop.reserve", "ballast");
+      Set.of(
+          "lock", "feed/boot", "counters.dat", "safety-stop.reserve", "ballast", "service-build");
 
   /**
    * The end of the last command. The crash loses it from its segment, but not from the redo log.

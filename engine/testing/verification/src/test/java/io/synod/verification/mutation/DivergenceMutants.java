@@ -64,7 +64,7 @@ final class DivergenceMutants {
               .caughtBy("answered a query"),
           mutant("stalled replay trusted", "only a recorded hash confirms a stalled replay")
               .needs(Fault.CHANGED_CODE, Fault.CRASH, Fault.PARTITION)
-              .edit("ReplayGuard", "isConfirmed() || !asksForCheckpoints", "true")
+              .edit("ReplayGuard", "isConfirmed() || !expectsHashes()", "true")
               .caughtBy("contradicts a recorded hash"),
           mutant("leader records its hash alone", "a faulty leader cannot stop its followers")
               .needs(Fault.DIVERGED_NODE)
@@ -82,15 +82,27 @@ final class DivergenceMutants {
           mutant("replays confirm each other", "a replay needs the support of a state in use")
               .edit("DivergenceDetector", "supporters > 0 &&", "")
               .failsTest(TEST, "shouldNotLetReplaysWithOtherCodeOutvoteAStateInUse"),
+          mutant("elected replay serves at once", "a leader confirms its replay before it serves")
+              .needs(Fault.CRASH)
+              .edit("ReplicaGroup", "&& replay.isLive()", "")
+              .caughtBy("admitted a client"),
+          mutant("replays support their leader", "a leader waits for a node that kept running")
+              .edit("DivergenceDetector", "&& (isComplete || round.inUse(reports) != 0)", "")
+              .failsTest(TEST, "shouldSupportAMajorityOfReplaysOnlyAfterAllLearnersHaveReported"),
           mutant("live node vetoes its own code", "one wrong node cannot stop a correct majority")
               .edit(
-                  "DivergenceDetector", "round.ofCodeInUse(comparable)", "round.inUse(comparable)")
-              .failsTest(TEST, "shouldLetReplaysWithTheSameCodeOutvoteAStateInUse"),
+                  "DivergenceDetector", "round.established(comparable)", "round.inUse(comparable)")
+              .failsTest(TEST, "shouldLetLongerReplaysWithTheSameCodeOutvoteAStateInUse"),
+          mutant(
+                  "snapshots outvote the log",
+                  "a faulty snapshot cannot stop a node that kept running")
+              .edit("DivergenceDetector", "&& snapshots[i] < snapshots[used]", "")
+              .failsTest(TEST, "shouldNotLetReplaysFromANewerSnapshotOutvoteAStateInUse"),
           mutant("upgrade excuses a replay", "a new version must reproduce the old answers")
               .edit("DivergenceDetector", "supporters == 0 && opponents > 0", "false")
               .failsTest(TEST, "shouldStopAReplayOfANewVersionWhoseAnswersDiffer"),
           mutant("end of a replay not confirmed", "the peers confirm what no record covers")
-              .edit("ReplayGuard", "if (asksForCheckpoints &&", "if (false &&")
+              .edit("ReplayGuard", "if (expectsHashes() &&", "if (false &&")
               .failsTest(
                   NODES_TEST, "shouldStopOnlyTheChangedNodeIfNothingWasRecordedInItsAbsence"),
           mutant("grace period ignores a laggard", "a tie waits for a learner that is heard")

@@ -85,7 +85,7 @@ final class GroupMutants {
           mutant("diverged node keeps running", "a node with a wrong state stops")
               .edit(
                   "ReplicaGroup",
-                  "throw new DivergenceException( description, instance, agreedThrough(), replay.phase() != ReplayPhase.LIVE);",
+                  "throw new DivergenceException( description, instance, agreedThrough(), replay.canBeUndone());",
                   ""),
           mutant("transfer requests ignored", "every admin request is answered")
               .edit("ReplicaGroup", "transfer.doSlowWork(nowNs);", ""),

@@ -145,8 +145,14 @@ final class SnapshotMutants {
               .edit("SnapshotSaver", "|| replay.phase().isChecking()", "")
               .failsTest(COMPACTION_TEST, "shouldSaveNothingUntilItsReplayIsOver"),
           mutant("unconfirmed state saved on request", "the former code can undo a bad deployment")
-              .edit("SnapshotSaver", "!replay.phase().isTrusted() && status.hasCapacity()", "false")
+              .edit(
+                  "SnapshotSaver", "!replay.phase().isTrusted() && !maySaveUnconfirmed()", "false")
               .failsTest(COMPACTION_TEST, "shouldRefuseToSaveCommandsThatNoHashConfirms"),
+          mutant("changed code frees a full journal", "changed code saves only a confirmed state")
+              .edit("SnapshotSaver", "&& !replay.runsChangedCode()", "")
+              .failsTest(
+                  COMPACTION_TEST,
+                  "shouldLetOnlyUnchangedCodeFreeAFullJournalWithAnUnconfirmedState"),
           mutant(
                   "first offer replaces a live state",
                   "a running node prefers the log to a snapshot")

@@ -606,7 +606,7 @@ public final class NodeAgent implements Agent {
         snapshots,
         ThreadWorker::startedForTasks,
         feed.events(),
-        build,
+        new BuildFile(config.dataDirectory(), build, logger::onWarning),
         metrics,
         latency.tracer(),
         logger,

@@ -16,9 +16,9 @@ import java.util.zip.CRC32;
 import java.util.zip.ZipFile;
 
 /**
- * Identifies the code of a service, so that the report of a divergence can tell whether two sides
- * ran the same. The build is the sum of the CRC-32 values of the class files. It does not depend on
- * their packaging or their timestamps, and nothing is decided by it.
+ * Identifies the code of a service, so that nodes can tell whether two states come from the same.
+ * The build is the sum of the CRC-32 values of the class files. It does not depend on their
+ * packaging or their timestamps.
  */
 public final class ServiceBuild {
   /** A class path may name a directory that holds much more than classes. */
@@ -35,28 +35,43 @@ public final class ServiceBuild {
         }
       };
 
+  /** Reads the class path and the module path once, and only if they are needed. */
+  private static final class JvmPaths {
+    static final int CHECKSUM =
+        Stream.of("java.class.path", "jdk.module.path")
+            .flatMap(name -> Stream.of(System.getProperty(name, "").split(File.pathSeparator)))
+            .filter(entry -> !entry.isEmpty())
+            .mapToInt(entry -> checksum(Path.of(entry)))
+            .sum();
+  }
+
   private ServiceBuild() {}
 
   /**
    * Returns the build of the class path that the {@code synod} command was given, or else of the
-   * jar or directory with the state machine's class. Classes that cannot be read count as 0.
+   * JVM's own paths and the state machine's jar. That jar alone is not enough, because it may hold
+   * only an adapter. Classes that cannot be read count as 0.
    */
   public static int of(final StateMachine machine) {
     if (Thread.currentThread().getContextClassLoader() instanceof URLClassLoader given
         && given.getURLs().length > 0) {
       return Arrays.stream(given.getURLs()).mapToInt(ServiceBuild::checksum).sum();
     }
-    return OF_CODE_SOURCE.get(machine.getClass());
+    return JvmPaths.CHECKSUM + OF_CODE_SOURCE.get(machine.getClass());
   }
 
   private static int checksum(final URL location) {
     try {
-      final Path path = new File(location.toURI()).toPath();
+      return checksum(new File(location.toURI()).toPath());
+    } catch (final URISyntaxException | IllegalArgumentException e) {
+      return 0;
+    }
+  }
+
+  private static int checksum(final Path path) {
+    try {
       return Files.isDirectory(path) ? ofDirectory(path) : ofJar(path);
-    } catch (final IOException
-        | UncheckedIOException
-        | URISyntaxException
-        | IllegalArgumentException e) {
+    } catch (final IOException | UncheckedIOException e) {
       return 0;
     }
   }

@@ -24,6 +24,7 @@ public final class NodeHealth {
   private final LogStore journal;
   private final int nodeId;
   private final BooleanSupplier isLoading;
+  private final BooleanSupplier isReplayOver;
   private final LongSupplier snapshotProgress;
   private final ErrorLogger logger;
   private final PeerContact contact;
@@ -52,11 +53,13 @@ public final class NodeHealth {
       final ReplicaStatus replica,
       final LogStore journal,
       final BooleanSupplier isLoading,
+      final BooleanSupplier isReplayOver,
       final LongSupplier snapshotProgress,
       final ErrorLogger logger) {
     this.replica = replica;
     this.journal = journal;
     this.isLoading = isLoading;
+    this.isReplayOver = isReplayOver;
     this.snapshotProgress = snapshotProgress;
     this.logger = logger;
     nodeId = settings.nodeId();
@@ -288,7 +291,10 @@ public final class NodeHealth {
       if (isRecovering) {
         return Readiness.State.RECOVERING_VOTES;
       }
-      return isCorrupt ? Readiness.State.CORRUPT : Readiness.State.READY;
+      if (isCorrupt) {
+        return Readiness.State.CORRUPT;
+      }
+      return isReplayOver.getAsBoolean() ? Readiness.State.READY : Readiness.State.UNCONFIRMED;
     }
   }
 }

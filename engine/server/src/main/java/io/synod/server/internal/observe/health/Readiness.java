@@ -56,6 +56,7 @@ public final class Readiness {
     LEADER_UNREACHABLE("hears the leader, but the leader does not answer its messages"),
     RESUMING("was out of contact, and does not know yet how far behind it is"),
     BEHIND("is catching up"),
+    UNCONFIRMED("is comparing its replayed state with the states of its peers"),
     READY("");
 
     final String text;

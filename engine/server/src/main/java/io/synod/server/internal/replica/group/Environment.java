@@ -24,7 +24,6 @@ import org.agrona.concurrent.NanoClock;
  * @param snapshots already searched for its newest intact snapshot.
  * @param workers creates the background workers, which the group closes.
  * @param events receives the events that the state machine publishes.
- * @param build a checksum of the classes of the state machine, or 0 if it is unknown.
  */
 public record Environment(
     NanoClock clock,
@@ -37,7 +36,7 @@ public record Environment(
     SnapshotDirectory snapshots,
     Worker.Factory workers,
     EventSink events,
-    int build,
+    Deployment deployment,
     Metrics metrics,
     CommitTracer tracer,
     ErrorLogger logger,

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
  *       interval, at the end of a replay, or before it stops. The leader appends one.
  *   <li>Each learner that has caught up passes its hashes at that checkpoint to the {@link
  *       DivergenceDetector}.
- *   <li>The leader appends its hashes after a majority has reported the same. A leader whose state
- *       is wrong therefore records nothing that could stop the others.
+ *   <li>The leader appends its hashes after its replay has ended and a majority has reported the
+ *       same. A leader whose state is wrong therefore records nothing that could stop the others.
  * </ol>
  *
  * <p>Neither entry calls the state machine, so the log of an idle cluster does not grow.
@@ -62,7 +62,10 @@ final class HashRecorder implements StateHashHandler {
   /** The end of the log when the node began to stop. */
   private long stopAfter = NOT_STOPPING;
 
-  /** Creates the recorder. With an interval of 0, this node asks for no checkpoints. */
+  /**
+   * Creates the recorder. With an interval of 0, this node asks for a checkpoint only to confirm a
+   * replay.
+   */
   HashRecorder(
       final ReplicaStatus status,
       final CommandApplier applier,
@@ -129,7 +132,9 @@ final class HashRecorder implements StateHashHandler {
       if (next == Next.WANTED && proposer.appendCheckpoint()) {
         next = Next.IN_FLIGHT;
       }
-      hasNews = !recordAgreement();
+      if (replay.isLive()) {
+        hasNews = !recordAgreement();
+      }
     }
   }
 
@@ -163,7 +168,7 @@ final class HashRecorder implements StateHashHandler {
   }
 
   private boolean canRequest() {
-    return intervalNs > 0
+    return (intervalNs > 0 || replay.phase() == ReplayPhase.CONFIRMING)
         && replay.phase().hasCaughtUp()
         && status.leaderId() != Replica.NO_LEADER
         && !status.isApplyingPaused();

@@ -2,6 +2,7 @@ package io.synod.server.internal.replica.group;
 
 import io.synod.paxos.DivergenceDetector;
 import io.synod.paxos.Replica;
+import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
@@ -25,6 +26,7 @@ final class ReplayGuard implements SnapshotListener {
   private static final long NO_ROUND = Long.MAX_VALUE;
   private static final long MIN_STALL_NS = TimeUnit.SECONDS.toNanos(2);
   private static final int STALL_ELECTION_TIMEOUTS = 5;
+  private static final long MAX_LAGGARD_WAIT_NS = TimeUnit.MINUTES.toNanos(5);
 
   /**
    * A longer time between two duty cycles is a pause of this node, and says nothing about others.
@@ -35,7 +37,9 @@ final class ReplayGuard implements SnapshotListener {
   private final VoteStore store;
   private final CommandApplier applier;
   private final DivergenceDetector detector;
+  private final Deployment deployment;
   private final boolean asksForCheckpoints;
+  private final long electionTimeoutNs;
   private final long stallNs;
   private ReplayPhase phase;
   private StateOrigin origin;
@@ -46,26 +50,31 @@ final class ReplayGuard implements SnapshotListener {
   /** The time since the last instance was applied. */
   private long idleNs;
 
-  /** The time for which the node has been confirming and level with its peers. */
+  /** The time for which the node has waited for the hashes of its peers. */
   private long waitedNs;
 
+  /** The value of {@link #waitedNs} when changed code last heard a peer whose hash is missing. */
+  private long laggardHeardNs;
+
   private long lastNs;
+  private boolean hasSavedUnconfirmed;
 
   ReplayGuard(
       final Replica replica,
       final VoteStore store,
       final CommandApplier applier,
       final DivergenceDetector detector,
-      final int build,
+      final Deployment deployment,
       final GroupConfig config) {
     this.detector = detector;
+    this.deployment = deployment;
     asksForCheckpoints = config.stateHashIntervalNs() > 0;
     this.replica = replica;
     this.store = store;
     this.applier = applier;
-    stallNs =
-        Math.max(MIN_STALL_NS, STALL_ELECTION_TIMEOUTS * config.replica().electionTimeoutNs());
-    origin = new StateOrigin(0, build, true);
+    electionTimeoutNs = config.replica().electionTimeoutNs();
+    stallNs = Math.max(MIN_STALL_NS, STALL_ELECTION_TIMEOUTS * electionTimeoutNs);
+    origin = new StateOrigin(0, deployment.build(), true);
     phase = replica.status().applies() ? ReplayPhase.REPLAYING : ReplayPhase.LIVE;
     applier.events().holdAfter(0);
   }
@@ -73,6 +82,20 @@ final class ReplayGuard implements SnapshotListener {
   @Override
   public ReplayPhase phase() {
     return phase;
+  }
+
+  boolean isLive() {
+    return phase == ReplayPhase.LIVE;
+  }
+
+  @Override
+  public boolean runsChangedCode() {
+    return deployment.isChanged();
+  }
+
+  /** Whether the node has neither served nor saved a state that may be wrong. */
+  boolean canBeUndone() {
+    return !isLive() && !hasSavedUnconfirmed;
   }
 
   /** Whether queries must wait. The initial state, as of a new cluster, needs no check. */
@@ -93,11 +116,16 @@ final class ReplayGuard implements SnapshotListener {
         : Math.max(applier.lastCallInstance(), origin.snapshot());
   }
 
-  /** A snapshot of an unconfirmed state is permanent, so other code can no longer undo it. */
+  /**
+   * A snapshot makes an unconfirmed state permanent, so a later mismatch needs a safety stop. Its
+   * events must be stored too, because a start from the snapshot does not publish them again.
+   */
   @Override
   public void onSaving() {
-    if (!isConfirmed()) {
-      endReplay();
+    if (phase == ReplayPhase.STALLED_UNCONFIRMED) {
+      hasSavedUnconfirmed = true;
+      confirmedEvents = applier.systemState().published();
+      releaseConfirmedEvents();
     }
   }
 
@@ -118,8 +146,18 @@ final class ReplayGuard implements SnapshotListener {
     }
   }
 
+  /**
+   * Prolongs the wait of changed code for a peer that is alive but has not reported its hash. That
+   * peer may be the only one that kept running, and may be saving a snapshot.
+   */
+  void onLaggardHeard() {
+    if (runsChangedCode()) {
+      laggardHeardNs = Math.min(waitedNs, MAX_LAGGARD_WAIT_NS);
+    }
+  }
+
   void doWork(final long nowNs) {
-    if (phase == ReplayPhase.LIVE || replica.status().isApplyingPaused()) {
+    if (isLive() || replica.status().isApplyingPaused()) {
       return;
     }
     if (round == NO_ROUND) {
@@ -134,7 +172,7 @@ final class ReplayGuard implements SnapshotListener {
     } else if (replica.reads().readable() >= round) {
       onCaughtUp();
     }
-    if (idleNs >= stallNs && (phase == ReplayPhase.REPLAYING || isBehindPeers())) {
+    if (idleNs >= stallNs && (phase == ReplayPhase.REPLAYING || lacksCheckpoint())) {
       stall();
     }
   }
@@ -145,9 +183,12 @@ final class ReplayGuard implements SnapshotListener {
     releaseConfirmedEvents();
     round = NO_ROUND;
     phase =
-        isConfirmed() || !asksForCheckpoints
-            ? ReplayPhase.STALLED
-            : ReplayPhase.STALLED_UNCONFIRMED;
+        isConfirmed() || !expectsHashes() ? ReplayPhase.STALLED : ReplayPhase.STALLED_UNCONFIRMED;
+  }
+
+  /** A checkpoint in the log shows that a peer asks for hashes, even if this node does not. */
+  private boolean expectsHashes() {
+    return asksForCheckpoints || applier.checkpoints().newest().instance() > 0;
   }
 
   /** Whether a recorded hash covers every call of the state machine since the last load. */
@@ -157,19 +198,24 @@ final class ReplayGuard implements SnapshotListener {
   }
 
   /**
-   * A long replay ends far behind the others, which have forgotten their hashes of its checkpoints.
-   * Their silence means nothing until this node has applied the backlog.
+   * Whether a confirming node has yet to reach a current checkpoint. The silence of its peers means
+   * nothing until then, because the node may be cut off, or so far behind that they have forgotten
+   * their hashes.
    */
-  private boolean isBehindPeers() {
+  private boolean lacksCheckpoint() {
+    final ReplicaStatus status = replica.status();
     return phase == ReplayPhase.CONFIRMING
-        && replica.status().appliedThrough() < replica.status().knownChosen();
+        && (status.leaderId() == Replica.NO_LEADER
+            || status.appliedThrough() < status.knownChosen()
+            || applier.checkpoints().newest().instance() <= caughtUpAt);
   }
 
   private void onCaughtUp() {
-    if (asksForCheckpoints && applier.checkpoints().matchedThrough() < lastChange()) {
+    if (expectsHashes() && applier.checkpoints().matchedThrough() < lastChange()) {
       phase = ReplayPhase.CONFIRMING;
       caughtUpAt = replica.status().appliedThrough();
       waitedNs = 0;
+      laggardHeardNs = 0;
       idleNs = 0;
       awaitConfirmation(0);
     } else {
@@ -177,19 +223,27 @@ final class ReplayGuard implements SnapshotListener {
     }
   }
 
-  /**
-   * A leader answers clients, so it cannot keep its state to itself. No record can come while half
-   * of the servers are down, so only a dispute prolongs the wait of another node.
-   */
+  /** No record can come while half of the servers are down, so the wait has a limit. */
   private void awaitConfirmation(final long stepNs) {
-    if (!isBehindPeers()) {
+    if (!lacksCheckpoint()) {
       waitedNs += stepNs;
     }
-    if (replica.status().isLeader()
-        || applier.checkpoints().matchedThrough() > caughtUpAt
-        || (waitedNs >= stallNs && !detector.isInDispute())) {
+    if (applier.checkpoints().matchedThrough() > caughtUpAt
+        || isSupportedLeader()
+        || (waitedNs - laggardHeardNs >= maxWaitNs() && !detector.isInDispute())) {
       endReplay();
     }
+  }
+
+  /** A leader cannot wait for a record, because it appends one only after its replay has ended. */
+  private boolean isSupportedLeader() {
+    return replica.status().isLeader()
+        && (isConfirmed() || detector.supportedThrough() > caughtUpAt);
+  }
+
+  /** All clients wait for a leader, so it waits long only if its code is new. */
+  private long maxWaitNs() {
+    return replica.status().isLeader() && !runsChangedCode() ? electionTimeoutNs : stallNs;
   }
 
   private void continueReplay() {
@@ -202,6 +256,7 @@ final class ReplayGuard implements SnapshotListener {
     phase = ReplayPhase.LIVE;
     origin = new StateOrigin(origin.snapshot(), origin.build());
     applier.events().holdAfter(Long.MAX_VALUE);
+    deployment.onLive();
   }
 
   private void releaseConfirmedEvents() {

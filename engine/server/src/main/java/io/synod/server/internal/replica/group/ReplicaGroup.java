@@ -121,6 +121,9 @@ public final class ReplicaGroup implements AutoCloseable {
   private long applyStartNs;
   private long peerDivergedInstance;
 
+  /** The ballot in which this node leads but does not serve yet, or 0. */
+  private long unannouncedBallot;
+
   /**
    * Assembles the group and registers its metrics. Nothing is read or sent before {@link #start}.
    */
@@ -158,7 +161,7 @@ public final class ReplicaGroup implements AutoCloseable {
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
     lifecycle = createLifecycle(stateMachine);
     divergence = createDivergenceDetector(members, encoder, listener);
-    replay = new ReplayGuard(replica, store, applier, divergence, env.build(), config);
+    replay = new ReplayGuard(replica, store, applier, divergence, env.deployment(), config);
     snapshots = createSnapshotManager(stateMachine, env);
     logReaders = new LogReaders(replica);
     archive = new ArchiveProgress(env.wallClock());
@@ -254,6 +257,7 @@ public final class ReplicaGroup implements AutoCloseable {
     selectPeers(nowNs);
     work += changes.doWork(nowNs);
     replay.doWork(nowNs);
+    announceLeadership();
     work += answerQueries();
     work += snapshots.doWork(nowNs);
     work += frontend.doWork();
@@ -449,6 +453,15 @@ public final class ReplicaGroup implements AutoCloseable {
     transfer.onReconfigured();
   }
 
+  /** Clients and the state machine learn that this node leads only after its replay has ended. */
+  private void announceLeadership() {
+    if (unannouncedBallot != 0 && replay.isLive()) {
+      lifecycle.onLeading(unannouncedBallot, replica.status().proposedThrough());
+      frontend.onLeading(unannouncedBallot);
+      unannouncedBallot = 0;
+    }
+  }
+
   private void selectPeers(final long nowNs) {
     if (!isIsolated) {
       peerSelection.doWork(nowNs);
@@ -457,7 +470,9 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
-    divergence.onHeard(from);
+    if (divergence.onHeard(from)) {
+      replay.onLaggardHeard();
+    }
     health.contact().onClockProbe(from, isReply);
     if (isReply) {
       crashes.onReply(from, originNs);
@@ -605,6 +620,7 @@ public final class ReplicaGroup implements AutoCloseable {
         replica.status(),
         store,
         snapshots::isLoading,
+        replay::isLive,
         snapshots::progress,
         logger);
   }
@@ -758,8 +774,8 @@ public final class ReplicaGroup implements AutoCloseable {
       tracer.onRole(true);
       window.reset();
       hashes.onLeading();
-      lifecycle.onLeading(ballot, replica.status().proposedThrough());
-      frontend.onLeading(ballot);
+      unannouncedBallot = ballot;
+      announceLeadership();
       roles.onLeading(ballot);
     }
 
@@ -779,6 +795,7 @@ public final class ReplicaGroup implements AutoCloseable {
       // Unproposed commands must not be proposed in a later leadership, where they would follow a
       // gap.
       proposer.drop();
+      unannouncedBallot = 0;
       lifecycle.onFollowing();
       tracer.onRole(false);
       frontend.onFollowing();
@@ -802,8 +819,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
     @Override
     public void onDiverged(final long instance, final String description) {
-      throw new DivergenceException(
-          description, instance, agreedThrough(), replay.phase() != ReplayPhase.LIVE);
+      throw new DivergenceException(description, instance, agreedThrough(), replay.canBeUndone());
     }
 
     private void onMismatch(final HashMismatch mismatch) {

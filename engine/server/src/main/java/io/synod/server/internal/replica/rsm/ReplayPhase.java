@@ -20,14 +20,14 @@ public enum ReplayPhase {
 
   /**
    * The replay cannot go on, and only the peers may have a hash of its last commands. The node
-   * keeps its state to itself, unless it needs a snapshot to free a full journal. Such a snapshot
-   * ends the replay.
+   * keeps its state to itself, except that unchanged code may save it to free a full journal.
    */
   STALLED_UNCONFIRMED,
 
   /**
    * The node has caught up, but no recorded hash covers the end of its replay. It still keeps its
-   * state to itself, and compares it with the states of its peers at a new checkpoint.
+   * state to itself, and compares it with the states of its peers at a new checkpoint. If it leads,
+   * it admits no client yet.
    */
   CONFIRMING,
 

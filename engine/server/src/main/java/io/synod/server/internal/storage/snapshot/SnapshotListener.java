@@ -7,6 +7,9 @@ public interface SnapshotListener {
   /** Returns the phase, which decides whether the state may be saved or replaced. */
   ReplayPhase phase();
 
+  /** Whether the node has started with a build with which it has not served its state yet. */
+  boolean runsChangedCode();
+
   /** Called before the state is saved. */
   void onSaving();
 

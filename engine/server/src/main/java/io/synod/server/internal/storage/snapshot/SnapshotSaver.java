@@ -232,15 +232,20 @@ final class SnapshotSaver {
       refuse(request, "is taking over as leader; try again");
     } else if (status.appliedThrough() <= owner.newest()) {
       complete(request);
-    } else if (!replay.phase().isTrusted() && status.hasCapacity()) {
-      refuse(
-          request,
-          "has replayed commands that only a leader can confirm; start a majority of the nodes, or"
-              + " run synod restore --from on this node's data directory");
+    } else if (!replay.phase().isTrusted() && !maySaveUnconfirmed()) {
+      refuse(request, "has replayed commands that no recorded hash confirms; " + wayToConfirm());
     } else {
       waiting = request;
       take(cause);
     }
+  }
+
+  private String wayToConfirm() {
+    return status.hasCapacity()
+        ? "start a majority of the nodes, or run synod restore --from on this node's data directory"
+        : "its build may have changed, so start the former build, or make room for another segment"
+            + " on each full node: free some space, lower disk.reserve.bytes or raise"
+            + " journal.max.bytes";
   }
 
   private void refuse(final CompletableFuture<Long> request, final String reason) {
@@ -284,13 +289,19 @@ final class SnapshotSaver {
         && (lastSaveNs == 0 || nowNs - saveStartNs >= 2 * lastSaveNs);
   }
 
-  /**
-   * An unconfirmed state is saved only if there is no leader, because all journals may be full.
-   * Otherwise the node waits for the snapshot of a peer.
-   */
+  /** If there is a leader, a node with an unconfirmed state waits for the snapshot of a peer. */
   private boolean mustFreeJournal() {
-    return !status.hasCapacity()
-        && (replay.phase().isTrusted() || status.leaderId() == Replica.NO_LEADER);
+    return replay.phase().isTrusted()
+        ? !status.hasCapacity()
+        : maySaveUnconfirmed() && status.leaderId() == Replica.NO_LEADER;
+  }
+
+  /**
+   * A full journal cannot receive the hash that would confirm the state. Changed code must not save
+   * even then, because the former code could not undo that.
+   */
+  private boolean maySaveUnconfirmed() {
+    return !status.hasCapacity() && !replay.runsChangedCode();
   }
 
   private boolean mayHaveToLead() {

@@ -7,6 +7,7 @@ import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.Role;
 import io.synod.paxos.ValueView;
+import io.synod.server.internal.replica.group.Deployment;
 import io.synod.simulator.internal.plan.SeededRandom;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -51,6 +52,7 @@ public final class SimulatedNode {
   private long cycleStartNs;
   private boolean failsToLoad;
   private boolean startsChangedCode;
+  private int servedBuild;
   private boolean isInService = true;
   private String address;
   private long diskId;
@@ -340,6 +342,26 @@ public final class SimulatedNode {
 
   public void startsChangedCode(final boolean value) {
     startsChangedCode = value;
+  }
+
+  /** Returns the deployment of a build on this node, which remembers the last one that served. */
+  public Deployment deploy(final int build) {
+    return new Deployment() {
+      @Override
+      public int build() {
+        return build;
+      }
+
+      @Override
+      public boolean isChanged() {
+        return build != servedBuild;
+      }
+
+      @Override
+      public void onLive() {
+        servedBuild = build;
+      }
+    };
   }
 
   /** Lets the disk and the background workers catch up with the simulated time. */

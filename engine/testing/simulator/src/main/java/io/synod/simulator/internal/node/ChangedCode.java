@@ -5,7 +5,6 @@ import io.synod.server.internal.replica.rsm.ReplayPhase;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.check.SimulatedMachine;
-import io.synod.simulator.internal.cluster.CrashSignal;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 
 /**
@@ -38,6 +37,11 @@ final class ChangedCode {
     machine.emitWrongOutput(this::onCommand);
   }
 
+  /** Returns the build with which a node starts. Each change of the code gives a new one. */
+  static int build(final SimulatedNode node) {
+    return node.startsChangedCode() ? -1 - (int) node.incarnation() : node.release();
+  }
+
   /** Whether the node has given a wrong answer, or may still give one. */
   boolean isActive() {
     return isStateWrong || group.replica().status().appliedThrough() < changedThrough;
@@ -64,6 +68,10 @@ final class ChangedCode {
     forbid("answered a query");
   }
 
+  void onSaving() {
+    forbid("saved its state");
+  }
+
   /** Checks a duty cycle, given the number of the last event that the feed may store. */
   void onCycleEnd(final long releasedEvents) {
     if (group.replayPhase().hasCaughtUp()) {
@@ -72,11 +80,9 @@ final class ChangedCode {
     if (releasedEvents > correctEvents) {
       forbid("released events");
     }
-    if (isStateWrong
-        && group.replayPhase() == ReplayPhase.STALLED_UNCONFIRMED
-        && !group.replica().status().hasCapacity()) {
-      // Only a snapshot can free the journal, so the operator starts the former code first.
-      throw new CrashSignal();
+    if (group.replayPhase() != ReplayPhase.LIVE && group.frontend().admittedCount() > 0) {
+      throw new SimulationFailure(
+          "a leader admitted a client before the end of its replay: node=" + nodeId);
     }
   }
 

@@ -148,6 +148,7 @@ final class GroupObserver implements Interceptor, EventSink {
 
   /** Records the state when a snapshot of it begins. */
   void onSaving() {
+    changedCode.onSaving();
     checker.snapshots().onSaved(node.id(), node.appliedThrough(), state, state.save());
   }
 

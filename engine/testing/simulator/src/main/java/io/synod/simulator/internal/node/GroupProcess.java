@@ -102,7 +102,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
                 snapshots,
                 name -> disk.createWorker(name, random.split()),
                 observer,
-                node.release(),
+                node.deploy(ChangedCode.build(node)),
                 metrics,
                 this,
                 this,

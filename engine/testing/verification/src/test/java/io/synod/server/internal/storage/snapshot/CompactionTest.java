@@ -132,6 +132,25 @@ class CompactionTest {
     awaitSpace();
   }
 
+  @Test
+  void shouldLetOnlyUnchangedCodeFreeAFullJournalWithAnUnconfirmedState() {
+    start(SERVERS, 0, 2, 6);
+    final long last = fill();
+    pass(LONG_NS);
+    replay.phase = ReplayPhase.STALLED_UNCONFIRMED;
+    replay.runsChangedCode = true;
+    final CompletableFuture<Long> request = new CompletableFuture<>();
+    question = request;
+    snapshots.doSlowWork(nowNs);
+    assertTrue(request.isCompletedExceptionally());
+
+    replay.runsChangedCode = false;
+    assertEquals(last, take());
+    pass(RETRY_NS);
+    work(ofFiles);
+    awaitSpace();
+  }
+
   /** The log must still reach back to the older snapshot, in case the newest is corrupt. */
   @Test
   void shouldNotFreeSpaceOnASnapshotRequestIfASegmentIsOnlyLate() throws IOException {

@@ -6,10 +6,16 @@ import org.agrona.DirectBuffer;
 /** Reports the phase that a test has set. */
 final class FixedPhase implements SnapshotListener {
   ReplayPhase phase = ReplayPhase.LIVE;
+  boolean runsChangedCode;
 
   @Override
   public ReplayPhase phase() {
     return phase;
+  }
+
+  @Override
+  public boolean runsChangedCode() {
+    return runsChangedCode;
   }
 
   @Override
