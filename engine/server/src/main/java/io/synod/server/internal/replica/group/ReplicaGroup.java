@@ -191,7 +191,7 @@ public final class ReplicaGroup implements AutoCloseable {
     window = new CongestionWindow(config.replica(), replica.status());
     frontend.start(
         applier, proposer, window, queries, clusterClock, stateMachine.throttle().orElse(null));
-    replicaMetrics = new ReplicaMetrics(metrics, replica.status());
+    replicaMetrics = new ReplicaMetrics(metrics, replica.status(), replay::isLive);
     peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());
     registerMetrics();
   }

@@ -6,6 +6,7 @@ import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Registers the replica's metrics, and decides from its state when to publish all metrics. */
 public final class ReplicaMetrics {
@@ -18,10 +19,12 @@ public final class ReplicaMetrics {
   private boolean isLeader;
   private long publishedNs;
 
-  public ReplicaMetrics(final Metrics metrics, final ReplicaStatus replica) {
+  public ReplicaMetrics(
+      final Metrics metrics, final ReplicaStatus replica, final BooleanSupplier isReplayOver) {
     this.metrics = metrics;
     this.replica = replica;
-    metrics.register(Metric.IS_LEADER, () -> replica.isLeader() ? 1 : 0);
+    metrics.register(
+        Metric.IS_LEADER, () -> replica.isLeader() && isReplayOver.getAsBoolean() ? 1 : 0);
     metrics.register(Metric.LEADER_ID, replica::leaderId);
     metrics.register(Metric.IS_RECOVERING_VOTES, () -> replica.isRecoveringVotes() ? 1 : 0);
     metrics.register(
