@@ -24,6 +24,7 @@ public final class ClusterClock implements EpochNanoClock {
   public static final long UNKNOWN = Long.MIN_VALUE;
 
   private static final long UPDATE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long AT_ONCE = -1;
 
   private final PeerClocks clocks;
   private final long maxSkewNs;
@@ -73,7 +74,7 @@ public final class ClusterClock implements EpochNanoClock {
   public void reconfigure(final Configuration configuration) {
     clocks.reconfigure(configuration);
     warnings.reset();
-    updateDueNs = 0;
+    updateDueNs = AT_ONCE;
   }
 
   /**
@@ -92,7 +93,7 @@ public final class ClusterClock implements EpochNanoClock {
   @Override
   public long nanoTime() {
     final long nowNs = clocks.uptimeNs();
-    if (nowNs - updatedNs > 2 * UPDATE_INTERVAL_NS) {
+    if (updateDueNs == AT_ONCE || nowNs - updatedNs > 2 * UPDATE_INTERVAL_NS) {
       update(nowNs);
     }
     if (!isKnown) {

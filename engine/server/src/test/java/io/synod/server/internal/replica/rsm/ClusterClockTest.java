@@ -66,6 +66,17 @@ class ClusterClockTest {
   }
 
   @Test
+  void shouldFollowTheClocksOfANewConfigurationFromItsFirstValue() {
+    start(3);
+    node(2).errorNs = -YEAR;
+    node(3).errorNs = -YEAR;
+    pass(2 * SECOND);
+    node(1).clock.reconfigure(Configuration.servers(1));
+
+    assertEquals(trueNs(), node(1).clock.nanoTime());
+  }
+
+  @Test
   void shouldUseTheLeadersClockIfItIsWithinTheSkew() {
     start(3);
     node(1).errorNs = SKEW_NS - MS;
