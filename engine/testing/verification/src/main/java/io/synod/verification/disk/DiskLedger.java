@@ -18,7 +18,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 
 /**
@@ -200,8 +202,7 @@ final class DiskLedger {
     final Iterator<Entry> each = unreported.iterator();
     while (each.hasNext()) {
       final Entry entry = each.next();
-      if (isDurable(entry, highest)
-          || reachable.stream().anyMatch(at -> at.has(entry.incarnation, entry.number))) {
+      if (isDurable(entry, highest) || isStable(entry, reachable)) {
         each.remove();
         tell(entry);
       } else if (isDurableLevel && !entry.isLostBySync && entry.number > reportedThrough) {
@@ -217,6 +218,23 @@ final class DiskLedger {
       tell(new Entry(Kind.PROMISE, 0, unrecordedPromise, null));
     }
     unrecordedPromise = Ballot.NONE;
+  }
+
+  /**
+   * Whether a record would survive a host crash. At DURABLE, recovery cuts the journal at the first
+   * missing record, so this includes the markers before it, which the ledger does not track.
+   */
+  private boolean isStable(final Entry entry, final List<SegmentRecords> reachable) {
+    final boolean needsMarkers = isDurableLevel && entry.incarnation == incarnation;
+    return reachable.stream().anyMatch(at -> at.has(entry.incarnation, entry.number))
+        && (!needsMarkers
+            || unreportedMarkersBefore(entry)
+                .allMatch(number -> reachable.stream().anyMatch(at -> at.hasNumber(number))));
+  }
+
+  private LongStream unreportedMarkersBefore(final Entry entry) {
+    final long previous = Objects.requireNonNullElse(entries.lowerKey(entry.number), 0L);
+    return LongStream.range(Math.max(previous, reportedThrough) + 1, entry.number);
   }
 
   /** Checks that everything that the journal reports as durable is on stable storage. */

@@ -113,6 +113,11 @@ final class SegmentRecords {
     return all;
   }
 
+  /** Whether the file has an intact record of any kind with this number. */
+  boolean hasNumber(final long number) {
+    return numbers.contains(number);
+  }
+
   boolean has(final long incarnation, final long number) {
     return numbers.contains(number)
         && all.stream().anyMatch(each -> each.number == number && each.incarnation == incarnation);
@@ -126,8 +131,8 @@ final class SegmentRecords {
           case LearnedDecoder.TEMPLATE_ID -> Kind.LEARNED;
           default -> null;
         };
+    numbers.add(record.recordNumber());
     if (kind != null) {
-      numbers.add(record.recordNumber());
       all.add(
           new Found(
               record.incarnation(),
