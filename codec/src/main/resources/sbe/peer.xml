@@ -201,7 +201,7 @@
 
   <sbe:message name="StateHash" id="22" description="The hash of the sender's state">
     <field name="sender" id="1" type="Sender"/>
-    <field name="instance" id="2" type="int64" description="Last instance that was applied to the state"/>
+    <field name="instance" id="2" type="int64" description="Last instance that was applied to the state; 0 if the sender is live, and has yet to reach the checkpoint of the receiver"/>
     <field name="systemHash" id="3" type="int64" description="Hash of the sessions, the timers and all of the state machine's output through that instance"/>
     <field name="machineHash" id="5" type="int64" description="The state machine's own hash"/>
     <field name="hashVersion" id="4" type="int32" description="Newest application version of the sender's code, from 1. Only machine hashes of one version are comparable"/>

@@ -384,19 +384,14 @@ public final class DivergenceDetector implements StateHashHandler {
   /**
    * Notes that a peer is alive. If it is a learner, its hashes are worth waiting for, because it
    * may only be saving or loading a snapshot.
-   *
-   * @return true if the peer is a learner that has yet to report on this node's newest checkpoint.
    */
-  public boolean onHeard(final int from) {
+  public void onHeard(final int from) {
     final int index = latest.indexOf(from);
-    boolean isLagging = false;
     if (index >= 0 && members.get(index).isLearner()) {
       for (final Round round : rounds) {
         round.hasHeardLaggard |= !round.hasReported(from);
-        isLagging |= round.instance == newest && !round.hasReported(from);
       }
     }
-    return isLagging;
   }
 
   /**

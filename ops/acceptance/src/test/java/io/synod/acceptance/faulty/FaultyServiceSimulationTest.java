@@ -204,16 +204,34 @@ class FaultyServiceSimulationTest {
   }
 
   @Test
-  void shouldServeAfterACrashAlthoughOneNodeStaysDown() {
+  void shouldServeAfterACrashAlthoughOneRestartedNodeLags() {
     commitWithoutRecord();
     FOUNDERS.forEach(cluster::crash);
     cluster.deploy(Mistake.REORDERED_MAP);
-    cluster.start(1);
-    cluster.start(2);
+    cluster.fillDisk(3, true);
+    FOUNDERS.forEach(cluster::start);
 
     cluster.awaitPhase(1, ReplayPhase.LIVE);
+    cluster.commit(1);
     cluster.awaitRecord();
-    checkService(List.of(1, 2));
+    cluster.fillDisk(3, false);
+    checkService(FOUNDERS);
+  }
+
+  @Test
+  void shouldLetAFullFollowerSaveIfItsLeaderCannotCommitACheckpoint() {
+    commitWithoutRecord();
+    cluster.deploy(Mistake.NONE);
+    cluster.fillDisk(1, true);
+    cluster.fillDisk(2, true);
+    cluster.crash(1);
+    cluster.start(1);
+    cluster.runFor(5_000);
+
+    assertEquals(ReplayPhase.STALLED_UNCONFIRMED, cluster.phase(1));
+    assertTrue(cluster.snapshot(1));
+    cluster.runFor(1_000);
+    assertEquals(1, cluster.ledger(1).exposures(), "the node has saved, but answers no query");
   }
 
   @Test

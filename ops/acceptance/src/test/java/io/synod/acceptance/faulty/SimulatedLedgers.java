@@ -171,7 +171,7 @@ final class SimulatedLedgers {
   }
 
   void awaitPhase(final int id, final ReplayPhase phase) {
-    await("the phase " + phase, () -> group(id).replayPhase() == phase);
+    await("the phase " + phase, () -> phase(id) == phase);
   }
 
   boolean isReady(final int id) {
@@ -227,6 +227,14 @@ final class SimulatedLedgers {
 
   void isolate(final int id) {
     cluster.network().filter((from, to, message) -> from != id && to != id);
+  }
+
+  void fillDisk(final int id, final boolean isFull) {
+    cluster.node(id).disk().refuses(isFull);
+  }
+
+  ReplayPhase phase(final int id) {
+    return group(id).replayPhase();
   }
 
   /** Keeps a node from applying the log, as a long snapshot does, or lets it continue. */

@@ -383,6 +383,9 @@ public final class StatusCommand implements Callable<Integer> {
     if (!kind.isEmpty()) {
       return kind;
     }
+    if (Long.toString(node.metric(Metric.LEADER_ID)).equals(node.settings().get("node.id"))) {
+      return "taking over";
+    }
     return node.metric(Metric.LEADER_ID) < 0
         ? "no leader"
         : "follower of " + node.metric(Metric.LEADER_ID);

@@ -102,7 +102,7 @@ final class DivergenceMutants {
               .edit("DivergenceDetector", "supporters == 0 && opponents > 0", "false")
               .failsTest(TEST, "shouldStopAReplayOfANewVersionWhoseAnswersDiffer"),
           mutant("end of a replay not confirmed", "the peers confirm what no record covers")
-              .edit("ReplayGuard", "if (expectsHashes() &&", "if (false &&")
+              .edit("ReplayGuard", "if (!expectsHashes() ||", "if (true ||")
               .failsTest(
                   NODES_TEST, "shouldStopOnlyTheChangedNodeIfNothingWasRecordedInItsAbsence"),
           mutant("grace period ignores a laggard", "a tie waits for a learner that is heard")

@@ -17,7 +17,7 @@ import java.util.Locale;
  */
 public enum Metric {
   // Role and log
-  IS_LEADER(GAUGE, "1 if this node is the leader."),
+  IS_LEADER(GAUGE, "1 if this node is the leader and has ended its replay."),
   LEADER_ID(GAUGE, "Id of the node that this node knows as the leader, or -1 if it knows none."),
   IS_RECOVERING_VOTES(GAUGE, "1 if this node does not vote because it may have lost votes."),
   FIRST_CORRUPT_INSTANCE(

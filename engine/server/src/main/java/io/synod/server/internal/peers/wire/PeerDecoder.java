@@ -610,7 +610,7 @@ public final class PeerDecoder {
 
   private boolean onStateHash(final int from, final DirectBuffer buffer, final int body) {
     stateHash.wrap(buffer, body, blockLength, version);
-    if (!isInstance(stateHash.instance())
+    if (!isThrough(stateHash.instance())
         || stateHash.hashVersion() < 1
         || !isThrough(stateHash.snapshot())
         || stateHash.fromReplayRaw() > Flag.YES.value()) {

@@ -31,6 +31,9 @@ final class HashRecorder implements StateHashHandler {
   private static final long REQUEST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long NOT_STOPPING = Long.MAX_VALUE;
 
+  /** A live node reports this instance to a replay whose checkpoint it has yet to apply. */
+  private static final long NO_HASH_YET = 0;
+
   /** The state of the leader's next checkpoint. */
   private enum Next {
     /** No learner has asked for it. */
@@ -100,6 +103,13 @@ final class HashRecorder implements StateHashHandler {
       final long snapshot,
       final int build,
       final boolean isFromReplay) {
+    if (instance == NO_HASH_YET) {
+      replay.onLivePeerLagging();
+      return;
+    }
+    if (isFromReplay && replay.isLive() && status.appliedThrough() < instance) {
+      peers.stateHash(from, NO_HASH_YET, 0, 0, applier.supportedVersions().max(), replay.origin());
+    }
     detector.onStateHash(
         from, instance, systemHash, machineHash, hashVersion, snapshot, build, isFromReplay);
     hasNews = true;

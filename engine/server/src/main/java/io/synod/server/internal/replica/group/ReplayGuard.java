@@ -53,8 +53,8 @@ final class ReplayGuard implements SnapshotListener {
   /** The time for which the node has waited for the hashes of its peers. */
   private long waitedNs;
 
-  /** The value of {@link #waitedNs} when changed code last heard a peer whose hash is missing. */
-  private long laggardHeardNs;
+  /** The value that {@link #waitedNs} must reach because a live peer lags, or 0. */
+  private long laggardWaitNs;
 
   private long lastNs;
   private boolean hasSavedUnconfirmed;
@@ -122,7 +122,7 @@ final class ReplayGuard implements SnapshotListener {
    */
   @Override
   public void onSaving() {
-    if (phase == ReplayPhase.STALLED_UNCONFIRMED) {
+    if (!isLive() && !isConfirmed()) {
       hasSavedUnconfirmed = true;
       confirmedEvents = applier.systemState().published();
       releaseConfirmedEvents();
@@ -147,13 +147,11 @@ final class ReplayGuard implements SnapshotListener {
   }
 
   /**
-   * Prolongs the wait of changed code for a peer that is alive but has not reported its hash. That
-   * peer may be the only one that kept running, and may be saving a snapshot.
+   * Prolongs the wait for a live peer, which may be the only one that kept running. Changed code
+   * waits for as long as that peer may need to save a snapshot.
    */
-  void onLaggardHeard() {
-    if (runsChangedCode()) {
-      laggardHeardNs = Math.min(waitedNs, MAX_LAGGARD_WAIT_NS);
-    }
+  void onLivePeerLagging() {
+    laggardWaitNs = runsChangedCode() ? Math.min(waitedNs, MAX_LAGGARD_WAIT_NS) + stallNs : stallNs;
   }
 
   void doWork(final long nowNs) {
@@ -210,16 +208,19 @@ final class ReplayGuard implements SnapshotListener {
             || applier.checkpoints().newest().instance() <= caughtUpAt);
   }
 
+  /**
+   * A stalled node whose journal has no room for a checkpoint stays stalled, so that it can save.
+   */
   private void onCaughtUp() {
-    if (expectsHashes() && applier.checkpoints().matchedThrough() < lastChange()) {
+    if (!expectsHashes() || applier.checkpoints().matchedThrough() >= lastChange()) {
+      endReplay();
+    } else if (phase == ReplayPhase.REPLAYING || replica.status().hasCapacity()) {
       phase = ReplayPhase.CONFIRMING;
       caughtUpAt = replica.status().appliedThrough();
       waitedNs = 0;
-      laggardHeardNs = 0;
+      laggardWaitNs = 0;
       idleNs = 0;
       awaitConfirmation(0);
-    } else {
-      endReplay();
     }
   }
 
@@ -230,7 +231,7 @@ final class ReplayGuard implements SnapshotListener {
     }
     if (applier.checkpoints().matchedThrough() > caughtUpAt
         || isSupportedLeader()
-        || (waitedNs - laggardHeardNs >= maxWaitNs() && !detector.isInDispute())) {
+        || (waitedNs >= Math.max(usualWaitNs(), laggardWaitNs) && !detector.isInDispute())) {
       endReplay();
     }
   }
@@ -242,7 +243,7 @@ final class ReplayGuard implements SnapshotListener {
   }
 
   /** All clients wait for a leader, so it waits long only if its code is new. */
-  private long maxWaitNs() {
+  private long usualWaitNs() {
     return replica.status().isLeader() && !runsChangedCode() ? electionTimeoutNs : stallNs;
   }
 
@@ -256,6 +257,7 @@ final class ReplayGuard implements SnapshotListener {
     phase = ReplayPhase.LIVE;
     origin = new StateOrigin(origin.snapshot(), origin.build());
     applier.events().holdAfter(Long.MAX_VALUE);
+    hasSavedUnconfirmed = false;
     deployment.onLive();
   }
 

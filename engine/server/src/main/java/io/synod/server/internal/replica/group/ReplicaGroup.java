@@ -470,9 +470,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
-    if (divergence.onHeard(from)) {
-      replay.onLaggardHeard();
-    }
+    divergence.onHeard(from);
     health.contact().onClockProbe(from, isReply);
     if (isReply) {
       crashes.onReply(from, originNs);

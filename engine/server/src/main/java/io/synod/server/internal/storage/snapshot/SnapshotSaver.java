@@ -289,11 +289,16 @@ final class SnapshotSaver {
         && (lastSaveNs == 0 || nowNs - saveStartNs >= 2 * lastSaveNs);
   }
 
-  /** If there is a leader, a node with an unconfirmed state waits for the snapshot of a peer. */
+  /**
+   * If the cluster goes on without it, a node with an unconfirmed state waits for the snapshot of a
+   * peer.
+   */
   private boolean mustFreeJournal() {
+    final boolean isLeftBehind =
+        status.leaderId() != Replica.NO_LEADER && status.appliedThrough() < status.knownChosen();
     return replay.phase().isTrusted()
         ? !status.hasCapacity()
-        : maySaveUnconfirmed() && status.leaderId() == Replica.NO_LEADER;
+        : maySaveUnconfirmed() && !isLeftBehind;
   }
 
   /**

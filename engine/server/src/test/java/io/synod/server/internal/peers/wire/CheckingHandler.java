@@ -39,7 +39,7 @@ public final class CheckingHandler
       final boolean isFromReplay) {
     check(
         from,
-        hashVersion >= 1 && snapshot >= 0 && instance >= 1 && instance <= PeerDecoder.MAX_INSTANCE);
+        hashVersion >= 1 && snapshot >= 0 && instance >= 0 && instance <= PeerDecoder.MAX_INSTANCE);
   }
 
   @Override
