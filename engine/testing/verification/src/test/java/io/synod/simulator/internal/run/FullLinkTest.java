@@ -72,7 +72,7 @@ class FullLinkTest {
             (from, to, message, fate) -> {
               if (message instanceof Message.Accept && ++accepts > 100) {
                 action.run();
-                if (accepts > 1_500 && accepts < 2_500) {
+                if (accepts > 3_000 && accepts < 4_000) {
                   inFlight.accept(cluster.node(from).replica().status().inFlightBytes());
                 }
               }
