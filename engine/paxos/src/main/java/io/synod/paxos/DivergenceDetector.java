@@ -311,6 +311,11 @@ public final class DivergenceDetector implements StateHashHandler {
     latest = configuration;
     members = configuration.members();
     allMembers = (int) ((1L << members.size()) - 1);
+    resend();
+  }
+
+  /** Sends the newest hashes again without waiting for the interval. */
+  public void resend() {
     unsent = newest > 0 ? allMembers : 0;
   }
 

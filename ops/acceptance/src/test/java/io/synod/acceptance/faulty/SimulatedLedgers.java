@@ -373,7 +373,7 @@ final class SimulatedLedgers {
   /** Stores the chosen prefix with every vote, as the journal does. */
   private static final class MarkingStore extends SimulatedStore {
     MarkingStore() {
-      super(true);
+      super(true, true);
     }
 
     @Override

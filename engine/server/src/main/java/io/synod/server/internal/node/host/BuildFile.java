@@ -1,6 +1,6 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.server.internal.replica.group.Deployment;
+import io.synod.server.internal.replica.group.DeployedCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * The file in a data directory that names the build with which the node last served its state. It
  * is not synced, because its loss only makes the next start more careful.
  */
-final class BuildFile implements Deployment {
+final class BuildFile implements DeployedCode {
   static final String FILE_NAME = "service-build";
 
   private final Path file;

@@ -36,7 +36,7 @@ public record Environment(
     SnapshotDirectory snapshots,
     Worker.Factory workers,
     EventSink events,
-    Deployment deployment,
+    DeployedCode code,
     Metrics metrics,
     CommitTracer tracer,
     ErrorLogger logger,

@@ -55,6 +55,7 @@ final class HashRecorder implements StateHashHandler {
   private Next next = Next.UNWANTED;
   private long intervalEndNs;
   private long retryNs;
+  private long resentNs;
 
   /** The newest checkpoint whose hashes this leader has appended. */
   private long appendedThrough;
@@ -149,6 +150,12 @@ final class HashRecorder implements StateHashHandler {
   }
 
   void doSlowWork(final long nowNs) {
+    // A peer that has just reconnected must be able to answer before the replay's wait ends.
+    if (replay.phase() == ReplayPhase.CONFIRMING
+        && Math.abs(nowNs - resentNs) >= REQUEST_RETRY_NS) {
+      resentNs = nowNs;
+      detector.resend();
+    }
     if (checkpoints.newest().instance() >= lastChange()) {
       startInterval(nowNs);
     } else if (isRequestDue(nowNs) && canRequest()) {

@@ -37,7 +37,7 @@ final class ReplayGuard implements SnapshotListener {
   private final VoteStore store;
   private final CommandApplier applier;
   private final DivergenceDetector detector;
-  private final Deployment deployment;
+  private final DeployedCode code;
   private final boolean asksForCheckpoints;
   private final long electionTimeoutNs;
   private final long stallNs;
@@ -64,17 +64,17 @@ final class ReplayGuard implements SnapshotListener {
       final VoteStore store,
       final CommandApplier applier,
       final DivergenceDetector detector,
-      final Deployment deployment,
+      final DeployedCode code,
       final GroupConfig config) {
     this.detector = detector;
-    this.deployment = deployment;
+    this.code = code;
     asksForCheckpoints = config.stateHashIntervalNs() > 0;
     this.replica = replica;
     this.store = store;
     this.applier = applier;
     electionTimeoutNs = config.replica().electionTimeoutNs();
     stallNs = Math.max(MIN_STALL_NS, STALL_ELECTION_TIMEOUTS * electionTimeoutNs);
-    origin = new StateOrigin(0, deployment.build(), true);
+    origin = new StateOrigin(0, code.build(), true);
     phase = replica.status().applies() ? ReplayPhase.REPLAYING : ReplayPhase.LIVE;
     applier.events().holdAfter(0);
   }
@@ -90,7 +90,7 @@ final class ReplayGuard implements SnapshotListener {
 
   @Override
   public boolean runsChangedCode() {
-    return deployment.isChanged();
+    return code.isChanged();
   }
 
   /** Whether the node has neither served nor saved a state that may be wrong. */
@@ -258,7 +258,7 @@ final class ReplayGuard implements SnapshotListener {
     origin = new StateOrigin(origin.snapshot(), origin.build());
     applier.events().holdAfter(Long.MAX_VALUE);
     hasSavedUnconfirmed = false;
-    deployment.onLive();
+    code.onLive();
   }
 
   private void releaseConfirmedEvents() {

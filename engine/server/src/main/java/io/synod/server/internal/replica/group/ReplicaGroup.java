@@ -161,7 +161,7 @@ public final class ReplicaGroup implements AutoCloseable {
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
     lifecycle = createLifecycle(stateMachine);
     divergence = createDivergenceDetector(members, encoder, listener);
-    replay = new ReplayGuard(replica, store, applier, divergence, env.deployment(), config);
+    replay = new ReplayGuard(replica, store, applier, divergence, env.code(), config);
     snapshots = createSnapshotManager(stateMachine, env);
     logReaders = new LogReaders(replica);
     archive = new ArchiveProgress(env.wallClock());

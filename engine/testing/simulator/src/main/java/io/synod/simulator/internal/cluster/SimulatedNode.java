@@ -7,7 +7,7 @@ import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.Role;
 import io.synod.paxos.ValueView;
-import io.synod.server.internal.replica.group.Deployment;
+import io.synod.server.internal.replica.group.DeployedCode;
 import io.synod.simulator.internal.plan.SeededRandom;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -344,9 +344,9 @@ public final class SimulatedNode {
     startsChangedCode = value;
   }
 
-  /** Returns the deployment of a build on this node, which remembers the last one that served. */
-  public Deployment deploy(final int build) {
-    return new Deployment() {
+  /** Deploys a build on this node, which remembers the last one that served. */
+  public DeployedCode deploy(final int build) {
+    return new DeployedCode() {
       @Override
       public int build() {
         return build;

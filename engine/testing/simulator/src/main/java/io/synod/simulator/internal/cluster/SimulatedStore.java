@@ -129,7 +129,7 @@ public class SimulatedStore implements SimulatedDisk {
     this(plan.isDurable(), plan.oneIn(2, "reported full disk"));
   }
 
-  private SimulatedStore(final boolean isDurable, final boolean reportsFull) {
+  protected SimulatedStore(final boolean isDurable, final boolean reportsFull) {
     this.isDurable = isDurable;
     this.reportsFull = reportsFull;
   }

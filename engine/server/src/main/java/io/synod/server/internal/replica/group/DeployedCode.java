@@ -1,7 +1,7 @@
 package io.synod.server.internal.replica.group;
 
 /** The code of the service that a node has started with. */
-public interface Deployment {
+public interface DeployedCode {
   /** Returns a checksum of the service's classes, or 0 if it is unknown. */
   int build();
 
