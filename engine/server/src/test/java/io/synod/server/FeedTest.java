@@ -130,7 +130,10 @@ class FeedTest {
         assertEquals(1, follower.first);
         assertEquals(3001, feed.nextEventNumber());
       }
-      cluster.awaitHashes(1, 2, 3);
+      // A restarted node stores its last events only after its replay has been confirmed.
+      for (final int id : List.of(1, 2, 3)) {
+        cluster.await("its events", () -> cluster.metric(id, Metric.FEED_STORED_SEQUENCE) == 3000);
+      }
     }
     for (int id = 1; id <= 3; id++) {
       assertEquals(LongStream.rangeClosed(1, 3000).boxed().toList(), tail(id));
