@@ -70,6 +70,10 @@ public final class DivergenceDetector implements StateHashHandler {
   private long newestMachineHash;
   private int unsent;
   private long sentNs;
+
+  /** The newest instance whose hashes this node has tried to send. */
+  private long offeredThrough;
+
   private long agreedThrough;
   private long comparisons;
   private boolean needsComparison;
@@ -408,18 +412,20 @@ public final class DivergenceDetector implements StateHashHandler {
       unsent = allMembers;
     }
     sentNs = unsent == 0 ? sentNs : nowNs;
+    offeredThrough = newest;
     return send();
   }
 
   /**
-   * Sends unsent hashes or, if there are none, compares the received hashes. It need not be called
-   * in every duty cycle. Returns the work count.
+   * Sends unsent hashes, and compares the received hashes. It need not be called in every duty
+   * cycle. Returns the work count.
    */
   public int doWork(final long nowNs) {
+    final boolean isRepeat = offeredThrough == newest;
     final int work = sendHashes(nowNs);
     // A node that stops loses its unsent messages. It therefore sends its hash first and compares
     // in a later call.
-    if (needsComparison && work == 0) {
+    if (needsComparison && (isRepeat || work == 0)) {
       needsComparison = false;
       for (final Round round : rounds) {
         if (round.configuration != null && !round.isSettled) {

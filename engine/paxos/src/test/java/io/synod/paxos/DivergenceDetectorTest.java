@@ -80,6 +80,19 @@ class DivergenceDetectorTest {
   }
 
   @Test
+  void shouldCompareAlthoughEveryCycleResendsTheHashes() {
+    start(Configuration.servers(1, 2, 3));
+    record(10, WRONG, RIGHT, RIGHT);
+
+    for (int cycle = 0; cycle < 2; cycle++) {
+      nodes.values().forEach(DivergenceDetector::resend);
+      nodes.values().forEach(node -> node.doWork(nowNs));
+    }
+
+    assertEquals(Set.of(1), diverged.keySet());
+  }
+
+  @Test
   void shouldStopOnlyTheDivergedNode() {
     for (int odd = 1; odd <= 3; odd++) {
       start(Configuration.servers(1, 2, 3));
