@@ -235,6 +235,30 @@ class FaultyServiceSimulationTest {
   }
 
   @Test
+  void shouldCheckAllThatWasChosenWhileAReplayWaitedForSpace() {
+    cluster = new SimulatedLedgers(Mistake.CHANGED_CODE, Hashed.OUTPUT, seed);
+    cluster.failOverTo(3);
+    cluster.commit(AUDIT);
+    cluster.settle();
+    cluster.fillDisk(1, true);
+    cluster.fillDisk(2, true);
+    cluster.crash(1);
+    cluster.slowDown(25);
+    cluster.start(1);
+    cluster.runFor(5_000);
+    cluster.fillDisk(2, false);
+    for (final int account : new int[] {AUDIT, AUDIT, AUDIT, 1}) {
+      cluster.commit(account);
+      cluster.awaitRecord();
+    }
+
+    cluster.fillDisk(1, false);
+    cluster.settle();
+
+    checkNode(1, Outcome.REPLAY_STOPS.label());
+  }
+
+  @Test
   void shouldExposeNothingIfANodeIsCutOffWhileItConfirmsItsReplay() {
     commitWithoutRecord();
     cluster.crash(1);

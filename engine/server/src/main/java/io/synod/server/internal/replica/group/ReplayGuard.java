@@ -24,6 +24,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class ReplayGuard implements SnapshotListener {
   private static final long NO_ROUND = Long.MAX_VALUE;
+
+  /** The node takes its next read index after its journal has room again. */
+  private static final long AWAITING_SPACE = NO_ROUND - 1;
+
   private static final long MIN_STALL_NS = TimeUnit.SECONDS.toNanos(2);
   private static final int STALL_ELECTION_TIMEOUTS = 5;
   private static final long MAX_LAGGARD_WAIT_NS = TimeUnit.MINUTES.toNanos(5);
@@ -142,6 +146,10 @@ final class ReplayGuard implements SnapshotListener {
   void onApplied() {
     idleNs = 0;
     if (!phase.hasCaughtUp()) {
+      if (phase != ReplayPhase.REPLAYING) {
+        // The cluster may have chosen much more during the stall.
+        round = NO_ROUND;
+      }
       continueReplay();
     }
   }
@@ -158,7 +166,7 @@ final class ReplayGuard implements SnapshotListener {
     if (isLive() || replica.status().isApplyingPaused()) {
       return;
     }
-    if (round == NO_ROUND) {
+    if (round == NO_ROUND || (round == AWAITING_SPACE && replica.status().hasCapacity())) {
       round = replica.reads().join();
       lastNs = nowNs;
     }
@@ -221,6 +229,8 @@ final class ReplayGuard implements SnapshotListener {
       laggardWaitNs = 0;
       idleNs = 0;
       awaitConfirmation(0);
+    } else {
+      round = AWAITING_SPACE;
     }
   }
 
