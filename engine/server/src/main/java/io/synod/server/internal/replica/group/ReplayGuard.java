@@ -205,7 +205,7 @@ final class ReplayGuard implements SnapshotListener {
 
   /**
    * Whether a confirming node has yet to reach a current checkpoint. The silence of its peers means
-   * nothing until then, because the node may be cut off, or so far behind that they have forgotten
+   * nothing until then, because the node may be partitioned, or lag so far that they have forgotten
    * their hashes.
    */
   private boolean lacksCheckpoint() {
