@@ -125,6 +125,10 @@ final class JournalMutants {
               .failsTest(
                   JOURNAL + "TornTailTest", "shouldTruncateOnlyRecordsThatAreNotKnownToBeSynced")
               .edit("PreviousSegments", "if (directory.mayEndInPieces()) {", "if (false) {"),
+          mutant("fsync forgotten with the torn tail", "truncation keeps the synced position")
+              .failsTest(
+                  JOURNAL + "TornTailTest", "shouldRememberAnFsyncThatOnlyTheTornTailReported")
+              .edit("TornTail", "directory.raiseSynced(synced);", ""),
           mutant("synced tail truncated", "synced records are never truncated")
               .edit("TornTail", "synced = Math.max(synced, record.syncedThrough());", "synced = 0;")
               .edit("TornTail", "if (!isNext && expected > synced) {", "if (!isNext || i > 0) {"),

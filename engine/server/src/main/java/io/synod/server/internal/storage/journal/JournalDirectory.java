@@ -34,12 +34,12 @@ public final class JournalDirectory implements AutoCloseable {
   private final DirectoryLock lock;
   private final NodeManifest previous;
   private final TruncationMark truncated;
-  private final SyncWatermark synced;
   private final SealFile seal;
   private final List<Segment> segments;
   private final String bootId;
   private final HistoryDirectory history;
   private NodeManifest manifest;
+  private SyncWatermark synced;
 
   /** Validates a directory that the caller has locked. */
   private JournalDirectory(
@@ -126,9 +126,22 @@ public final class JournalDirectory implements AutoCloseable {
     return truncated;
   }
 
-  /** Returns the sync watermark that was found at start-up. */
+  /** Returns the sync watermark as of start-up. */
   SyncWatermark synced() {
     return synced;
+  }
+
+  /**
+   * Durably raises the sync watermark during recovery. An unreadable watermark stays unreadable, so
+   * that a later start still finds that votes may be lost.
+   */
+  void raiseSynced(final long position) throws IOException {
+    if (synced.isKnown() && position > synced.position()) {
+      try (SyncWatermarkFile file = openSyncWatermark()) {
+        file.write(position, synced.promised());
+      }
+      synced = SyncWatermark.read(directory);
+    }
   }
 
   /**

@@ -25,6 +25,7 @@ final class TornTail {
 
   private final Disk disk;
   private final List<Segment> segments;
+  private final JournalDirectory directory;
 
   /** This segment was synced with its first record, and exists unless compaction has deleted it. */
   private final long certainSegment;
@@ -47,6 +48,7 @@ final class TornTail {
   TornTail(final Disk disk, final List<Segment> segments, final JournalDirectory directory) {
     this.disk = disk;
     this.segments = segments;
+    this.directory = directory;
     certainSegment = directory.previous().segment();
     firstRecord =
         directory.isTruncatedAfterManifest() ? directory.truncated().firstRecord() : UNKNOWN;
@@ -61,6 +63,9 @@ final class TornTail {
         return;
       }
     }
+    // The discarded records may be the only evidence of the last fsync. If this start were aborted,
+    // the next one would then mistake a corrupt, acknowledged vote for a torn tail.
+    directory.raiseSynced(synced);
     while (segments.size() - 1 > intactSegment) {
       final Path file = segments.remove(segments.size() - 1).file();
       Files.delete(file);

@@ -20,6 +20,7 @@ import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Host;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.SyncWatermark;
+import io.synod.server.internal.storage.datadir.SyncWatermarkFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -270,6 +271,28 @@ class TornTailTest {
       assertFalse(journal.mayHaveLostVotes());
       assertEquals(Map.of(), held.faulty);
       assertEquals(54, held.votes.size());
+    }
+  }
+
+  @Test
+  void shouldRememberAnFsyncThatOnlyTheTornTailReported() throws IOException {
+    final Path left = written();
+    try (SyncWatermarkFile mark =
+        new SyncWatermarkFile(Disk.SYSTEM, left, SyncWatermark.read(left))) {
+      mark.write(1, BALLOT);
+    }
+    corrupt(left, MARKED - 5);
+    corrupt(left, MARKED + 1);
+    final TestSettings settings = settings(left).withDurability(Durability.DURABLE);
+    try (JournalDirectory aborted =
+        JournalDirectory.open(settings.build(), Host.system(Disk.SYSTEM))) {
+      new TornTail(Disk.SYSTEM, new ArrayList<>(aborted.segments()), aborted).cut();
+    }
+
+    final Held held = new Held();
+    try (Journal journal = reopen(left, held)) {
+      assertEquals(Map.of(MARKED - 5L, BALLOT), held.faulty);
+      assertEquals("1.3:" + text(MARKED), read(journal, MARKED));
     }
   }
 
