@@ -42,8 +42,9 @@ final class PhaseTwoMutants {
                   "the leader votes before it asks for votes")
               .edit(
                   "Leader",
-                  "if (!append(value, offset, length)) {\n      return Replica.REFUSED;\n    }",
-                  "append(value, offset, length);"),
+                  "if (!append(value, offset, length)) {",
+                  // The re-proposal of a refused no-op would otherwise loop forever.
+                  "if (!append(value, offset, length) && isReproposing) {"),
           mutant("accept below the promise", "an Accept below the promise is rejected")
               .without("PROMISE_KEPT", "VOTE_PROMISES", "LEADER_CURRENT", "ONE_ROLE")
               .edit("ReplicaInbox", "if (ballot < highest) {", "if (false) {"),

@@ -101,7 +101,12 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "needs the interrupt of a thread",
                   "SnapshotFetcher.execute: } catch (final RuntimeException",
                   "needs a defect or a lack of memory")),
-          new ProtocolArea("recorded hashes", List.of("ReplayGuard", "HashRecorder"), Map.of()),
+          new ProtocolArea(
+              "recorded hashes",
+              List.of("ReplayGuard", "HashRecorder"),
+              Map.of(
+                  "ReplayGuard.onCaughtUp: round = AWAITING_SPACE",
+                  "needs seconds without a commit or disk space, as in FaultyServiceSimulationTest")),
           new ProtocolArea(
               "sessions",
               List.of(

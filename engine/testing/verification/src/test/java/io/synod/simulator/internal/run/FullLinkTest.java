@@ -45,7 +45,7 @@ class FullLinkTest {
   void shouldServeReadsAndShortCommandsWhileTheLinksAreFull() {
     cluster.network().narrow(NS_PER_BYTE);
 
-    runWith(() -> {});
+    runWith(1_500, () -> {});
 
     final LongSummaryStatistics heavy =
         latencies(each -> each.client() > 0 && each.client() < CLIENTS);
@@ -59,20 +59,24 @@ class FullLinkTest {
 
   @Test
   void shouldFillLinksThatHaveBecomeLong() {
-    runWith(() -> cluster.network().clog((from, to, message) -> cluster.nowNs() + FAR_NS));
+    runWith(3_000, () -> cluster.network().clog((from, to, message) -> cluster.nowNs() + FAR_NS));
 
     assertTrue(inFlight.getAverage() > 128 << 10, inFlight::toString);
   }
 
-  /** Runs the plan, and calls {@code action} at every Accept except the first ones. */
-  private void runWith(final Runnable action) {
+  /**
+   * Runs the plan, and calls {@code action} at every Accept except the first ones.
+   *
+   * @param adaptingAccepts the number of Accepts after which the bytes in flight are sampled.
+   */
+  private void runWith(final int adaptingAccepts, final Runnable action) {
     cluster
         .network()
         .observer(
             (from, to, message, fate) -> {
               if (message instanceof Message.Accept && ++accepts > 100) {
                 action.run();
-                if (accepts > 3_000 && accepts < 4_000) {
+                if (accepts > adaptingAccepts && accepts < adaptingAccepts + 1_000) {
                   inFlight.accept(cluster.node(from).replica().status().inFlightBytes());
                 }
               }
