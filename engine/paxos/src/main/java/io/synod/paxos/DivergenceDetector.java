@@ -421,14 +421,15 @@ public final class DivergenceDetector implements StateHashHandler {
    * cycle. Returns the work count.
    */
   public int doWork(final long nowNs) {
-    final boolean isRepeat = offeredThrough == newest;
+    final long offeredBefore = offeredThrough;
     final int work = sendHashes(nowNs);
     // A node that stops loses its unsent messages. It therefore sends its hash first and compares
     // in a later call.
-    if (needsComparison && (isRepeat || work == 0)) {
-      needsComparison = false;
+    final long comparable = work == 0 ? newest : offeredBefore;
+    if (needsComparison) {
+      needsComparison = comparable < newest;
       for (final Round round : rounds) {
-        if (round.configuration != null && !round.isSettled) {
+        if (round.configuration != null && !round.isSettled && round.instance <= comparable) {
           compare(round, nowNs);
         }
       }

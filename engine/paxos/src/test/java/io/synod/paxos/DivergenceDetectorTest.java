@@ -93,6 +93,18 @@ class DivergenceDetectorTest {
   }
 
   @Test
+  void shouldCompareAlthoughEveryCycleHasANewCheckpoint() {
+    start(Configuration.servers(1, 2, 3));
+
+    for (long instance = 10; instance <= 20; instance += 10) {
+      record(instance, WRONG, RIGHT, RIGHT);
+      nodes.values().forEach(node -> node.doWork(nowNs));
+    }
+
+    assertEquals(Set.of(1), diverged.keySet());
+  }
+
+  @Test
   void shouldStopOnlyTheDivergedNode() {
     for (int odd = 1; odd <= 3; odd++) {
       start(Configuration.servers(1, 2, 3));

@@ -106,7 +106,7 @@ final class DivergenceMutants {
               .failsTest(
                   NODES_TEST, "shouldStopOnlyTheChangedNodeIfNothingWasRecordedInItsAbsence"),
           mutant("resent hashes never compared", "a slow replay still compares its hashes")
-              .edit("DivergenceDetector", "(isRepeat || work == 0)", "work == 0")
+              .edit("DivergenceDetector", "newest : offeredBefore", "newest : 0")
               .failsTest(TEST, "shouldCompareAlthoughEveryCycleResendsTheHashes"),
           mutant("grace period ignores a laggard", "a tie waits for a learner that is heard")
               .edit("DivergenceDetector", "&& !round.hasHeardLaggard", "")
