@@ -72,7 +72,7 @@ final class JournalMutants {
                   JOURNAL + "JournalBarrierTest", "shouldNotReuseAnIncarnationAfterAHostCrash")
               .edit("Journal", "begin(first);\n    sync();", "begin(first);"),
           mutant("old votes not synced", "recovered votes count only after an fsync")
-              .edit("Journal", "onDisk(earlier::sync);", ""),
+              .edit("Journal", "onDisk(() -> earlier.sync(state.nextRecord - 1));", ""),
           mutant("end not synced at closing", "a clean shutdown syncs the journal first")
               .edit(
                   "Journal",
@@ -124,11 +124,20 @@ final class JournalMutants {
           mutant("torn tail not truncated", "nothing is appended after a torn tail")
               .failsTest(
                   JOURNAL + "TornTailTest", "shouldTruncateOnlyRecordsThatAreNotKnownToBeSynced")
-              .edit("PreviousSegments", "if (directory.mayEndInPieces()) {", "if (false) {"),
+              .edit("PreviousSegments", "directory.mayEndInPieces()", "false"),
           mutant("fsync forgotten with the torn tail", "truncation keeps the synced position")
               .failsTest(
                   JOURNAL + "TornTailTest", "shouldRememberAnFsyncThatOnlyTheTornTailReported")
               .edit("TornTail", "directory.raiseSynced(synced);", ""),
+          mutant("fsync forgotten with the redo log", "the watermark replaces the redo log")
+              .failsTest(JOURNAL + "TornTailTest", "shouldRememberWhatAnAbortedStartHasSynced")
+              .edit("PreviousSegments", "directory.raiseSynced(lastRecord);", ""),
+          mutant("tail cut without a watermark", "a start keeps the only evidence of an fsync")
+              .failsTest(JOURNAL + "TornTailTest", "shouldKeepTheTailIfTheWatermarkIsLost")
+              .edit("PreviousSegments", "&& directory.synced().isKnown()", ""),
+          mutant("watermark read from the page cache", "a start syncs the watermark that it finds")
+              .failsTest(JOURNAL + "TornTailTest", "shouldSyncTheWatermarkThatItFinds")
+              .edit("SyncWatermarkFile", "found.sequence() > 0", "false"),
           mutant("synced tail truncated", "synced records are never truncated")
               .edit("TornTail", "synced = Math.max(synced, record.syncedThrough());", "synced = 0;")
               .edit("TornTail", "if (!isNext && expected > synced) {", "if (!isNext || i > 0) {"),

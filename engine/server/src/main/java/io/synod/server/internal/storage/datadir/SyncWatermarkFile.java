@@ -14,7 +14,7 @@ public final class SyncWatermarkFile implements AutoCloseable {
   private volatile SyncWatermark mark;
 
   /**
-   * Opens the file, and creates it if it is missing.
+   * Opens or creates the file, and makes the watermark that was found durable.
    *
    * @param found the watermark that was read at start-up. Only its sequence is carried over. The
    *     first write records the position that this incarnation has synced.
@@ -24,7 +24,16 @@ public final class SyncWatermarkFile implements AutoCloseable {
     this.disk = disk;
     file = SyncWatermark.file(directory);
     channel = FileChannel.open(file.path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    disk.sync(directory);
+    try {
+      disk.sync(directory);
+      if (found.sequence() > 0) {
+        // A killed process may have left this revision only in the page cache.
+        file.write(disk, channel, found.sequence(), found.encode());
+      }
+    } catch (final IOException ex) {
+      CloseHelper.quietClose(channel);
+      throw ex;
+    }
     mark = new SyncWatermark(Math.max(0, found.sequence()), 0, -1);
   }
 

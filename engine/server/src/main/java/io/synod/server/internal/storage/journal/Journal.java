@@ -233,7 +233,7 @@ public final class Journal implements LogStore, AutoCloseable {
         directory.manifest(directory.manifest().withMayHaveLostVotes(true));
       }
       queueView = new QueueView(settings.directory(), earlier.end(scan.unbrokenEnds()));
-      onDisk(earlier::sync);
+      onDisk(() -> earlier.sync(state.nextRecord - 1));
       openAppender();
     } catch (final IOException | RuntimeException | InternalError ex) {
       throw failed("the journal cannot be opened", ex);

@@ -132,13 +132,14 @@ public final class JournalDirectory implements AutoCloseable {
   }
 
   /**
-   * Durably raises the sync watermark during recovery. An unreadable watermark stays unreadable, so
-   * that a later start still finds that votes may be lost.
+   * Durably raises the sync watermark after a crash, before recovery deletes other evidence of that
+   * position. An unreadable watermark stays unreadable, so that a later start still finds that
+   * votes may be lost.
    */
   void raiseSynced(final long position) throws IOException {
-    if (synced.isKnown() && position > synced.position()) {
+    if (synced.isKnown() && !previous.isCleanShutdown() && position > 0) {
       try (SyncWatermarkFile file = openSyncWatermark()) {
-        file.write(position, synced.promised());
+        file.write(Math.max(position, synced.position()), synced.promised());
       }
       synced = SyncWatermark.read(directory);
     }

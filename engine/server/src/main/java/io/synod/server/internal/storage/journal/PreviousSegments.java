@@ -46,7 +46,8 @@ final class PreviousSegments {
   void restore() throws IOException {
     SegmentRewriter.run(disk, segments, directory);
     RedoRecovery.run(disk, home, directory.previous(), segments);
-    if (directory.mayEndInPieces()) {
+    // Without a watermark, the tail is the only evidence of what was synced, so it stays.
+    if (directory.mayEndInPieces() && directory.synced().isKnown()) {
       new TornTail(disk, segments, directory).cut();
     }
   }
@@ -92,12 +93,13 @@ final class PreviousSegments {
    * votes from the page cache. At DURABLE they count from now on, so they must survive a host
    * crash. At REPLICATED, a later clean shutdown will claim that everything is on disk.
    */
-  void sync() throws IOException {
+  void sync(final long lastRecord) throws IOException {
     for (final Segment segment : segments) {
       disk.sync(segment.file());
       disk.sync(segment.file().getParent());
     }
     syncEmptyIncarnations();
+    directory.raiseSynced(lastRecord);
     RedoRecovery.end(disk, home);
   }
 

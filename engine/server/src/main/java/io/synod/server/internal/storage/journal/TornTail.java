@@ -59,13 +59,13 @@ final class TornTail {
   void cut() throws IOException {
     try (SegmentMaps maps = new SegmentMaps()) {
       final int first = findFirst(maps);
+      // Torn records may be the only evidence of the last fsync. Without it, the next start would
+      // mistake a corrupt, acknowledged vote for a torn tail.
+      directory.raiseSynced(synced);
       if (isIntact(maps, first) || segments.get(intactSegment).number() < certainSegment) {
         return;
       }
     }
-    // The discarded records may be the only evidence of the last fsync. If this start were aborted,
-    // the next one would then mistake a corrupt, acknowledged vote for a torn tail.
-    directory.raiseSynced(synced);
     while (segments.size() - 1 > intactSegment) {
       final Path file = segments.remove(segments.size() - 1).file();
       Files.delete(file);

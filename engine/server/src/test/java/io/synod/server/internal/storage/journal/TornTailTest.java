@@ -276,24 +276,61 @@ class TornTailTest {
 
   @Test
   void shouldRememberAnFsyncThatOnlyTheTornTailReported() throws IOException {
-    final Path left = written();
-    try (SyncWatermarkFile mark =
-        new SyncWatermarkFile(Disk.SYSTEM, left, SyncWatermark.read(left))) {
-      mark.write(1, BALLOT);
-    }
+    final Path left = writtenWithAnOldWatermark();
     corrupt(left, MARKED - 5);
     corrupt(left, MARKED + 1);
-    final TestSettings settings = settings(left).withDurability(Durability.DURABLE);
-    try (JournalDirectory aborted =
-        JournalDirectory.open(settings.build(), Host.system(Disk.SYSTEM))) {
-      new TornTail(Disk.SYSTEM, new ArrayList<>(aborted.segments()), aborted).cut();
-    }
+    abortStart(left, 0);
 
     final Held held = new Held();
     try (Journal journal = reopen(left, held)) {
       assertEquals(Map.of(MARKED - 5L, BALLOT), held.faulty);
       assertEquals("1.3:" + text(MARKED), read(journal, MARKED));
     }
+  }
+
+  @Test
+  void shouldRememberAnFsyncAlthoughNothingIsCut() throws IOException {
+    final Path left = writtenWithAnOldWatermark();
+
+    abortStart(left, 0);
+
+    assertTrue(markIn(left) >= MARKED);
+  }
+
+  @Test
+  void shouldRememberWhatAnAbortedStartHasSynced() throws IOException {
+    final Path left = written();
+    abortStart(left, LAST);
+    corrupt(left, 55);
+
+    try (Journal journal = reopen(left, new Held())) {
+      assertEquals("faulty", read(journal, 55));
+      assertEquals("1.3:" + text(LAST), read(journal, LAST));
+    }
+  }
+
+  @Test
+  void shouldKeepTheTailIfTheWatermarkIsLost() throws IOException {
+    final Path left = written();
+    Files.delete(left.resolve(SyncWatermark.FILE_NAME));
+    corrupt(left, MARKED - 5);
+    corrupt(left, MARKED + 1);
+    abortStart(left, 0);
+
+    try (Journal journal = reopen(left, new Held())) {
+      assertTrue(journal.mayHaveLostVotes());
+      assertEquals("1.3:" + text(MARKED), read(journal, MARKED));
+    }
+  }
+
+  @Test
+  void shouldSyncTheWatermarkThatItFinds() throws IOException {
+    final Path left = written();
+
+    new SyncWatermarkFile(disk, left, SyncWatermark.read(left)).close();
+
+    disk.crash(left, temp.resolve("crashed"));
+    assertEquals(markIn(left), markIn(temp.resolve("crashed")));
   }
 
   @Test
@@ -337,6 +374,28 @@ class TornTailTest {
     Files.deleteIfExists(left.resolve(RedoFile.FILE_NAME));
     JournalFiles.setBootId(left, "another boot");
     return left;
+  }
+
+  private Path writtenWithAnOldWatermark() throws IOException {
+    final Path left = written();
+    try (SyncWatermarkFile mark =
+        new SyncWatermarkFile(Disk.SYSTEM, left, SyncWatermark.read(left))) {
+      mark.write(1, BALLOT);
+    }
+    return left;
+  }
+
+  /** Runs a start through its repairs and, if {@code lastRecord} is positive, through its sync. */
+  private static void abortStart(final Path left, final long lastRecord) throws IOException {
+    final JournalSettings settings = settings(left).withDurability(Durability.DURABLE).build();
+    try (JournalDirectory directory = JournalDirectory.open(settings, Host.system(Disk.SYSTEM))) {
+      final PreviousSegments earlier =
+          new PreviousSegments(Disk.SYSTEM, left, directory, new ArrayList<>(directory.segments()));
+      earlier.restore();
+      if (lastRecord > 0) {
+        earlier.sync(lastRecord);
+      }
+    }
   }
 
   private static void append(final Journal journal, final long first, final long last) {
