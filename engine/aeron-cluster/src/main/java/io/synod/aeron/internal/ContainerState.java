@@ -11,8 +11,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** What a container keeps beside its service. It precedes the service's messages in a snapshot. */
 public final class ContainerState {
-  /** The letters "ACS1", of which the digit is the version of the format. */
-  /** By this value the engine knows that the snapshots of equal states may differ. */
+  /**
+   * The letters "ACS1", of which the digit is the version of the format. By this value the engine
+   * knows that the snapshots of equal states may differ.
+   */
   private static final int MAGIC = 0x31534341;
 
   final ServiceRequests requests = new ServiceRequests();
