@@ -32,7 +32,7 @@ const char *synod_strerror(int code)
     case SYNOD_E_EVICTED:
         return "the command has run, but its outcome is no longer cached; query the state";
     case SYNOD_E_REPLY_TOO_LONG:
-        return "the command was applied, but its reply exceeds max.reply.length; query its outcome";
+        return "the command was applied, but its reply exceeds 1 MiB; query its outcome";
     case SYNOD_E_TIMEOUT:
         return "the query has no result; it is safe to send it again";
     case SYNOD_E_FAILED:

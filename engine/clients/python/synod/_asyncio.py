@@ -133,7 +133,7 @@ class AsyncClient(BaseClient):
         return request
 
     def pushes(self) -> AsyncIterator[Push | MissedPushes]:
-        """Iterates until the client is closed. Pushes beyond 8 MiB of unread ones are missed."""
+        """Iterates until the client is closed. Pushes beyond 64 MiB of unread ones are missed."""
         return self._session.pushes
 
     async def wait_stopped(self) -> SynodError:

@@ -169,7 +169,7 @@ class Client(BaseClient):
         return self._submit(payload, consistency or "linearizable", self._query_timeout(timeout))
 
     def pushes(self) -> Iterator[Push | MissedPushes]:
-        """Iterates until the client is closed. Pushes beyond 8 MiB of unread ones are missed."""
+        """Iterates until the client is closed. Pushes beyond 64 MiB of unread ones are missed."""
         self._worker.check_process()
         return self._session.pushes
 

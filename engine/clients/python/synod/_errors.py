@@ -46,7 +46,7 @@ class ReplyEvictedError(SynodError):
 
 
 class ReplyTooLongError(SynodError):
-    """The command was applied, but its reply exceeds `max.reply.length`. Do not resend it."""
+    """The command was applied, but its reply exceeds 1 MiB. Do not resend it."""
 
 
 class QueryTimeoutError(SynodError):

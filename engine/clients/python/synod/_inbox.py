@@ -9,17 +9,17 @@ from ._errors import ClosedError, SynodError
 
 T = TypeVar("T")
 
-_CAPACITY = 8 << 20
 _ITEM_OVERHEAD = 200
 
 
 class Inbox(Generic[T]):
-    """A queue of about 8 MiB, which its producer must not fill further while it is `full`.
+    """A queue that is `full` at about `capacity` bytes. Its producer must then add nothing.
 
     It is an iterator and an asynchronous iterator. Both raise an item that is an error.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, capacity: int = 8 << 20) -> None:
+        self._capacity = capacity
         self._items: deque[tuple[T | SynodError, int]] = deque()
         self._size = 0
         self._end: SynodError | None = None
@@ -28,7 +28,7 @@ class Inbox(Generic[T]):
 
     @property
     def full(self) -> bool:
-        return self._size >= _CAPACITY
+        return self._size >= self._capacity
 
     def put(self, item: T | SynodError, length: int = 0) -> None:
         with self._condition:

@@ -17,6 +17,9 @@ _APPLIED, _ANSWERED, _QUERY_REJECTED, _REJECTED, _EVICTED, _TOO_LONG, _FAILED = 
 _CLOSE_TIMEOUT = 2.0
 _TIMER_GRANULARITY = 0.001
 
+# Like the backlog of a node, the inbox holds a burst of this many bytes.
+_PUSH_CAPACITY = 64 << 20
+
 
 class Session(Router):
     """The protocol of both clients. Only the thread of its event loop may use it."""
@@ -41,7 +44,7 @@ class Session(Router):
         self.loop = asyncio.get_running_loop()
         self.first_sequence = resume_from or 0
         self.probes = 0
-        self.pushes: Inbox[Push | MissedPushes] = Inbox()
+        self.pushes: Inbox[Push | MissedPushes] = Inbox(_PUSH_CAPACITY)
         if not pushes:
             self.pushes.end(ConfigError("the client accepts no pushes; pass pushes=True"))
         self._accepts_pushes = pushes
@@ -301,6 +304,6 @@ def _error(kind: int, payload: bytes) -> SynodError:
         return ReplyEvictedError(f"the command has run, but its outcome was evicted; {remedy}")
     if kind == _TOO_LONG:
         limit = int.from_bytes(payload[:4], "little")
-        why = f"its reply exceeds max.reply.length of {limit} bytes"
+        why = f"its reply exceeds {limit} bytes"
         return ReplyTooLongError(f"the command was applied, but {why}; {remedy}")
     return RejectedError(wire.text(payload) or "the request was rejected")

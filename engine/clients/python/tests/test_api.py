@@ -152,11 +152,11 @@ def test_unread_pushes_are_bounded_and_reported(node):
     peer = node.peer()
     future = client.submit(b"a")
     peer.command()
-    peer.send(*(wire.PUSH.encode(number, 1, data=MEBIBYTE) for number in range(1, 21)))
+    peer.send(*(wire.PUSH.encode(number, 1, data=MEBIBYTE) for number in range(1, 77)))
     peer.reply(1)
     future.result()
-    assert [client.get_push().number for _ in range(8)] == [*range(1, 9)]
-    assert client.get_push(PATIENCE) == synod.MissedPushes(9, 12)
+    assert [client.get_push().number for _ in range(64)] == [*range(1, 65)]
+    assert client.get_push(PATIENCE) == synod.MissedPushes(65, 12)
     with pytest.raises(TimeoutError):
         client.get_push(0.01)
     client.detach()

@@ -227,6 +227,22 @@ tests:
         exp_samples:
           - {labels: '{alertname="SynodSnapshotsFailing",cluster="a",instance="2"}', value: 1}
 
+  - name: One failed save and one mismatch of a service are enough
+    interval: 1m
+    input_series:
+      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x30}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x30}
+      - {series: 'synod_snapshot_save_failing{job="synod",cluster="a",instance="1"}', values: 1x5 0x24}
+      - {series: 'synod_snapshot_save_failing{job="synod",cluster="a",instance="2"}', values: 0x5 1x24}
+      - {series: 'service_mismatches_total{job="synod",cluster="a",instance="1"}', values: 0x30}
+      - {series: 'service_mismatches_total{job="synod",cluster="a",instance="2"}', values: 0x5 1x24}
+    promql_expr_test:
+      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SynodSnapshotsFailing",cluster="a",instance="2"}', value: 1}
+          - {labels: '{alertname="SynodServiceMismatch",cluster="a",instance="2"}', value: 1}
+
   - name: A divergence fires although the remaining nodes agree again at once
     interval: 1m
     input_series:

@@ -183,6 +183,7 @@ groups:
         expr: |
           increase(synod_snapshots_failed_total[30m]) > 2.5
           and changes(synod_snapshot_instance[30m]) == 0
+          or synod_snapshot_save_failing == 1
         labels:
           severity: warning
         annotations:
@@ -246,6 +247,16 @@ groups:
           summary: The replicas have different states.
           description: "The state hash of a node differs from that of the others."
           runbook_url: file:///opt/synod/doc/operations/alerts.md#synodstatediverged
+
+      - alert: SynodServiceMismatch
+        expr: |
+          service_mismatches_total > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: The replicas of an Aeron Cluster service send different messages.
+          description: "The service on {{ $labels.instance }} has sent other messages than on the leader."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodservicemismatch
 
   - name: synod-service
     rules:

@@ -37,6 +37,7 @@
     <field name="appliedThrough" id="2" type="int64" description="Last applied instance"/>
     <field name="chosenThrough" id="3" type="int64" description="Last instance of the chosen prefix"/>
     <field name="leader" id="4" type="Flag" description="The node leads"/>
+    <field name="storedSnapshot" id="6" type="int64" description="If the node takes no snapshot for a subscriber, the instance of its newest one, or 0 for none; otherwise -1"/>
     <data name="cluster" id="5" type="varDataEncoding" description="A Description of control.xml, with its length in front"/>
   </sbe:message>
 

@@ -42,7 +42,7 @@
       <validValue name="REJECTED_QUERY" description="Rejected queries; the payload is the reason as text">2</validValue>
       <validValue name="REJECTED_COMMAND" description="Commands that are unauthorised or exceed a lowered limit, which are never applied; the payload is the reason as text">3</validValue>
       <validValue name="EVICTED_COMMAND" description="Applied commands whose replies are no longer cached; no payload">4</validValue>
-      <validValue name="TOO_LONG_REPLY" description="Applied commands whose replies exceed max.reply.length; the payload is that limit as an int32">5</validValue>
+      <validValue name="TOO_LONG_REPLY" description="Applied commands whose replies exceed 1 MiB; the payload is that limit as an int32">5</validValue>
       <validValue name="FAILED_COMMAND" description="Commands at which the state machine threw, so they may be applied in part; the payload is the exception's class name as text, or empty if the reply is resent">6</validValue>
     </enum>
     <enum name="QueryConsistency" encodingType="uint8">

@@ -89,6 +89,6 @@ public class NoOpCommandContext implements CommandContext {
 
   @Override
   public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
-    return length <= MAX_EVENT_LENGTH;
+    return length <= MAX_MESSAGE_LENGTH;
   }
 }

@@ -68,8 +68,7 @@ public class SessionBenchmark extends ForkedBenchmark {
 
               @Override
               public void onBatchApplied() {}
-            },
-            COMMAND_LENGTH);
+            });
     for (int i = 0; i < sessions; i++) {
       batch.appendOpen(i, 1, TIMEOUT_NS, WINDOW, sessions, "");
       apply();

@@ -4,14 +4,15 @@ import io.synod.codec.client.MessageHeaderEncoder;
 import io.synod.codec.client.RepliesEncoder;
 import io.synod.codec.client.ReplyEncoder;
 import io.synod.codec.client.ReplyKind;
+import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Batches the replies to one session's commands in one instance into a single message, in a
- * preallocated buffer. Replies share a message up to the batch length, and a longer reply is sent
- * alone.
+ * Batches the replies to one session's commands in one instance into a single message, in a buffer
+ * that grows only for a long reply. Replies share a message up to the batch length, and a longer
+ * reply is sent alone.
  */
 public final class ReplyBuilder {
   static final int HEADER_LENGTH =
@@ -33,12 +34,10 @@ public final class ReplyBuilder {
    * Allocates the buffer.
    *
    * @param batchLength the maximum length in bytes of a message that holds several replies.
-   * @param maxReplyLength the maximum length of one reply in bytes.
    */
-  public ReplyBuilder(final int batchLength, final int maxReplyLength) {
-
+  public ReplyBuilder(final int batchLength) {
     this.batchLength = batchLength;
-    buffer = new UnsafeBuffer(new byte[Math.max(batchLength, lengthOf(maxReplyLength))]);
+    buffer = new UnsafeBuffer(new byte[Math.max(batchLength, HEADER_LENGTH)]);
   }
 
   /** Returns the length in bytes of a message that holds one reply of the given length. */
@@ -69,6 +68,11 @@ public final class ReplyBuilder {
     final int entryLength = entryLength(payloadLength);
     if (count > 0 && length + entryLength > batchLength) {
       return false;
+    }
+    if (length + entryLength > buffer.capacity()) {
+      buffer.wrap(
+          Arrays.copyOf(
+              buffer.byteArray(), BitUtil.findNextPositivePowerOfTwo(length + entryLength)));
     }
     // Zero the padding first. The payload overwrites the rest of this word.
     buffer.putInt(length + entryLength - Integer.BYTES, 0);

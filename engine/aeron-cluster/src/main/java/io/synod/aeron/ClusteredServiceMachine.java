@@ -1,16 +1,14 @@
 package io.synod.aeron;
 
 import io.aeron.Aeron;
-import io.aeron.ChannelUri;
-import io.aeron.CommonContext;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.MillisecondClusterClock;
 import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusterClock;
 import io.aeron.cluster.service.ClusteredService;
-import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.synod.aeron.internal.ContainerState;
+import io.synod.aeron.internal.RecordedCalls;
 import io.synod.aeron.internal.RequestAppender;
 import io.synod.aeron.internal.RequestList;
 import io.synod.aeron.internal.ServiceContainer;
@@ -23,14 +21,15 @@ import io.synod.api.MetricRegistry;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
+import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
-import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
-import org.agrona.SystemUtil;
 import org.agrona.concurrent.AgentTerminationException;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Runs an Aeron Cluster service as a state machine.
  *
  * <pre>{@code
- * SynodNode.launch(settings, ClusteredServiceMachine.of(AuctionService::new));
+ * SynodNode.launch(settings, ClusteredServiceMachine.of(new AuctionService()));
  * }</pre>
  *
  * <p>The first non-empty message that the service sends to the sender of a command is the reply to
@@ -46,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * to clients are {@linkplain EventContext#push pushes}. Timers, closed sessions and messages to the
  * service itself go through the log, as they do in Aeron Cluster.
  *
- * <p>To load a snapshot, this class terminates the service and starts a new one. A running node
- * does that too, and on another thread, so the service must not keep its state in static fields.
+ * <p>As in Aeron Cluster, a node starts and terminates one instance of the service, calls it on one
+ * thread, and takes no snapshot unasked. See {@link SnapshotPolicy#ON_REQUEST}.
  *
  * <p>Two of Aeron's system properties apply. {@code aeron.cluster.clock} selects the unit of
  * cluster time for a new cluster. The parameters {@code term-length} and {@code mtu} of {@code
@@ -56,13 +55,11 @@ import org.slf4j.LoggerFactory;
  * @param <S> the type of the service.
  */
 public final class ClusteredServiceMachine<S extends ClusteredService> implements StateMachine {
-  private static final String DEFAULT_TERM_LENGTH = "64m";
-  private static final String DEFAULT_MTU_LENGTH = "1408";
-
-  private final ContainerState state = initialState();
+  private final ContainerState state = ContainerState.initial(configuredTimeUnit());
   private final ServiceRequests requests = state.requests();
   private final Lifecycle lifecycle = new NodeEvents();
   private final ServiceContainer<S> container;
+  private final RecordedCalls recorded;
   private final boolean isAlwaysLeader;
   private final boolean hasEqualOutput;
   private LocalNode node;
@@ -84,15 +81,33 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
         isAlwaysLeader
             ? new ServiceContainer<>(factory, state, Cluster.Role.LEADER, null)
             : new ServiceContainer<>(factory, state, Cluster.Role.FOLLOWER, this::nodeId);
+    recorded = new RecordedCalls(container, state);
     requests.onMismatch(this::onMismatch);
   }
 
   /**
-   * Creates a state machine for a node or the test kit. The service may act on its role, so a node
-   * whose messages differ from the leader's only warns. Snapshots are not compared.
+   * Creates a state machine for a node. The service may act on its role, so a node whose messages
+   * differ from the leader's only warns. Snapshots are not compared.
    *
-   * @param factory returns a new service on every call.
    * @throws IllegalArgumentException if one of Aeron's system properties is invalid.
+   */
+  public static ClusteredServiceMachine<ClusteredService> of(final ClusteredService service) {
+    final Iterator<ClusteredService> once = List.of(service).iterator();
+    return of(
+        () -> {
+          if (!once.hasNext()) {
+            throw new IllegalStateException(
+                "a test that reloads a service needs a factory: call of(MyService::new)");
+          }
+          return once.next();
+        });
+  }
+
+  /**
+   * Like {@link #of(ClusteredService)}, for the test kit, which replaces the service to load a
+   * snapshot.
+   *
+   * @param factory returns a new service on every call. A node calls it once.
    */
   public static <S extends ClusteredService> ClusteredServiceMachine<S> of(
       final Supplier<? extends S> factory) {
@@ -100,8 +115,8 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   }
 
   /**
-   * Like {@link #of}, for the simulator. Every instance of the service is told that it is the
-   * leader, so all of them must send the same messages, and the simulator can compare those.
+   * Like {@link #of(Supplier)}, for the simulator. Every instance of the service is told that it is
+   * the leader, so all of them must send the same messages, and the simulator can compare those.
    */
   public static <S extends ClusteredService> ClusteredServiceMachine<S> forSimulation(
       final Supplier<? extends S> factory) {
@@ -116,7 +131,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   @Override
   public void onCommand(
       final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
-    container.onMessage(context, context, buffer, offset, length);
+    container.onMessage(context, context, context.sessionId(), buffer, offset, length);
   }
 
   @Override
@@ -127,7 +142,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   @Override
   public void onSessionOpened(
       final EventContext context, final long sessionId, final String principal) {
-    container.onSessionOpen(context, sessionId, principal.getBytes(StandardCharsets.UTF_8));
+    container.onSessionOpen(context, sessionId, principal);
   }
 
   @Override
@@ -169,6 +184,11 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   @Override
   public void loadSnapshot(final SnapshotInput input) {
     container.load(input);
+  }
+
+  @Override
+  public SnapshotPolicy snapshotPolicy() {
+    return SnapshotPolicy.ON_REQUEST;
   }
 
   @Override
@@ -228,9 +248,12 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
           container.onMessage(
               context,
               null,
+              Aeron.NULL_VALUE,
               group.buffer(),
               group.payloadOffset(first),
               group.payloadLength(first));
+      case RECORDED -> recorded.deliver(context, group);
+      case INHERITED -> requests.inherit(group);
       case DIGEST -> {
         // Accepting the group has compared it.
       }
@@ -252,14 +275,18 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   /** This does not stop the node, because a service may put its role into its messages. */
   private void onMismatch(final long logPosition) {
     mismatchCounter.increment();
-    if (Long.bitCount(++mismatches) == 1) {
-      LoggerFactory.getLogger(ClusteredServiceMachine.class)
-          .warn(
-              "the service has sent other messages here than on the leader: logPosition={}"
-                  + " occurrences={}; unless they depend on its role, it is not deterministic or its"
-                  + " snapshot is incomplete, which a simulation finds",
-              logPosition,
-              mismatches);
+    if (Long.bitCount(++mismatches) != 1) {
+      return;
+    }
+    final String warning =
+        "runs a service that has sent other messages here than on the leader: logPosition="
+            + logPosition
+            + " occurrences="
+            + mismatches
+            + "; unless they depend on its role, it is not deterministic or its snapshot is incomplete";
+    LoggerFactory.getLogger(ClusteredServiceMachine.class).warn("this process {}", warning);
+    if (node != null) {
+      node.warn(warning);
     }
   }
 
@@ -289,19 +316,6 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     }
   }
 
-  private static ContainerState initialState() {
-    final ChannelUri channel =
-        ChannelUri.parse(ClusteredServiceContainer.Configuration.snapshotChannel());
-    return new ContainerState(
-        configuredTimeUnit(),
-        size(channel, CommonContext.TERM_LENGTH_PARAM_NAME, DEFAULT_TERM_LENGTH),
-        size(channel, CommonContext.MTU_LENGTH_PARAM_NAME, DEFAULT_MTU_LENGTH));
-  }
-
-  private static int size(final ChannelUri channel, final String name, final String otherwise) {
-    return Math.toIntExact(SystemUtil.parseSize(name, channel.get(name, otherwise)));
-  }
-
   private static TimeUnit configuredTimeUnit() {
     final String property = ConsensusModule.Configuration.CLUSTER_CLOCK_PROP_NAME;
     final String name = System.getProperty(property, MillisecondClusterClock.class.getName());
@@ -317,7 +331,12 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     }
   }
 
-  private final class NodeEvents implements Lifecycle {
+  private final class NodeEvents implements Lifecycle, RecordedCalls.Owner {
+    @Override
+    public RecordedCalls recordedCalls() {
+      return recorded;
+    }
+
     @Override
     public void onStart(final LocalNode started) {
       node = started;
@@ -334,7 +353,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
 
     @Override
     public int doWork(final long nowNs) {
-      return (appender == null ? 0 : appender.doWork()) + service().doBackgroundWork(nowNs);
+      return (appender == null ? 0 : appender.doWork()) + container.doBackgroundWork(nowNs);
     }
 
     @Override

@@ -23,17 +23,27 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FragmentHandler;
+import io.synod.api.EventContext;
 import io.synod.api.Lifecycle;
 import io.synod.api.LocalNode;
 import io.synod.api.StateMachineException;
+import io.synod.server.internal.node.startup.RestoreSource;
+import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.SystemState;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.simulator.internal.check.ForwardingContext;
 import io.synod.testkit.StateMachineHarness;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -153,6 +163,62 @@ class ClusteredServiceMachineTest {
   }
 
   @Test
+  void shouldRefuseAMessageThatNoClientCouldReceive() {
+    final DirectBuffer huge = new UnsafeBuffer(new byte[EventContext.MAX_MESSAGE_LENGTH + 1]);
+    run(
+        sender ->
+            assertThrows(
+                IllegalArgumentException.class, () -> sender.offer(huge, 0, huge.capacity())));
+  }
+
+  @Test
+  void shouldNameEveryNullOfTheContext() throws ReflectiveOperationException {
+    final Object context = service.cluster.context();
+    final Throwable thrown =
+        assertThrows(
+            StateMachineException.class,
+            () -> run(sender -> Objects.requireNonNull(service.cluster.context().aeron())));
+
+    for (final Method getter : context.getClass().getMethods()) {
+      if (getter.getParameterCount() == 0 && !getter.getReturnType().isPrimitive()) {
+        assertEquals(
+            getter.invoke(context) == null,
+            thrown.getCause().getMessage().contains(" " + getter.getName() + "()"),
+            getter.getName());
+      }
+    }
+  }
+
+  @Test
+  void shouldCoverTheServicesBytesWithTheFullHashOfARestore(@TempDir final Path directory) {
+    final Set<Long> hashes = new HashSet<>();
+    for (final String state : List.of("ab", "ba")) {
+      service.onSave = publication -> publication.offer(text(state));
+      final SnapshotDirectory snapshots = new SnapshotDirectory(directory.resolve(state), 1, 1);
+      snapshots.save(
+          new SnapshotMetadata(1, null, 1, 0, 0, 0, 1, "", 1, 1),
+          harness.stateMachine()::saveSnapshot,
+          new SystemState()::save);
+      hashes.add(RestoreSource.of(snapshots.file(1)).fullHash());
+    }
+
+    assertEquals(2, hashes.size());
+  }
+
+  @Test
+  void shouldOrderTheSessionsAsAeronDoesAlsoAfterASnapshot() {
+    final ClusteredServiceMachine<ScriptedService> machine =
+        ClusteredServiceMachine.of(() -> service);
+    List.of(2, 4, 3, 1).forEach(id -> machine.onSessionOpened(new Loopback(machine), id, ""));
+
+    SnapshotBytes.load(machine, 1, SnapshotBytes.save(machine, 1));
+
+    assertEquals(
+        List.of(2L, 3L, 4L, 1L),
+        service.cluster.clientSessions().stream().map(ClientSession::id).toList());
+  }
+
+  @Test
   void shouldStopIfTheServiceTerminatesItsContainer() {
     assertThrows(
         StateMachineException.class,
@@ -236,6 +302,7 @@ class ClusteredServiceMachineTest {
         image -> {
           assertEquals(2, image.poll((buffer, offset, length, header) -> {}, 2));
           assertTrue(image.isEndOfStream());
+          assertEquals(106, image.subscription().streamId());
         };
     harness.snapshotRoundTrip();
 

@@ -4,20 +4,26 @@ import static io.aeron.cluster.client.AeronCluster.SESSION_HEADER_LENGTH;
 import static io.synod.aeron.AuctionHouse.text;
 import static io.synod.aeron.Inbox.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.DirectBufferVector;
-import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.BufferClaim;
+import io.synod.server.common.RestartRequiredException;
 import io.synod.testkit.LocalCluster;
 import java.lang.reflect.Constructor;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -121,24 +127,133 @@ class SynodClusterTest {
 
   @Test
   void shouldCountAMismatchIfASnapshotIsIncomplete() {
-    final Supplier<AuctionHouse> forgetful =
-        () ->
-            new AuctionHouse() {
-              @Override
-              public void onTakeSnapshot(final ExclusivePublication publication) {}
-            };
-    try (LocalCluster cluster = LocalCluster.start(3, () -> ClusteredServiceMachine.of(forgetful));
+    try (LocalCluster cluster =
+            LocalCluster.start(
+                3, () -> ClusteredServiceMachine.of(new HabitualService.Forgetful()));
         SynodCluster connected = connect(cluster)) {
       final int follower = connected.leaderMemberId() % 3 + 1;
-      assertEquals("count 1", call("count"));
+      assertEquals("balance 1", call("deposit 1"));
       cluster.awaitSameState();
       assertEquals(0, mismatches(cluster, follower));
       cluster.takeSnapshot(follower);
       cluster.stop(follower);
       cluster.restart(follower);
 
-      await(() -> !call("count").isEmpty() && mismatches(cluster, follower) > 0);
+      await(() -> !call("deposit 1").isEmpty() && mismatches(cluster, follower) > 0);
+      awaitWarning(cluster, follower, "has sent other messages");
     }
+  }
+
+  @Test
+  void shouldReportAReplicaThatHasStoppedBroadcasting() {
+    try (LocalCluster cluster =
+            LocalCluster.start(3, () -> ClusteredServiceMachine.of(new HabitualService()));
+        SynodCluster connected = connect(cluster)) {
+      final int follower = connected.leaderMemberId() % 3 + 1;
+      cluster.awaitSameState();
+      cluster.takeSnapshot(follower);
+      cluster.restart(follower);
+
+      await(
+          () ->
+              !(call("announce") + call("deposit 1")).isEmpty()
+                  && mismatches(cluster, follower) > 0);
+    }
+  }
+
+  @Test
+  void shouldRefuseAnEmptySnapshotUnlessTheServiceIsStateless() {
+    final AtomicBoolean isStateless = new AtomicBoolean();
+    try (LocalCluster cluster =
+            LocalCluster.start(
+                1,
+                () -> ClusteredServiceMachine.of(new HabitualService.WithoutSnapshot()),
+                node -> node.set("application.stateless", isStateless.toString()));
+        SynodCluster connected = connect(cluster)) {
+      assertEquals("balance 5", call("deposit 5"));
+      assertThrows(CompletionException.class, cluster.node(1).takeSnapshot()::join);
+      awaitWarning(cluster, 1, "has saved nothing");
+
+      isStateless.set(true);
+      cluster.restart(connected.leaderMemberId());
+
+      assertEquals("balance 6", call("deposit 1"));
+      assertTrue(cluster.takeSnapshot(1) > 0);
+    }
+  }
+
+  @Test
+  void shouldWarnOfAGrowingJournalAndLoadAPeersSnapshotOnlyAtAStart() {
+    final List<HabitualService> services = new ArrayList<>();
+    try (LocalCluster cluster = startWithSmallJournals(services);
+        SynodCluster connected = connect(cluster)) {
+      final int leader = connected.leaderMemberId();
+      final int laggard = leader % 3 + 1;
+      final int other = laggard % 3 + 1;
+      assertEquals("balance 100", call("deposit 100"));
+      cluster.awaitSameState();
+      cluster.isolate(laggard);
+      for (int i = 0; i < 300; i++) {
+        call("deposit 0 " + ".".repeat(32_000));
+      }
+      awaitWarning(cluster, leader, "takes no snapshot by itself");
+      cluster.takeSnapshot(other);
+      await(
+          () ->
+              Stream.of(leader, other)
+                  .allMatch(
+                      id ->
+                          cluster.node(id).metrics().get("synod_journal_compacted_instance") > 0));
+
+      cluster.reconnect(laggard);
+      final Throwable end =
+          assertThrows(CompletionException.class, cluster.node(laggard).terminationFuture()::join);
+      assertInstanceOf(RestartRequiredException.class, end.getCause());
+      cluster.restart(laggard);
+      cluster.add();
+      cluster.awaitSameState();
+      cluster.node(cluster.awaitLeader()).transferLeadership(laggard).join();
+
+      assertEquals("balance 101", call("deposit 1"));
+      assertEquals("[start, terminate]", services.get(laggard - 1).calls.toString());
+      services.subList(3, 5).forEach(each -> assertEquals("[load]", each.calls.toString()));
+    }
+  }
+
+  @Test
+  void shouldDeliverABurstBeforeTheEndOfItsSession() {
+    try (LocalCluster cluster =
+            LocalCluster.start(1, () -> ClusteredServiceMachine.of(new HabitualService()));
+        SynodCluster connected = connect(cluster)) {
+      send("list 30 1000000 leave");
+
+      for (int i = 0; i < 30; i++) {
+        assertTrue(next().startsWith(i + "x"));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+      }
+      await(() -> connected.pollEgress() == 0 && connected.isClosed());
+    }
+  }
+
+  private static LocalCluster startWithSmallJournals(final List<HabitualService> services) {
+    return LocalCluster.start(
+        3,
+        () -> {
+          services.add(new HabitualService());
+          return ClusteredServiceMachine.of(services.get(services.size() - 1));
+        },
+        node ->
+            node.electionTimeoutMs(2_000)
+                .sessionTimeoutMs(600_000)
+                .set("segment.length", "1MiB")
+                .set("journal.max.bytes", "16MiB")
+                .snapshotIntervalBytes(0)
+                .set("history.max.bytes", "0"));
+  }
+
+  private static void awaitWarning(
+      final LocalCluster cluster, final int nodeId, final String text) {
+    await(() -> cluster.node(nodeId).warnings().toString().contains(text));
   }
 
   private static long mismatches(final LocalCluster cluster, final int nodeId) {

@@ -22,13 +22,20 @@ public interface CommandContext extends EventContext {
   /**
    * Replies to the client that sent the command. If the state machine does not call this method,
    * the client receives an empty reply. If the command throws afterwards, the client receives the
-   * failure instead. Call it on every replica alike: only the node that serves the client sends the
-   * reply, but another node may have to resend it after a failover.
+   * failure instead, unless {@link #commitReply} was called. Call it on every replica alike: only
+   * the node that serves the client sends the reply, but another node may have to resend it after a
+   * failover.
    *
    * @param buffer the reply, which is copied before the call returns.
-   * @param length the reply's length in bytes, at most {@code max.reply.length}. If it is longer,
-   *     the client is told that the command was applied and its reply is lost.
+   * @param length the reply's length in bytes, at most {@link #MAX_MESSAGE_LENGTH}. If it is
+   *     longer, the client is told that the command was applied and its reply is lost.
    * @throws IllegalStateException if the command already has a reply.
    */
   void reply(DirectBuffer buffer, int offset, int length);
+
+  /**
+   * Makes the reply final, so that the client receives it even if the command throws afterwards.
+   * The call has no effect before {@link #reply}.
+   */
+  default void commitReply() {}
 }

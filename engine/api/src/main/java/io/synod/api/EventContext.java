@@ -16,8 +16,8 @@ public interface EventContext {
   /** The largest value of {@link StateMachine#maxTimers()}. */
   int MAX_TIMERS = 1 << 20;
 
-  /** The maximum length of a published event, in bytes. */
-  int MAX_EVENT_LENGTH = 1 << 20;
+  /** The maximum length of a reply, push, query result or event, in bytes. */
+  int MAX_MESSAGE_LENGTH = 1 << 20;
 
   /** The maximum interval of a repeating timer, in nanoseconds (about 36 years). */
   long MAX_INTERVAL_NS = 1L << 60;
@@ -76,15 +76,16 @@ public interface EventContext {
   /**
    * Sends an unsolicited message, such as a fill, to one client or to all clients.
    *
-   * <p>Delivery is at most once. Only the leader sends the message, and it is not sent again if it
-   * is lost in a failover or dropped because the client reads too slowly. The client is told how
-   * many messages it has missed. Use {@link #publish} if messages must not be lost.
+   * <p>A client receives every message, in order, for as long as its connection lasts. A message is
+   * not sent again after a failover, or after the node has disconnected a client that fell too far
+   * behind (see {@code reply.buffer.length}). The client is then told how many messages it has
+   * missed. Use {@link #publish} if messages must not be lost.
    *
    * @param sessionId the recipient, or {@link #ALL_SESSIONS}. The call has no effect if the session
    *     has ended.
    * @param buffer the message, which is copied before the call returns.
-   * @param length the message's length in bytes, at most {@code max.reply.length}. A longer message
-   *     is dropped and counts as missed.
+   * @param length the message's length in bytes.
+   * @throws IllegalArgumentException if the length exceeds {@link #MAX_MESSAGE_LENGTH}.
    */
   void push(long sessionId, DirectBuffer buffer, int offset, int length);
 
@@ -95,7 +96,7 @@ public interface EventContext {
    *
    * @param buffer the event, which is copied before the call returns.
    * @param length the event's length in bytes.
-   * @return false, on every node alike, if the event is longer than {@link #MAX_EVENT_LENGTH}. It
+   * @return false, on every node alike, if the event is longer than {@link #MAX_MESSAGE_LENGTH}. It
    *     is then not published and gets no number.
    */
   boolean publish(DirectBuffer buffer, int offset, int length);

@@ -13,7 +13,8 @@ package io.synod.api;
 public interface Lifecycle {
   /**
    * Called once, after the node has loaded its newest snapshot, if it has one, and before it
-   * replays the log or answers a query. The node starts as a follower. An exception stops it.
+   * replays the log or answers a query. The node starts as a follower. An exception stops it. With
+   * {@link SnapshotPolicy#ON_REQUEST}, a node without data first waits for its log or a snapshot.
    *
    * @param node stays valid until {@link #onStop}.
    */
@@ -36,6 +37,9 @@ public interface Lifecycle {
     return 0;
   }
 
-  /** Called once when a node that has called {@link #onStart} is closed, also after a failure. */
+  /**
+   * Called once when a node that has called {@link #onStart} is closed, also after a failure. The
+   * node has closed its files by then, so this method may end the process.
+   */
   default void onStop() {}
 }

@@ -20,6 +20,14 @@ public interface LocalNode {
   int maxMessageLength();
 
   /**
+   * Sets a warning that {@code synod status} shows after the node's name, until the next call or
+   * the end of the process. Any callback may call this.
+   *
+   * @param text the warning, or an empty string for none.
+   */
+  default void warn(final String text) {}
+
+  /**
    * Appends a message to the log, if this node is the leader. Every node then passes it to {@link
    * StateMachine#onLeaderMessage}.
    *

@@ -30,7 +30,7 @@ public interface QueryContext {
    * an empty result.
    *
    * @param buffer the result, which is copied before the call returns.
-   * @param length the result's length in bytes, at most {@code max.reply.length}.
+   * @param length the result's length in bytes, at most {@link EventContext#MAX_MESSAGE_LENGTH}.
    * @throws IllegalArgumentException if the result is too long.
    * @throws IllegalStateException if the query already has a result.
    */

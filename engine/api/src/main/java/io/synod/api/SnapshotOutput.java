@@ -72,6 +72,13 @@ public interface SnapshotOutput {
   }
 
   /**
+   * Declares that this snapshot holds none of the application's state. An adapter calls this if the
+   * service that it wraps has saved nothing. Unless {@code application.stateless} is set, a node
+   * then fails the snapshot by throwing from this method, and keeps its log.
+   */
+  default void declareEmpty() {}
+
+  /**
    * Returns the application version whose format the state machine must write. In a node's
    * snapshots, this is the active version.
    *

@@ -109,6 +109,15 @@ public interface StateMachine {
   void loadSnapshot(SnapshotInput input);
 
   /**
+   * Declares when a node may call {@link #saveSnapshot} and {@link #loadSnapshot}.
+   *
+   * @return a constant. The default is {@link SnapshotPolicy#AUTOMATIC}.
+   */
+  default SnapshotPolicy snapshotPolicy() {
+    return SnapshotPolicy.AUTOMATIC;
+  }
+
+  /**
    * Returns a hash of the state that the nodes compare in addition to their own. They already hash
    * every reply, push, event, timer and failure, which reveals a divergence as soon as it affects
    * an output. Override this method to reveal it earlier.

@@ -197,11 +197,6 @@ public final class NodeContext {
     return with(NodeSettings.MAX_COMMAND_LENGTH, value);
   }
 
-  /** Sets {@code max.reply.length}, the maximum length of a reply, push or event in bytes. */
-  public NodeContext maxReplyLength(final int value) {
-    return with(NodeSettings.MAX_REPLY_LENGTH, value);
-  }
-
   /**
    * Sets {@code election.timeout.ms}, the minimum time without a message from the leader before
    * this node starts an election.

@@ -84,7 +84,8 @@ public final class SynodNode implements AutoCloseable {
   }
 
   /**
-   * Runs one duty cycle of a node that was started with {@link #launchOnCallerThread}.
+   * Runs one duty cycle of a node that was started with {@link #launchOnCallerThread}. With {@link
+   * io.synod.api.SnapshotPolicy#ON_REQUEST}, a call may last for a whole save or load.
    *
    * @return the amount of work done. If it is 0, the caller may idle.
    * @throws IllegalStateException if the node has a thread of its own.

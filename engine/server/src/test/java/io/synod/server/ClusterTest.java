@@ -290,7 +290,6 @@ class ClusterTest {
             context ->
                 context
                     .maxCommandLength(1 << 20)
-                    .maxReplyLength(1 << 20)
                     .set("reply.buffer.length", 4 << 20)
                     // One thread moves a MiB for three nodes, which is slow on a busy host.
                     .electionTimeoutMs(2000)
@@ -352,7 +351,7 @@ class ClusterTest {
         new TestCluster(
             directory,
             BASE_PORT,
-            context -> context.set("reply.buffer.length", 1 << 16).maxReplyLength(8192),
+            context -> context.set("reply.buffer.length", 1 << 16),
             "server")) {
       cluster.start(1, true, new EchoMachine().replyLength(8192));
       cluster.awaitLeader();

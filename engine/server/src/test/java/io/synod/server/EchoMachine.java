@@ -16,7 +16,7 @@ public final class EchoMachine implements StateMachine {
   /** Padded, so that a snapshot transfer takes many messages. */
   private static final int STATE_LENGTH = 300_000;
 
-  private final UnsafeBuffer reply = new UnsafeBuffer(new byte[1 << 20]);
+  private final UnsafeBuffer reply = new UnsafeBuffer(new byte[(1 << 20) + 1]);
   private final UnsafeBuffer state = new UnsafeBuffer(new byte[STATE_LENGTH]);
   private long commands;
   private long hash;

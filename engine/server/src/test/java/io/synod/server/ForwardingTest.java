@@ -169,7 +169,6 @@ class ForwardingTest {
                 node.set("election.timeout.ms", TestCluster.LONG_ELECTION_TIMEOUT_MS)
                     .sessionTimeoutMs(60_000)
                     .set("max.command.length", LONGEST)
-                    .set("max.reply.length", LONGEST)
                     .set("term.length", 4 << 20),
             "server",
             "server",

@@ -99,7 +99,6 @@ class ManySessionsTest {
 
   private static void tune(final NodeContext context) {
     context
-        .maxReplyLength(64)
         .set("session.limit", SESSIONS)
         // One thread polls all clients, so each is polled rarely on a loaded host.
         .sessionTimeoutMs(TimeUnit.NANOSECONDS.toMillis(DEADLINE_NS))

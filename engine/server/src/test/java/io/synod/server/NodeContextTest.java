@@ -151,7 +151,6 @@ class NodeContextTest {
         "bootstrap=yes | must be true or false",
         "data.dir= | must not be empty",
         "lease.ms=201 | must be at most election.timeout.ms=200",
-        "reply.buffer.length=32768 | must hold two replies of max.reply.length=16384",
         "reply.buffer.length=1000000 | must be a power of two",
         "preferred.leaders=1,9 | names 9, which is not a server",
         "preferred.leaders=one | must be a comma-separated list of node ids",

@@ -261,7 +261,7 @@ class QueryTest implements QueryListener {
    */
   @Test
   void shouldNotEvictAReadingClientWhoseAnswersAreLong() {
-    start(context -> context.set("reply.buffer.length", 1 << 16).maxReplyLength(4096));
+    start(context -> context.set("reply.buffer.length", 1 << 16));
     final SynodClient client = client(1, 2, 3);
     command(client);
     // The length of one answer does not predict that of the next.

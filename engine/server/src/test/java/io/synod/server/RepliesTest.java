@@ -30,7 +30,7 @@ class RepliesTest {
         new TestCluster(
             directory,
             BASE_PORT,
-            context -> context.set("mtu", 65_504).maxReplyLength(1024).maxCommandLength(1024),
+            context -> context.set("mtu", 65_504).maxCommandLength(1024),
             "server")) {
       cluster.startAll(1);
       connect(cluster, cluster.clientContext(1).maxInFlightCommands(1024));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.EventContext;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.ReplyEvictedException;
@@ -66,10 +67,8 @@ class ReplyEvictionTest {
 
   @Test
   void shouldTellTheClientThatACommandWithATooLongReplyWasApplied() {
-    try (TestCluster cluster =
-        new TestCluster(
-            directory, BASE_PORT, context -> context.maxReplyLength(LENGTH - 1), "server")) {
-      cluster.startAll(1);
+    try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server")) {
+      cluster.start(1, true, new EchoMachine().replyLength(EventContext.MAX_MESSAGE_LENGTH + 1));
       final ClientContext context = cluster.clientContext(1);
       final CompletableFuture<Void> calls = CompletableFuture.runAsync(() -> call(context));
       cluster.await("the blocking calls", calls::isDone);
@@ -90,8 +89,8 @@ class ReplyEvictionTest {
       final String message =
           assertThrows(ReplyTooLongException.class, () -> client.call(command, 0, LENGTH, TIMEOUT))
               .getMessage();
-      assertTrue(message.contains("sequence=1 max.reply.length=999"), message);
-      assertEquals(LENGTH - 1, client.call(command, 0, LENGTH - 1, TIMEOUT).capacity());
+      assertTrue(message.contains("sequence=1 limit=1048576"), message);
+      assertThrows(ReplyTooLongException.class, () -> client.call(command, 0, 1, TIMEOUT));
     }
   }
 

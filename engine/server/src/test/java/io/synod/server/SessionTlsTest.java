@@ -58,10 +58,7 @@ class SessionTlsTest {
         new TestCluster(
             directory,
             BASE_PORT,
-            node ->
-                node.maxReplyLength(REPLY_LENGTH)
-                    .sessionTimeoutMs(12_000)
-                    .set("session.limit", SESSION_LIMIT),
+            node -> node.sessionTimeoutMs(12_000).set("session.limit", SESSION_LIMIT),
             "server");
     cluster.useTls();
     cluster.start(1, true, new EchoMachine().replyLength(REPLY_LENGTH));

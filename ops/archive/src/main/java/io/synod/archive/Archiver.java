@@ -303,7 +303,13 @@ public final class Archiver {
     }
     final Path file = newWorkFile();
     try (ExportClient source = log.another()) {
-      final long instance = source.downloadSnapshot(stored, file, done -> {});
+      final long wanted = source.cluster().snapshotFor(stored);
+      if (wanted <= (all.isEmpty() ? 0 : all.get(all.size() - 1).instance())) {
+        // The nodes have no newer snapshot, and take none unasked.
+        snapshotTimeNs = storedTimeNs;
+        return null;
+      }
+      final long instance = source.downloadSnapshot(wanted, file, done -> {});
       // A restart continues after the newest snapshot, so the log before it must be stored.
       while (stored < instance) {
         Thread.sleep(POLL.toMillis());

@@ -1,13 +1,16 @@
 package io.synod.archive;
 
-import io.synod.server.internal.clients.export.ExportClient;
+import io.synod.paxos.Configuration;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 
-/** Writes a backup, which is an archive with one snapshot and no log. */
+/** Writes a backup, which is an archive with one snapshot, a part of the log, or both. */
 public final class Backup implements AutoCloseable {
   private final ObjectStore store;
+  private Archive archive;
+  private LogWriter log;
+  private long snapshotBytes;
 
   /**
    * Checks that a destination is empty, but does not create it yet.
@@ -32,23 +35,41 @@ public final class Backup implements AutoCloseable {
   }
 
   /**
-   * Stores a snapshot and reads it back.
+   * Stores the first state and reads it back.
+   *
+   * @param snapshot null if the backup begins with the first instance of the log.
+   * @return the writer of the values that follow.
+   */
+  public LogWriter begin(
+      final long clusterId,
+      final String application,
+      final Configuration origin,
+      final Path snapshot) {
+    archive = new Archive(store, clusterId, application, origin);
+    long instance = 0;
+    if (snapshot != null) {
+      final SnapshotEntry entry = archive.addSnapshot(snapshot);
+      archive.verify(entry, done -> {});
+      instance = entry.instance();
+      snapshotBytes = entry.bytes();
+    }
+    log = new LogWriter(archive, instance);
+    return log;
+  }
+
+  /**
+   * Completes the backup, and returns its length in bytes.
    *
    * @param stream receives the backup if the location is {@link Archive#STREAM}.
    */
-  public SnapshotEntry write(
-      final ExportClient.Cluster cluster, final Path snapshot, final OutputStream stream)
-      throws IOException {
-    final Archive archive =
-        new Archive(store, cluster.clusterId(), cluster.application(), cluster.origin());
-    final SnapshotEntry entry = archive.addSnapshot(snapshot);
-    archive.verify(entry, done -> {});
+  public long finish(final OutputStream stream) throws IOException {
+    final long bytes = snapshotBytes + log.finish();
     // An interrupted backup has no descriptor, so it never looks complete.
-    Archive.create(store, cluster.clusterId(), cluster.application(), cluster.origin());
+    Archive.create(store, archive.clusterId(), archive.application(), archive.origin());
     if (store instanceof StreamStore packed) {
       packed.pack(stream);
     }
-    return entry;
+    return bytes;
   }
 
   @Override

@@ -141,7 +141,7 @@ final class ArchivedCluster implements AutoCloseable {
     try (Archive archive = Archive.open(stores.get())) {
       assertEquals("0", Histories.verify(archive));
       final Tally tally = new Tally();
-      final CommandApplier applier = new CommandApplier(tally, ReplySink.NONE, 1024);
+      final CommandApplier applier = new CommandApplier(tally, ReplySink.NONE);
       archive.read(
           0,
           applied,

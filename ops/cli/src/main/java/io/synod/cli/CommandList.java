@@ -15,7 +15,8 @@ final class CommandList {
   private static final List<Task> TASKS =
       List.of(
           new Task("Try Synod", "demo", "trace", "exchange"),
-          new Task("Set up a cluster", "init", "cert", "doctor", "node", "bootstrap", "import"),
+          new Task("Set up a cluster", "init", "cert", "doctor", "node", "bootstrap"),
+          new Task("Move from Aeron Cluster", "trial", "import"),
           new Task("Observe a cluster", "status", "latency", "feed", "journal"),
           new Task("Change a cluster", "members", "leader", "settings", "version"),
           new Task(

@@ -14,10 +14,11 @@ import io.synod.cli.leader.LeaderCommand;
 import io.synod.cli.members.MembersCommand;
 import io.synod.cli.members.SettingsCommand;
 import io.synod.cli.members.VersionCommand;
+import io.synod.cli.migration.ImportCommand;
+import io.synod.cli.migration.ServiceTrialCommand;
 import io.synod.cli.node.BootstrapCommand;
 import io.synod.cli.node.NodeCommand;
 import io.synod.cli.recover.UnsafeRecoverCommand;
-import io.synod.cli.restore.ImportCommand;
 import io.synod.cli.restore.RestoreCommand;
 import io.synod.cli.snapshot.SnapshotCommand;
 import io.synod.cli.status.StatusCommand;
@@ -69,6 +70,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ArchiveCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
+      ServiceTrialCommand.class,
       ImportCommand.class,
       JournalCommand.class,
       DoctorCommand.class,

@@ -13,6 +13,7 @@ public final class Termination {
   private static final long GRACE_S = 30;
 
   private static volatile boolean isTerminating;
+  private static volatile int overridingExitCode;
 
   private Termination() {}
 
@@ -67,10 +68,17 @@ public final class Termination {
     return isTerminating;
   }
 
+  /** Replaces the exit code of the termination in progress with one that is not 0. */
+  public static void overrideExitCode(final int code) {
+    overridingExitCode = code;
+  }
+
   private static void awaitOrHalt(final CountDownLatch cleaned) {
     try {
       if (!cleaned.await(GRACE_S, TimeUnit.SECONDS)) {
         Runtime.getRuntime().halt(1);
+      } else if (overridingExitCode != 0) {
+        Runtime.getRuntime().halt(overridingExitCode);
       }
     } catch (final InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -11,6 +11,8 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
@@ -34,6 +36,27 @@ record ArchiveRecording(
   }
 
   static ArchiveRecording find(final Path directory, final long id) throws IOException {
+    final ArchiveRecording found;
+    try {
+      found = lookUp(directory, id);
+    } catch (final Exception e) {
+      // Aeron throws checked exceptions without declaring them.
+      throw new IOException(
+          "the catalog in "
+              + directory
+              + " is truncated or damaged: copy it again ("
+              + e.getMessage()
+              + ")",
+          e);
+    }
+    if (found == null) {
+      throw new IOException(
+          directory + " has no recording " + id + ", so it is not the archive of this member");
+    }
+    return found;
+  }
+
+  private static ArchiveRecording lookUp(final Path directory, final long id) {
     final MutableReference<ArchiveRecording> found = new MutableReference<>();
     CatalogView.listRecording(
         directory.toFile(),
@@ -56,28 +79,45 @@ record ArchiveRecording(
             source) ->
             found.set(
                 new ArchiveRecording(directory, id, start, stop, segmentLength, termLength, mtu)));
-    if (found.get() == null) {
-      throw new IOException(
-          directory + " has no recording " + id + ", so it is not the archive of this member");
-    }
     return found.get();
   }
 
   /** Passes on the messages from a position to the end. */
   void read(final long from, final Handler handler) throws IOException {
-    final Assembler assembler = new Assembler(handler);
+    read(from, Long.MAX_VALUE, handler);
+  }
+
+  /**
+   * Passes on the messages from a position, through the first that reaches another position.
+   *
+   * @return the position after the last frame that was read.
+   */
+  long read(final long from, final long until, final Handler handler) throws IOException {
+    final Assembler assembler = new Assembler(handler, until);
     long position = from;
-    while (stop < 0 || position < stop) {
+    while ((stop < 0 || position < stop) && assembler.wantsFrameAt(position)) {
       final long base =
           AeronArchive.segmentFileBasePosition(start, position, termLength, segmentLength);
-      final Path file = directory.resolve(id + "-" + base + ".rec");
-      if (stop < 0 && !Files.exists(file)) {
-        return;
+      // An archive creates the next segment as soon as one is full, so none may be missing.
+      position = readSegment(segment(base), base, position, assembler);
+      if (stop < 0 && position < base + segmentLength && assembler.wantsFrameAt(position)) {
+        requireIntact(!hasSegmentAfter(base), segment(base), position);
+        break;
       }
-      position = readSegment(file, base, position, assembler);
-      if (position < base + segmentLength && stop < 0) {
-        return;
-      }
+    }
+    return position;
+  }
+
+  private Path segment(final long base) {
+    return directory.resolve(id + "-" + base + ".rec");
+  }
+
+  private boolean hasSegmentAfter(final long base) throws IOException {
+    final Pattern name = Pattern.compile(id + "-(\\d{1,18})[.]rec");
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .map(file -> name.matcher(file.getFileName().toString()))
+          .anyMatch(matcher -> matcher.matches() && Long.parseLong(matcher.group(1)) > base);
     }
   }
 
@@ -85,6 +125,7 @@ record ArchiveRecording(
   private long readSegment(
       final Path file, final long base, final long from, final Assembler assembler)
       throws IOException {
+    requireIntact(Files.exists(file), file, from);
     try (FileChannel channel = FileChannel.open(file)) {
       final MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
       try {
@@ -105,7 +146,7 @@ record ArchiveRecording(
     final DataHeaderFlyweight frame = new DataHeaderFlyweight();
     final long end = stop < 0 ? base + segmentLength : Math.min(stop, base + segmentLength);
     long position = from;
-    while (position < end) {
+    while (position < end && assembler.wantsFrameAt(position)) {
       final int offset = (int) (position - base);
       requireIntact(offset + HEADER_LENGTH <= segment.capacity(), file, position);
       frame.wrap(segment, offset, HEADER_LENGTH);
@@ -130,17 +171,27 @@ record ArchiveRecording(
   private static void requireIntact(final boolean holds, final Path file, final long position)
       throws IOException {
     if (!holds) {
-      throw new IOException(file + " is damaged at position " + position);
+      throw new IOException(
+          file
+              + " is missing, truncated or damaged at position "
+              + position
+              + ": copy it again, or use another member");
     }
   }
 
   private static final class Assembler {
     private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
     private final Handler handler;
+    private final long until;
     private int length;
 
-    Assembler(final Handler handler) {
+    Assembler(final Handler handler, final long until) {
       this.handler = handler;
+      this.until = until;
+    }
+
+    boolean wantsFrameAt(final long position) {
+      return position < until || length > 0;
     }
 
     void onFrame(
@@ -149,6 +200,10 @@ record ArchiveRecording(
         final int offset,
         final long position) {
       final int payloadLength = frame.frameLength() - HEADER_LENGTH;
+      if ((frame.flags() & DataHeaderFlyweight.BEGIN_FLAG) != 0) {
+        // A leader may have failed in the middle of the previous message.
+        length = 0;
+      }
       message.putBytes(length, segment, offset, payloadLength);
       length += payloadLength;
       if ((frame.flags() & DataHeaderFlyweight.END_FLAG) != 0) {

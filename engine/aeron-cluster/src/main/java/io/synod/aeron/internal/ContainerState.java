@@ -1,13 +1,16 @@
 package io.synod.aeron.internal;
 
 import io.aeron.Aeron;
+import io.aeron.ChannelUri;
+import io.aeron.CommonContext;
+import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.agrona.SystemUtil;
 import org.agrona.collections.LongHashSet;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** What a container keeps beside its service. It precedes the service's messages in a snapshot. */
 public final class ContainerState {
@@ -17,10 +20,13 @@ public final class ContainerState {
    */
   private static final int MAGIC = 0x31534341;
 
+  private static final String DEFAULT_TERM_LENGTH = "64m";
+  private static final String DEFAULT_MTU_LENGTH = "1408";
+
   final ServiceRequests requests = new ServiceRequests();
 
-  /** The encoded principals of the open sessions, by their ids. */
-  final SortedMap<Long, byte[]> principals = new TreeMap<>();
+  /** The open sessions, by their ids and in the order that the service sees. */
+  final Map<Long, SessionOrigin> sessions = new LinkedHashMap<>();
 
   final LongHashSet closingSessions = new LongHashSet();
 
@@ -43,11 +49,24 @@ public final class ContainerState {
 
   int mtuLength;
 
-  /** Creates the state of a new cluster. */
-  public ContainerState(final TimeUnit timeUnit, final int termLength, final int mtuLength) {
+  ContainerState(final TimeUnit timeUnit, final int termLength, final int mtuLength) {
     this.timeUnit = timeUnit;
     this.termLength = termLength;
     this.mtuLength = mtuLength;
+  }
+
+  /** Creates the state of a new cluster, with the lengths of Aeron's system properties. */
+  public static ContainerState initial(final TimeUnit timeUnit) {
+    final ChannelUri channel =
+        ChannelUri.parse(ClusteredServiceContainer.Configuration.snapshotChannel());
+    return new ContainerState(
+        timeUnit,
+        size(channel, CommonContext.TERM_LENGTH_PARAM_NAME, DEFAULT_TERM_LENGTH),
+        size(channel, CommonContext.MTU_LENGTH_PARAM_NAME, DEFAULT_MTU_LENGTH));
+  }
+
+  private static int size(final ChannelUri channel, final String name, final String otherwise) {
+    return Math.toIntExact(SystemUtil.parseSize(name, channel.get(name, otherwise)));
   }
 
   public ServiceRequests requests() {
@@ -58,7 +77,11 @@ public final class ContainerState {
     return timeUnit;
   }
 
-  void save(final SnapshotOutput output) {
+  /**
+   * {@code hasMessages} is false only at the start of an imported log, where the service has no
+   * snapshot.
+   */
+  void save(final SnapshotOutput output, final boolean hasMessages) {
     output.writeInt(MAGIC);
     output.writeString(timeUnit.name());
     output.writeLong(time);
@@ -69,19 +92,22 @@ public final class ContainerState {
     output.writeLong(sentHash);
     output.writeInt(termLength);
     output.writeInt(mtuLength);
-    output.writeInt(principals.size());
-    principals.forEach(
-        (id, principal) -> {
+    output.writeInt(sessions.size());
+    sessions.forEach(
+        (id, origin) -> {
           output.writeLong(id);
           output.writeByte((byte) (closingSessions.contains(id) ? 1 : 0));
-          output.writeInt(principal.length);
-          output.write(new UnsafeBuffer(principal), 0, principal.length);
+          origin.save(output);
         });
     requests.save(output);
+    output.writeByte((byte) (hasMessages ? 1 : 0));
   }
 
-  /** Replaces the state. The lengths only grow, so that the service can save what it has loaded. */
-  void load(final SnapshotInput input) {
+  /**
+   * Replaces the state, and returns whether the service's messages follow. The lengths only grow,
+   * so that the service can save what it has loaded.
+   */
+  boolean load(final SnapshotInput input) {
     if (input.readInt() != MAGIC) {
       throw new IllegalArgumentException("it is not the snapshot of a ClusteredService");
     }
@@ -94,17 +120,16 @@ public final class ContainerState {
     sentHash = input.readLong();
     termLength = Math.max(termLength, input.readInt());
     mtuLength = Math.max(mtuLength, input.readInt());
-    principals.clear();
+    sessions.clear();
     closingSessions.clear();
     for (int left = input.readInt(); left > 0; left--) {
       final long id = input.readLong();
       if (input.readByte() != 0) {
         closingSessions.add(id);
       }
-      final byte[] principal = new byte[input.readInt()];
-      input.read(new UnsafeBuffer(principal), 0, principal.length);
-      principals.put(id, principal);
+      sessions.put(id, SessionOrigin.load(input));
     }
     requests.load(input);
+    return input.readByte() != 0;
   }
 }

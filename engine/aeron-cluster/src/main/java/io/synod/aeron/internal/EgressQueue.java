@@ -111,7 +111,7 @@ public final class EgressQueue implements ReplyListener, PushListener, Connectio
         Aeron.NULL_VALUE,
         EventCode.ERROR,
         count
-            + " messages were lost: in a failover, or beyond max.reply.length or reply.buffer.length");
+            + " messages were lost in a failover, or because this client fell further behind than reply.buffer.length allows");
   }
 
   @Override
@@ -134,7 +134,7 @@ public final class EgressQueue implements ReplyListener, PushListener, Connectio
     addEvent(
         sequence,
         EventCode.ERROR,
-        "the command was applied, but its reply exceeds max.reply.length=" + maxLength);
+        "the command was applied, but its reply exceeds " + maxLength + " bytes");
   }
 
   @Override

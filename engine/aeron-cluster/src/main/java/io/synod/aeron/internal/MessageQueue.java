@@ -86,7 +86,8 @@ public class MessageQueue {
     return (int) (position - base);
   }
 
-  long next(final long position) {
+  /** Returns the position of the message after the one at a position. */
+  public long next(final long position) {
     return position + sizeOf(length(position));
   }
 

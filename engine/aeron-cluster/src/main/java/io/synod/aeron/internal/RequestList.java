@@ -22,7 +22,11 @@ public final class RequestList extends MessageQueue {
     /** The payload is a message from the service to itself. */
     MESSAGE,
     /** The id is the number of messages to clients since the last digest, the value their hash. */
-    DIGEST
+    DIGEST,
+    /** The payload is an event of an imported log, which ends at the request's log position. */
+    RECORDED,
+    /** The payload is the list of requests that were open at the end of an imported log. */
+    INHERITED
   }
 
   private static final int LOG_POSITION_OFFSET = 0;
@@ -36,10 +40,14 @@ public final class RequestList extends MessageQueue {
     encode(add(PAYLOAD_OFFSET), logPosition, kind, id, value);
   }
 
-  void addMessage(
-      final long logPosition, final DirectBuffer message, final int offset, final int length) {
+  void add(
+      final long logPosition,
+      final Kind kind,
+      final DirectBuffer message,
+      final int offset,
+      final int length) {
     final int at = add(PAYLOAD_OFFSET + length);
-    encode(at, logPosition, Kind.MESSAGE, 0, 0);
+    encode(at, logPosition, kind, 0, 0);
     buffer().putBytes(at + PAYLOAD_OFFSET, message, offset, length);
   }
 

@@ -35,6 +35,7 @@ final class ServiceCluster implements Cluster, AutoCloseable {
   private final Long2ObjectHashMap<Session> sessionsById = new Long2ObjectHashMap<>();
   private Role role = Role.FOLLOWER;
   private Aeron aeron;
+  private boolean hasSharedContext;
 
   ServiceCluster(
       final ContainerState state,
@@ -45,21 +46,27 @@ final class ServiceCluster implements Cluster, AutoCloseable {
     this.output = output;
     this.context = context;
     this.memberId = memberId;
-    state.principals.forEach(this::add);
+    state.sessions.forEach(this::add);
   }
 
-  ClientSession openSession(final long id, final byte[] principal) {
-    state.principals.put(id, principal);
-    return add(id, principal);
+  ClientSession openSession(final long id, final SessionOrigin origin) {
+    state.sessions.put(id, origin);
+    final Session session = add(id, origin);
+    sortLast();
+    return session;
   }
 
   ClientSession removeSession(final long id) {
     final Session session = sessionsById.remove(id);
     session.isClosed = true;
     sessions.remove(session);
-    state.principals.remove(id);
+    state.sessions.remove(id);
     session.wasClosing = state.closingSessions.remove(id);
     return session;
+  }
+
+  int appVersion() {
+    return context.appVersion();
   }
 
   void role(final Role newRole) {
@@ -68,6 +75,7 @@ final class ServiceCluster implements Cluster, AutoCloseable {
 
   @Override
   public Role role() {
+    output.onRoleRead();
     return role;
   }
 
@@ -89,10 +97,11 @@ final class ServiceCluster implements Cluster, AutoCloseable {
       client.concludeAeronDirectory();
       if (!CommonContext.isDriverActive(
           client.aeronDirectory(), client.driverTimeoutMs(), text -> {})) {
-        throw new UnsupportedOperationException(
-            "Cluster.aeron() needs a media driver of your own, but there is none in "
-                + client.aeronDirectoryName()
-                + ": start io.aeron.driver.MediaDriver there, or set the system property aeron.dir");
+        throw output.unsupported(
+            new UnsupportedOperationException(
+                "Cluster.aeron() needs a media driver of your own, but there is none in "
+                    + client.aeronDirectoryName()
+                    + ": start io.aeron.driver.MediaDriver there, or set the system property aeron.dir"));
       }
       aeron = Aeron.connect(client);
     }
@@ -101,7 +110,19 @@ final class ServiceCluster implements Cluster, AutoCloseable {
 
   @Override
   public ClusteredServiceContainer.Context context() {
+    hasSharedContext = true;
     return context;
+  }
+
+  /**
+   * Returns a callback's exception, or a better one if a null from the context may have caused it.
+   */
+  RuntimeException explain(final NullPointerException thrown) {
+    final RuntimeException named = hasSharedContext ? ServiceContext.nameMissingPart(thrown) : null;
+    if (named != null) {
+      return output.unsupported(named);
+    }
+    return hasSharedContext ? ServiceContext.listMissingParts(thrown) : thrown;
   }
 
   @Override
@@ -176,8 +197,24 @@ final class ServiceCluster implements Cluster, AutoCloseable {
     CloseHelper.close(aeron);
   }
 
-  private Session add(final long id, final byte[] principal) {
-    final Session session = new Session(id, principal.clone());
+  /**
+   * The ids of an imported log need not ascend. As in Aeron's container, a new session then follows
+   * the last one with a lower id, or stays at the end if there is none.
+   */
+  private void sortLast() {
+    final int last = sessions.size() - 1;
+    int index = last;
+    while (index > 0 && sessions.get(index - 1).id() > sessions.get(last).id()) {
+      index--;
+    }
+    if (index > 0 && index < last) {
+      sessions.add(index, sessions.remove(last));
+      sessions.forEach(each -> state.sessions.put(each.id(), state.sessions.remove(each.id())));
+    }
+  }
+
+  private Session add(final long id, final SessionOrigin origin) {
+    final Session session = new Session(id, origin);
     sessions.add(session);
     sessionsById.put(id, session);
     return session;
@@ -185,13 +222,15 @@ final class ServiceCluster implements Cluster, AutoCloseable {
 
   private final class Session implements ClientSession {
     private final long id;
+    private final SessionOrigin origin;
     private final byte[] principal;
     private boolean wasClosing;
     private boolean isClosed;
 
-    Session(final long id, final byte[] principal) {
+    Session(final long id, final SessionOrigin origin) {
       this.id = id;
-      this.principal = principal;
+      this.origin = origin;
+      principal = origin.principal.clone();
     }
 
     @Override
@@ -201,13 +240,12 @@ final class ServiceCluster implements Cluster, AutoCloseable {
 
     @Override
     public int responseStreamId() {
-      return Aeron.NULL_VALUE;
+      return origin.responseStreamId;
     }
 
-    /** Services often log the channel, so this does not throw. Aeron rejects it as a channel. */
     @Override
     public String responseChannel() {
-      return "synod:tcp";
+      return origin.responseChannel;
     }
 
     @Override
@@ -232,24 +270,28 @@ final class ServiceCluster implements Cluster, AutoCloseable {
     public long offer(final DirectBuffer buffer, final int offset, final int length) {
       return isDisconnected()
           ? Publication.NOT_CONNECTED
-          : output.offer(id, buffer, offset, length);
+          : output.offer(target(), buffer, offset, length);
     }
 
     @Override
     public long offer(final DirectBufferVector[] vectors) {
-      return isDisconnected() ? Publication.NOT_CONNECTED : output.offer(id, vectors);
+      return isDisconnected() ? Publication.NOT_CONNECTED : output.offer(target(), vectors);
     }
 
     @Override
     public long tryClaim(final int length, final BufferClaim bufferClaim) {
       return isDisconnected()
           ? Publication.NOT_CONNECTED
-          : output.tryClaim(id, length, bufferClaim);
+          : output.tryClaim(target(), length, bufferClaim);
     }
 
     @Override
     public String toString() {
       return "ClientSession{id=" + id + ", isClosing=" + isClosing() + "}";
+    }
+
+    private long target() {
+      return isClosed ? ServiceOutput.NOBODY : id;
     }
 
     /** As in Aeron Cluster, every offer of a follower succeeds. */

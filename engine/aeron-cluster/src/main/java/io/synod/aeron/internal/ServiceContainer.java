@@ -9,7 +9,6 @@ import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
-import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.aeron.protocol.DataHeaderFlyweight;
@@ -17,7 +16,6 @@ import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
-import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -26,17 +24,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.concurrent.AgentTerminationException;
-import org.agrona.concurrent.CountedErrorHandler;
-import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.status.AtomicCounter;
-import org.agrona.concurrent.status.CountersReader;
 import org.slf4j.LoggerFactory;
 
 /**
  * Calls a service as Aeron's {@code ClusteredServiceContainer} does. A service can load a snapshot
- * only when it starts, so a load replaces it with a new instance.
+ * only when it starts, so a later load, which only tests make, replaces it with a new instance.
  */
 public final class ServiceContainer<S extends ClusteredService> {
   /** A header states a position as a term and an offset. These terms have 1 GiB. */
@@ -44,7 +37,6 @@ public final class ServiceContainer<S extends ClusteredService> {
 
   private final Supplier<? extends S> factory;
   private final ContainerState state;
-  private final IntSupplier memberId;
   private final ServiceOutput output;
   private final ErrorHandler errors = ServiceContainer::logError;
   private final DataHeaderFlyweight frame =
@@ -53,6 +45,11 @@ public final class ServiceContainer<S extends ClusteredService> {
   private final ExpandableDirectByteBuffer copy = new ExpandableDirectByteBuffer();
   private final UnsafeBuffer message = new UnsafeBuffer(0, 0);
   private long clusterTimeNs = Aeron.NULL_VALUE;
+
+  /** The end of the next event in an imported log, or -1 if the event is not from such a log. */
+  private long recordedPosition = Aeron.NULL_VALUE;
+
+  private IntSupplier memberId;
   private Cluster.Role role;
   private S service;
   private ServiceCluster cluster;
@@ -86,10 +83,14 @@ public final class ServiceContainer<S extends ClusteredService> {
     return service;
   }
 
-  /** Delivers a client's message, or with a null command one that the service has offered. */
+  /**
+   * Delivers a message. The command is null if no client awaits a reply, and the id of the session
+   * is negative if the service has offered the message.
+   */
   public void onMessage(
       final EventContext context,
       final CommandContext command,
+      final long sessionId,
       final DirectBuffer buffer,
       final int offset,
       final int length) {
@@ -98,9 +99,10 @@ public final class ServiceContainer<S extends ClusteredService> {
     message.wrap(copy, 0, length);
     begin(context, command, length);
     try {
-      final ClientSession sender =
-          command == null ? null : cluster.getClientSession(command.sessionId());
+      final ClientSession sender = sessionId < 0 ? null : cluster.getClientSession(sessionId);
       service.onSessionMessage(sender, state.time, message, 0, length, header);
+    } catch (final NullPointerException e) {
+      throw cluster.explain(e);
     } finally {
       end();
     }
@@ -110,15 +112,23 @@ public final class ServiceContainer<S extends ClusteredService> {
     begin(context, null, 0);
     try {
       service.onTimerEvent(correlationId, state.time);
+    } catch (final NullPointerException e) {
+      throw cluster.explain(e);
     } finally {
       end();
     }
   }
 
-  public void onSessionOpen(final EventContext context, final long id, final byte[] principal) {
+  public void onSessionOpen(final EventContext context, final long id, final String principal) {
+    onSessionOpen(context, id, SessionOrigin.ofClient(id, principal));
+  }
+
+  void onSessionOpen(final EventContext context, final long id, final SessionOrigin origin) {
     begin(context, null, 0);
     try {
-      service.onSessionOpen(cluster.openSession(id, principal), state.time);
+      service.onSessionOpen(cluster.openSession(id, origin), state.time);
+    } catch (final NullPointerException e) {
+      throw cluster.explain(e);
     } finally {
       end();
     }
@@ -128,6 +138,8 @@ public final class ServiceContainer<S extends ClusteredService> {
     begin(context, null, 0);
     try {
       service.onSessionClose(cluster.removeSession(id), state.time, reason);
+    } catch (final NullPointerException e) {
+      throw cluster.explain(e);
     } finally {
       end();
     }
@@ -135,20 +147,34 @@ public final class ServiceContainer<S extends ClusteredService> {
 
   /** Starts a term. A request to close a session may be lost, so the service may repeat it. */
   public void onNewTerm(final EventContext context, final int leaderId) {
+    service();
+    onNewTerm(
+        context, state.leadershipTermId + 1, state.logPosition, leaderId, 0, cluster.appVersion());
+  }
+
+  void onNewTerm(
+      final EventContext context,
+      final long termId,
+      final long termBasePosition,
+      final int leaderId,
+      final int logSessionId,
+      final int appVersion) {
     state.closingSessions.clear();
-    final long termBasePosition = state.logPosition;
+    state.leadershipTermId = termId;
     begin(context, null, 0);
     state.leaderId = leaderId;
     try {
       service.onNewLeadershipTermEvent(
-          ++state.leadershipTermId,
+          termId,
           state.logPosition,
           state.time,
           termBasePosition,
           leaderId,
-          0,
+          logSessionId,
           state.timeUnit,
-          cluster.context().appVersion());
+          appVersion);
+    } catch (final NullPointerException e) {
+      throw cluster.explain(e);
     } finally {
       end();
     }
@@ -158,20 +184,46 @@ public final class ServiceContainer<S extends ClusteredService> {
     final S started = service();
     role = newRole;
     cluster.role(newRole);
-    started.onRoleChange(newRole);
+    output.onRoleChange();
+    explaining(() -> started.onRoleChange(newRole));
+  }
+
+  public int doBackgroundWork(final long nowNs) {
+    try {
+      return service().doBackgroundWork(nowNs);
+    } catch (final NullPointerException e) {
+      throw cluster.explain(e);
+    }
+  }
+
+  /** Gives the next event the position and the time that it has in an imported log. */
+  void moveTo(final long position, final long time) {
+    service();
+    recordedPosition = position;
+    state.time = time;
+    clusterTimeNs = Aeron.NULL_VALUE;
+  }
+
+  /** Lets a tool take the place of a node. */
+  void attach(final int id, final CallListener listener) {
+    memberId = () -> id;
+    output.listener(listener);
   }
 
   public void save(final SnapshotOutput snapshot) {
+    // A hash of the state ends the save at this prefix, and must not start the service.
+    state.save(snapshot, true);
     final S started = service();
-    state.save(snapshot);
-    SnapshotChannel.save(state, snapshot, started::onTakeSnapshot);
+    explaining(
+        () -> SnapshotChannel.save(state, snapshot, started::onTakeSnapshot, output::unsupported));
   }
 
   public void load(final SnapshotInput snapshot) {
     terminate();
     clusterTimeNs = Aeron.NULL_VALUE;
-    state.load(snapshot);
-    SnapshotChannel.load(state, snapshot, this::start);
+    if (state.load(snapshot)) {
+      SnapshotChannel.load(state, snapshot, this::start);
+    }
   }
 
   /** Terminates the service, if one has started. */
@@ -189,8 +241,10 @@ public final class ServiceContainer<S extends ClusteredService> {
 
   private void start(final Image snapshot) {
     final S created = factory.get();
-    cluster = new ServiceCluster(state, output, contextOf(created), memberId);
-    created.onStart(cluster, snapshot);
+    cluster =
+        new ServiceCluster(
+            state, output, ServiceContext.of(created, errors), () -> memberId.getAsInt());
+    explaining(() -> created.onStart(cluster, snapshot));
     service = created;
     if (role != cluster.role()) {
       try {
@@ -201,32 +255,30 @@ public final class ServiceContainer<S extends ClusteredService> {
     }
   }
 
-  /** The context has Aeron's system properties and its clocks, but none of its files or streams. */
-  private ClusteredServiceContainer.Context contextOf(final S created) {
-    final UnsafeBuffer counter =
-        new UnsafeBuffer(ByteBuffer.allocate(CountersReader.COUNTER_LENGTH));
-    final AtomicCounter errorCount = new AtomicCounter(counter, 0);
-    return new ClusteredServiceContainer.Context()
-        .clusteredService(created)
-        .serviceName(ClusteredServiceContainer.Configuration.SERVICE_NAME_DEFAULT)
-        .idleStrategySupplier(() -> cluster.idleStrategy())
-        .epochClock(SystemEpochClock.INSTANCE)
-        .nanoClock(SystemNanoClock.INSTANCE)
-        .errorHandler(errors)
-        .errorCounter(errorCount)
-        .countedErrorHandler(new CountedErrorHandler(errors, errorCount));
+  private void explaining(final Runnable call) {
+    try {
+      call.run();
+    } catch (final NullPointerException e) {
+      throw cluster.explain(e);
+    }
   }
 
   /** Advances the time and the log position by one event with a payload of the given length. */
   private void begin(final EventContext context, final CommandContext command, final int length) {
     service();
     final int frameLength = HEADER_LENGTH + SESSION_HEADER_LENGTH + length;
+    final int alignedLength = BitUtil.align(frameLength, FrameDescriptor.FRAME_ALIGNMENT);
+    final boolean isRecorded = recordedPosition != Aeron.NULL_VALUE;
+    if (isRecorded) {
+      state.logPosition = recordedPosition - alignedLength;
+      recordedPosition = Aeron.NULL_VALUE;
+    }
     frame
         .termId((int) (state.logPosition >>> TERM_BITS))
         .termOffset((int) state.logPosition & ((1 << TERM_BITS) - 1))
         .frameLength(frameLength);
-    state.logPosition += BitUtil.align(frameLength, FrameDescriptor.FRAME_ALIGNMENT);
-    if (context.clusterTimeNs() != clusterTimeNs) {
+    state.logPosition += alignedLength;
+    if (!isRecorded && context.clusterTimeNs() != clusterTimeNs) {
       advanceTo(context.clusterTimeNs());
     }
     output.begin(context, command);

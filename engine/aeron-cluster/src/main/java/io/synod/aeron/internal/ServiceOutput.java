@@ -18,12 +18,16 @@ final class ServiceOutput {
   /** The target of a message from the service to itself. No session has this id. */
   static final long SELF = -1;
 
+  /** The target of a follower's message to a closed session, which the leader does not send. */
+  static final long NOBODY = -2;
+
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
   private final ContainerState state;
   private final ClaimQueue claims = new ClaimQueue();
   private final ClaimQueue.Handler router = this::route;
   private final ExpandableArrayBuffer gathered = new ExpandableArrayBuffer();
+  private CallListener listener = CallListener.NONE;
   private EventContext context;
 
   /** The command that still needs a reply, or null. */
@@ -34,6 +38,16 @@ final class ServiceOutput {
 
   ServiceOutput(final ContainerState state) {
     this.state = state;
+  }
+
+  void listener(final CallListener value) {
+    listener = value;
+  }
+
+  /** Reports the refusal of a call, which the service may catch, and returns it. */
+  RuntimeException unsupported(final RuntimeException refusal) {
+    listener.onUnsupported(refusal.getMessage());
+    return refusal;
   }
 
   /** Starts a callback. The command is null if no client has caused it. */
@@ -54,6 +68,19 @@ final class ServiceOutput {
     return isComplete;
   }
 
+  /**
+   * Keeps the messages of the current second from being compared, because they belong to two roles.
+   */
+  void onRoleChange() {
+    state.sentCount = Long.MIN_VALUE;
+  }
+
+  void onRoleRead() {
+    if (thread != null) {
+      state.requests.onRoleRead();
+    }
+  }
+
   /** Queues the digest of the messages since the last one, for comparison with the leader's. */
   void addDigest() {
     state.requests.pending.add(state.logPosition, Kind.DIGEST, state.sentCount, state.sentHash);
@@ -65,6 +92,13 @@ final class ServiceOutput {
   long offer(final long target, final DirectBuffer buffer, final int offset, final int length) {
     checkCaller();
     buffer.boundsCheck(offset, length);
+    if (target != SELF && length > EventContext.MAX_MESSAGE_LENGTH) {
+      throw unsupported(
+          new IllegalArgumentException(
+              "a message to a client must not exceed "
+                  + EventContext.MAX_MESSAGE_LENGTH
+                  + " bytes: split it"));
+    }
     claims.poll(router);
     route(target, buffer, offset, length);
     return state.logPosition;
@@ -92,16 +126,22 @@ final class ServiceOutput {
 
   private boolean route(
       final long target, final DirectBuffer buffer, final int offset, final int length) {
+    if (target == NOBODY) {
+      return true;
+    }
     if (target == SELF) {
-      state.requests.pending.addMessage(state.logPosition, buffer, offset, length);
+      state.requests.pending.add(state.logPosition, Kind.MESSAGE, buffer, offset, length);
       return true;
     }
     addToDigest(target, buffer, offset, length);
+    listener.onMessage(target, buffer, offset, length);
     if (unanswered != null && target == unanswered.sessionId() && length > 0) {
       // An empty reply tells the client that the service has sent nothing.
       unanswered.reply(buffer, offset, length);
+      unanswered.commitReply();
       unanswered = null;
-    } else {
+    } else if (target != EventContext.ALL_SESSIONS) {
+      // An imported session may have that id, and has no client.
       context.push(target, buffer, offset, length);
     }
     return true;
@@ -129,10 +169,11 @@ final class ServiceOutput {
   @SuppressWarnings("ReferenceEquality")
   private void checkCaller() {
     if (thread != Thread.currentThread()) {
-      throw new ClusterException(
-          "offer, tryClaim, scheduleTimer, cancelTimer and closing a session are not allowed in"
-              + " onStart, onRoleChange, onTakeSnapshot, doBackgroundWork, onTerminate or another"
-              + " thread: use a message, a timer or onNewLeadershipTermEvent");
+      throw unsupported(
+          new ClusterException(
+              "offer, tryClaim, scheduleTimer, cancelTimer and closing a session are not allowed in"
+                  + " onStart, onRoleChange, onTakeSnapshot, doBackgroundWork, onTerminate or another"
+                  + " thread: use a message, a timer or onNewLeadershipTermEvent"));
     }
   }
 }

@@ -52,13 +52,14 @@ public final class ServiceRequests {
   private final Long2LongHashMap due = new Long2LongHashMap(NOT_DUE);
 
   private LongConsumer mismatches = position -> {};
+  private boolean actsOnRole;
   private long dueCount;
   private long partCount;
   private long ballot;
 
   /**
-   * Sets the listener for the log positions at which this node has sent as many messages as the
-   * leader, but other ones. A different number is no mismatch, because followers may stay silent.
+   * Sets the listener for the log positions at which this node has sent other messages than the
+   * leader.
    */
   public void onMismatch(final LongConsumer listener) {
     mismatches = listener;
@@ -90,6 +91,14 @@ public final class ServiceRequests {
     return group;
   }
 
+  /**
+   * Queues the requests in the payload of a group's first entry, for the first leader to append.
+   */
+  public void inherit(final RequestList entries) {
+    final long first = entries.head();
+    pending.addBytes(entries.buffer(), entries.payloadOffset(first), entries.payloadLength(first));
+  }
+
   /** Notes that a timer's deadline has passed. */
   public void addDue(final long timerId) {
     due.put(timerId, dueCount++);
@@ -103,6 +112,11 @@ public final class ServiceRequests {
   /** Returns the due timers, the oldest first. */
   List<Long> dueTimers() {
     return due.keySet().stream().sorted(Comparator.comparing(due::get)).toList();
+  }
+
+  /** Notes that the service has asked for its role while it handled an event of the log. */
+  void onRoleRead() {
+    actsOnRole = true;
   }
 
   long partCount() {
@@ -136,12 +150,20 @@ public final class ServiceRequests {
         dropBefore(group.logPosition(at));
         final long own = pending.head();
         if (!pending.isEmpty()
-            && pending.id(own) == group.id(at)
+            && areComparable(pending.id(own), group.id(at))
             && pending.value(own) != group.value(at)) {
           mismatches.accept(group.logPosition(at));
         }
       }
     }
+  }
+
+  /**
+   * Followers may send nothing, or less if the service asks for its role. A count is negative if
+   * the role has changed within its second.
+   */
+  private boolean areComparable(final long ownCount, final long leaderCount) {
+    return Math.min(ownCount, leaderCount) > 0 && (ownCount == leaderCount || !actsOnRole);
   }
 
   private void dropBefore(final long logPosition) {

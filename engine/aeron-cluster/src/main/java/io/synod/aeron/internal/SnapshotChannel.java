@@ -9,6 +9,7 @@ import io.aeron.ImageFragmentAssembler;
 import io.aeron.LogBuffers;
 import io.aeron.Publication;
 import io.aeron.ReservedValueSupplier;
+import io.aeron.Subscription;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.LangUtil;
@@ -66,6 +68,7 @@ final class SnapshotChannel implements AutoCloseable {
   private long emptiedAt;
   private int pollsAtEnd;
   private boolean isAtEnd;
+  private boolean hasContent;
 
   /** Every further use throws this, even if the service has swallowed it. */
   private RuntimeException failure;
@@ -74,28 +77,49 @@ final class SnapshotChannel implements AutoCloseable {
     batchLength = Math.min(MAX_BATCH_LENGTH, state.termLength / 4);
     reservedValues = (termBuffer, termOffset, frameLength) -> reservedValue;
     log = mapLog(state.termLength, state.mtuLength);
-    publication = newPublication(new PublisherLimit(), log);
-    image = new Image(null, 0, consumed, log, LangUtil::rethrowUnchecked, CHANNEL, 0);
+    final int noStatus = ChannelEndpointStatus.NO_ID_ALLOCATED;
+    publication =
+        construct(
+            ExclusivePublication.class,
+            null,
+            CHANNEL,
+            STREAM_ID,
+            0,
+            new PublisherLimit(),
+            noStatus,
+            log,
+            0L,
+            0L);
+    // Services log the channel and the stream of the image's subscription.
+    final Subscription subscription =
+        construct(Subscription.class, null, CHANNEL, STREAM_ID, 0L, null, null);
+    image = new Image(subscription, 0, consumed, log, LangUtil::rethrowUnchecked, CHANNEL, 0);
   }
 
   /** Writes the messages that a service offers to a publication. */
   static void save(
       final ContainerState state,
       final SnapshotOutput output,
-      final Consumer<ExclusivePublication> service) {
+      final Consumer<ExclusivePublication> service,
+      final UnaryOperator<RuntimeException> unsupported) {
     try (SnapshotChannel channel = new SnapshotChannel(state)) {
       channel.writer =
           new ImageFragmentAssembler(
-              (buffer, offset, length, header) ->
-                  write(output, header.reservedValue(), buffer, offset, length));
+              (buffer, offset, length, header) -> {
+                channel.hasContent |= length > 0 || header.reservedValue() != 0;
+                write(output, header.reservedValue(), buffer, offset, length);
+              });
       service.accept(channel.publication);
       if (channel.publication.availableWindow() < channel.window()) {
         throw new IllegalStateException(
             "onTakeSnapshot has left a claim open: commit or abort every claim");
       }
+      if (!channel.hasContent) {
+        output.declareEmpty();
+      }
       writeEnd(output);
     } catch (final NullPointerException e) {
-      throw explain(e);
+      throw explain(e, unsupported);
     }
   }
 
@@ -141,15 +165,17 @@ final class SnapshotChannel implements AutoCloseable {
   }
 
   /** Calls such as {@code close()} go to Aeron's client conductor, and there is none. */
-  private static RuntimeException explain(final NullPointerException thrown) {
+  private static RuntimeException explain(
+      final NullPointerException thrown, final UnaryOperator<RuntimeException> unsupported) {
     final StackTraceElement[] stack = thrown.getStackTrace();
     return stack.length == 0 || !stack[0].getClassName().equals(Publication.class.getName())
         ? thrown
-        : new UnsupportedOperationException(
-            "the snapshot's publication does not support "
-                + stack[0].getMethodName()
-                + "(): remove the call, because the node itself ends the snapshot",
-            thrown);
+        : unsupported.apply(
+            new UnsupportedOperationException(
+                "the snapshot's publication does not support "
+                    + stack[0].getMethodName()
+                    + "(): remove the call, because the node itself ends the snapshot",
+                thrown));
   }
 
   private void warnIfUnread() {
@@ -268,19 +294,20 @@ final class SnapshotChannel implements AutoCloseable {
         cause);
   }
 
-  /** The class is final and has no public constructor, so there is no way without reflection. */
-  private static ExclusivePublication newPublication(
-      final AtomicLongPosition limit, final LogBuffers log) {
+  /**
+   * The classes are final and have no public constructor, so there is no way without reflection.
+   */
+  private <T> T construct(final Class<T> type, final Object... arguments) {
     try {
-      final Constructor<?> constructor = ExclusivePublication.class.getDeclaredConstructors()[0];
+      final Constructor<?> constructor = type.getDeclaredConstructors()[0];
       constructor.setAccessible(true);
-      final int noStatus = ChannelEndpointStatus.NO_ID_ALLOCATED;
-      return (ExclusivePublication)
-          constructor.newInstance(null, CHANNEL, STREAM_ID, 0, limit, noStatus, log, 0L, 0L);
+      return type.cast(constructor.newInstance(arguments));
     } catch (final ReflectiveOperationException | IllegalArgumentException e) {
       log.close();
       throw new IllegalStateException(
-          "this version of Aeron has another ExclusivePublication: use the version that Synod has",
+          "this version of Aeron has another "
+              + type.getSimpleName()
+              + ": use the version that Synod has",
           e);
     }
   }

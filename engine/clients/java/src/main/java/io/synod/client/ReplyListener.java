@@ -53,7 +53,7 @@ public interface ReplyListener {
    * Called if a command was applied exactly once, but its reply is too long to send. Later commands
    * are not affected. By default, {@link SynodClient#poll} throws {@link ReplyTooLongException}.
    *
-   * @param maxLength the node's {@code max.reply.length} in bytes.
+   * @param maxLength the limit in bytes.
    */
   default void onReplyTooLong(final long sequence, final int maxLength) {
     throw new ReplyTooLongException(sequence, maxLength);

@@ -1,9 +1,8 @@
 package io.synod.client;
 
 /**
- * The cluster applied a command exactly once, but its reply is longer than {@code
- * max.reply.length}. Do not send the command again: query the state machine for the outcome. The
- * session continues.
+ * The cluster applied a command exactly once, but its reply is longer than the limit of 1 MiB. Do
+ * not send the command again: query the state machine for the outcome. The session continues.
  */
 public final class ReplyTooLongException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -15,9 +14,9 @@ public final class ReplyTooLongException extends RuntimeException {
     super(
         "the command was applied, but its reply is too long: sequence="
             + sequence
-            + " max.reply.length="
+            + " limit="
             + maxLength
-            + "; do not send it again; raise max.reply.length on every node");
+            + "; do not send it again; make the state machine split its reply");
     this.sequence = sequence;
   }
 

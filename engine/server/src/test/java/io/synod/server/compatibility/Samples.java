@@ -142,7 +142,7 @@ final class Samples {
         "REFUSAL",
         new ExportRefusal("no"),
         "STATUS",
-        new ExportStatus(true, 2, 3, 4, CLUSTER),
+        new ExportStatus(true, 2, 3, 4, 1, CLUSTER),
         "REPORT",
         new ArchiveReport(5, 6),
         "READ_VALUES",
@@ -252,7 +252,7 @@ final class Samples {
             .instance(3)
             .putPayload(payload, 0, LENGTH)
             .limit());
-    final ReplyBuilder replies = new ReplyBuilder(1024, LENGTH);
+    final ReplyBuilder replies = new ReplyBuilder(1024);
     for (final ReplyKind kind : ReplyKind.values()) {
       if (kind != ReplyKind.NULL_VAL) {
         replies.begin(3, kind);
@@ -305,7 +305,7 @@ final class Samples {
     batch.appendCheckpoint();
     batch.finish(3_000);
     add("BATCH_CHECKPOINT", batch.buffer(), batch.length());
-    final CommandApplier applier = new CommandApplier(new FixtureMachine(), ReplySink.NONE, LENGTH);
+    final CommandApplier applier = new CommandApplier(new FixtureMachine(), ReplySink.NONE);
     applier.apply(4, batch.buffer(), 0, batch.length());
     batch.clear();
     batch.appendHash(applier.checkpoints().newest(), 1, new StateOrigin(2, -9));

@@ -1,15 +1,14 @@
 package io.synod.simulator;
 
+import io.synod.server.internal.node.runtime.ComparedJvm;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.run.SimulationRun;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /**
  * Runs the same seeds of a {@link Simulation} in six JVMs and compares every reply and state.
@@ -23,16 +22,8 @@ public final class ProcessComparison {
   /** A set of two elements has two possible orders, so six processes all agree once in 32 times. */
   private static final int PROCESSES = 6;
 
-  /**
-   * Flags that the children do not inherit: agents and recordings would clash over a port or file,
-   * and each child gets its own locale and time zone.
-   */
-  private static final Pattern NOT_INHERITED =
-      Pattern.compile("-(agent|javaagent|Xrunjdwp|XX:StartFlightRecording|Duser\\.).*");
-
   private static final String[] LOCALES = {"en", "tr", "ar"};
   private static final String[] ZONES = {"UTC", "Pacific/Chatham"};
-  private static final int HASHES = 1009;
   private static final String FAILED = " failed: ";
 
   private record Child(Process process, Path account, Path output) {}
@@ -93,8 +84,9 @@ public final class ProcessComparison {
     final Path output = directory.resolve("output-" + number);
     final List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(flag -> !NOT_INHERITED.matcher(flag).matches())
+    // Each child gets its own locale and time zone.
+    ComparedJvm.inheritedFlags().stream()
+        .filter(flag -> !flag.startsWith("-Duser."))
         .forEach(command::add);
     // The process is too short-lived to benefit from the optimising compiler.
     command.add("-XX:TieredStopAtLevel=1");
@@ -146,11 +138,7 @@ public final class ProcessComparison {
      * number of seeds.
      */
     public static void main(final String[] args) throws ReflectiveOperationException, IOException {
-      // The JVM generates the same sequence of identity hash codes in every run, so each process
-      // skips a different number of them.
-      for (int i = Integer.parseInt(args[1]) * HASHES; i > 0; i--) {
-        System.identityHashCode(new Object());
-      }
+      ComparedJvm.varyIdentityHashes(Integer.parseInt(args[1]));
       final Supplier<?> type =
           Class.forName(args[2]).asSubclass(Supplier.class).getDeclaredConstructor().newInstance();
       final Simulation<?> simulation = (Simulation<?>) type.get();

@@ -44,18 +44,13 @@ final class ReplayCheck {
   private final byte[] firstSnapshot;
   private final byte[] firstSystemState;
   private final long firstTimeNs;
-  private final int maxReplyLength;
 
   /**
    * Begins at an applier's system state, and at a snapshot or, if that is null, the initial state.
    */
   ReplayCheck(
-      final Configuration configuration,
-      final CommandApplier applier,
-      final byte[] snapshot,
-      final int maxReplyLength) {
+      final Configuration configuration, final CommandApplier applier, final byte[] snapshot) {
     this.configuration = configuration;
-    this.maxReplyLength = maxReplyLength;
     firstSnapshot = snapshot;
     firstSystemState = SnapshotBytes.save(applier.systemState()::save);
     firstTimeNs = applier.clusterTimeNs();
@@ -114,11 +109,11 @@ final class ReplayCheck {
                   StateMachine.class.getClassLoader(),
                   new Class<?>[] {StateMachine.class},
                   (proxy, method, arguments) -> forward(method, arguments));
-      applier = new CommandApplier(forwarder, this, maxReplyLength);
+      applier = new CommandApplier(forwarder, this);
       applier.restore(configuration);
       SnapshotBytes.load(applier.systemState()::load, firstSystemState);
       applier.restore(0, firstTimeNs, 0);
-      queries = new QueryInvoker(forwarder, applier, maxReplyLength);
+      queries = new QueryInvoker(forwarder, applier);
       if (firstSnapshot != null) {
         SnapshotBytes.load(current, applier.applicationVersion(), firstSnapshot);
       }

@@ -83,7 +83,6 @@ public final class StateMachineHarness<M extends StateMachine> {
   private static final int MAX_LEADER_MESSAGES = 1 << 22;
 
   private final int maxCommandLength;
-  private final int maxReplyLength;
   private final int sessionLimit;
   private final long sessionTimeoutNs;
   private final BatchBuilder batch;
@@ -108,7 +107,6 @@ public final class StateMachineHarness<M extends StateMachine> {
   private StateMachineHarness(final Supplier<M> machines, final NodeContext settings) {
     this.machines = machines;
     maxCommandLength = Math.toIntExact(number(settings, NodeSettings.MAX_COMMAND_LENGTH));
-    maxReplyLength = Math.toIntExact(number(settings, NodeSettings.MAX_REPLY_LENGTH));
     sessionLimit = Math.toIntExact(number(settings, NodeSettings.SESSION_LIMIT));
     sessionTimeoutNs =
         TimeUnit.MILLISECONDS.toNanos(number(settings, NodeSettings.SESSION_TIMEOUT_MS));
@@ -118,7 +116,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     final int version = stated == 0 ? initial.maxVersion() : stated;
     checkSupported(initial, version);
     attach(start(initial), version);
-    replay = new ReplayCheck(configuration(version), applier, null, maxReplyLength);
+    replay = new ReplayCheck(configuration(version), applier, null);
     applyLeaderMessages();
     rethrow();
   }
@@ -138,9 +136,9 @@ public final class StateMachineHarness<M extends StateMachine> {
    * Creates a harness with the given settings.
    *
    * @param machines returns a new state machine in its initial state on every call.
-   * @param settings supplies {@code max.command.length}, {@code max.reply.length}, {@code
-   *     application.version}, {@code session.limit} and {@code session.timeout.ms}. Other settings
-   *     are ignored, and none is required.
+   * @param settings supplies {@code max.command.length}, {@code application.version}, {@code
+   *     session.limit} and {@code session.timeout.ms}. Other settings are ignored, and none is
+   *     required.
    * @throws IllegalArgumentException if the state machine does not support {@code
    *     application.version}.
    * @throws IllegalStateException if the JVM lacks a flag that Agrona needs.
@@ -369,7 +367,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     }
     if (restored.minVersion() > machine.minVersion()) {
       // This release may be unable to apply the earlier actions.
-      replay = new ReplayCheck(configuration(version), applier, snapshot.clone(), maxReplyLength);
+      replay = new ReplayCheck(configuration(version), applier, snapshot.clone());
     }
     machines = release;
     continueWith(started, version);
@@ -390,7 +388,7 @@ public final class StateMachineHarness<M extends StateMachine> {
   public void loadSnapshot(final int version, final byte[] snapshot) {
     checkRunning();
     final Started<M> started = load(machines, version, snapshot);
-    replay = new ReplayCheck(configuration(version), applier, snapshot.clone(), maxReplyLength);
+    replay = new ReplayCheck(configuration(version), applier, snapshot.clone());
     continueWith(started, version);
   }
 
@@ -530,12 +528,11 @@ public final class StateMachineHarness<M extends StateMachine> {
             machine,
             capture,
             capture,
-            (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)),
-            maxReplyLength);
+            (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)));
     applier.restore(configuration(version));
     applier.gate().failureListener(this::onFailure);
     applier.warnings(this::onTooLong);
-    queries = new QueryInvoker(machine, applier, maxReplyLength);
+    queries = new QueryInvoker(machine, applier);
     lifecycle =
         new LifecycleInvoker(
             machine,

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class LocalClusterExtensionTest {
   @RegisterExtension
   static final LocalClusterExtension CLUSTER =
-      new LocalClusterExtension(1, ScriptedMachine::new, context -> context.maxReplyLength(512));
+      new LocalClusterExtension(1, ScriptedMachine::new, context -> context.maxCommandLength(512));
 
   private static final List<LocalCluster> STARTED = new ArrayList<>();
 
@@ -30,7 +30,7 @@ class LocalClusterExtensionTest {
   @RepeatedTest(2)
   void shouldStartAClusterForEachTest(final LocalCluster cluster) {
     assertSame(STARTED.get(STARTED.size() - 1), cluster);
-    assertEquals("512", cluster.node(cluster.awaitLeader()).settings().get("max.reply.length"));
+    assertEquals("512", cluster.node(cluster.awaitLeader()).settings().get("max.command.length"));
   }
 
   @AfterAll

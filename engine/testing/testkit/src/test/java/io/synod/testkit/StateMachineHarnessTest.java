@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class StateMachineHarnessTest {
@@ -231,16 +233,26 @@ class StateMachineHarnessTest {
 
   @Test
   void shouldEnforceTheLimitsOfANodeAndStopAfterAFailure() {
-    use(
-        ScriptedMachine::new,
-        new NodeContext().maxCommandLength(20).maxReplyLength(12).set("session.limit", 1));
+    use(ScriptedMachine::new, new NodeContext().maxCommandLength(20).set("session.limit", 1));
     assertThrows(IllegalStateException.class, () -> harness.openSession("bob"));
     assertThrows(IllegalArgumentException.class, () -> harness.openSession("b\n"));
     assertThrows(IllegalArgumentException.class, () -> command("echo " + "x".repeat(16)));
-    assertThrows(RejectedException.class, () -> query("who"));
-    assertEquals("x".repeat(12), command("echo " + "x".repeat(12)));
 
-    assertThrows(StateMachineException.class, () -> command("echo " + "x".repeat(13)));
+    use(
+        () ->
+            new ScriptedMachine() {
+              @Override
+              public void onCommand(
+                  final CommandContext context,
+                  final DirectBuffer buffer,
+                  final int offset,
+                  final int length) {
+                final int tooLong = EventContext.MAX_MESSAGE_LENGTH + 1;
+                context.reply(new UnsafeBuffer(new byte[tooLong]), 0, tooLong);
+              }
+            },
+        new NodeContext());
+    assertThrows(StateMachineException.class, () -> command("add"));
     assertThrows(IllegalStateException.class, () -> command("add"));
   }
 

@@ -13,6 +13,7 @@ import io.synod.examples.upgrade.AccountV1;
 import io.synod.examples.upgrade.AccountV2;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.startup.RestoreSource;
 import io.synod.server.internal.node.startup.RestoredData;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
@@ -250,7 +251,8 @@ class ApplicationVersionTest {
   private static NodeContext restore(final Path backup, final Map<String, String> settings) {
     final NodeConfig.Builder builder = NodeConfig.builder();
     settings.forEach(builder::set);
-    RestoredData.create(builder.build(), backup, null, bytes -> {}, approved -> true);
+    RestoredData.create(
+        builder.build(), RestoreSource.of(backup), null, bytes -> {}, approved -> true);
     final NodeContext context = new NodeContext();
     settings.forEach(context::set);
     return context;

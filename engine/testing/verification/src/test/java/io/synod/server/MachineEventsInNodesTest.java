@@ -142,26 +142,26 @@ class MachineEventsInNodesTest {
   }
 
   @Test
-  void shouldDropCountAndReportPushesToASlowClient() {
-    try (TestCluster cluster =
-        start(1, context -> context.maxReplyLength(1024).set("reply.buffer.length", 1 << 14))) {
+  void shouldEvictAClientThatDoesNotReadAndTellItWhatItHasMissed() {
+    try (TestCluster cluster = start(1, context -> context.set("reply.buffer.length", 1 << 14))) {
       final SynodClient client = connect(cluster, null, 1);
       final PushRecorder pushes = new PushRecorder();
       try (SynodClient slow = SynodClient.connect(cluster.clientContext(1).pushListener(pushes))) {
         cluster.await("a connection", () -> slow.poll() >= 0 && pushes.count() == 1);
         command.putLong(0, TickerMachine.TO_ALL);
         // The kernel's socket buffers fill first.
-        while (cluster.metric(1, Metric.PUSHES_DROPPED) == 0 && client.nextSequence() < 50_000) {
+        while (cluster.metric(1, Metric.SLOW_CLIENTS_EVICTED) == 0
+            && client.nextSequence() < 50_000) {
           cluster.await("an accepted offer", () -> client.offer(command, 0, 1024) > 0);
         }
         cluster.await("all replies", () -> !client.hasInFlightCommands());
-        cluster.await("a dropped push", () -> cluster.metric(1, Metric.PUSHES_DROPPED) > 0);
+        cluster.await("an eviction", () -> cluster.metric(1, Metric.SLOW_CLIENTS_EVICTED) > 0);
 
         cluster.await(
             "all pushes to be received or reported as missed",
             () -> slow.poll() >= 0 && pushes.count() == client.nextSequence());
         assertTrue(pushes.missed > 0 && pushes.orders.size() > 1, "missed=" + pushes.missed);
-        assertEquals(1, slow.connectionCount());
+        assertEquals(2, slow.connectionCount());
       }
     }
   }

@@ -344,7 +344,6 @@ final class SimulatedLedgers {
             .set(NodeSettings.DURABILITY, Durability.DURABLE)
             .set(NodeSettings.MAX_COMMAND_LENGTH, SimulationPlan.MAX_COMMAND_LENGTH)
             .set(NodeSettings.STATE_HASH_INTERVAL_MS, hashIntervalMs)
-            .set(NodeSettings.MAX_REPLY_LENGTH, 1024)
             .set(NodeSettings.REPLY_BUFFER_LENGTH, 16_384)
             .build()
             .withIdentity(
@@ -363,7 +362,8 @@ final class SimulatedLedgers {
             2 * plan.retryNs(),
             0,
             0,
-            ""),
+            "",
+            false),
         node.peers().config(),
         plan.batchLength(),
         plan.clientWindow(),

@@ -315,7 +315,7 @@ class ArchitectureTest {
 
   /**
    * Other modules reach a node's internals through NodeInternals. The transport uses reflection
-   * only on Aeron's driver, the adapter on one of Aeron's constructors, and the command on that of
+   * only on Aeron's driver, the adapter on two of Aeron's constructors, and the command on that of
    * a user's service. The verification module is not published.
    */
   @Test

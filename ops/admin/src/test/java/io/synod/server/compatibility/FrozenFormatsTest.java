@@ -11,6 +11,7 @@ import io.synod.paxos.AgreedSettings;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.NodeInternals;
+import io.synod.server.internal.node.startup.RestoreSource;
 import io.synod.server.internal.node.startup.RestoredData;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
@@ -188,7 +189,7 @@ class FrozenFormatsTest {
     try (TestCluster cluster = Fixtures.cluster(directory, 1)) {
       RestoredData.create(
           NodeInternals.config(cluster.context(1).clusterId(1)),
-          fixtures.directory().resolve(Fixtures.SNAPSHOT),
+          RestoreSource.of(fixtures.directory().resolve(Fixtures.SNAPSHOT)),
           null,
           read -> {},
           settings -> true);

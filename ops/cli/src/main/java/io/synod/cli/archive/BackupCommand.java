@@ -2,7 +2,7 @@ package io.synod.cli.archive;
 
 import io.synod.archive.Archive;
 import io.synod.archive.Backup;
-import io.synod.archive.SnapshotEntry;
+import io.synod.archive.LogWriter;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.FileProblem;
@@ -16,12 +16,13 @@ import io.synod.cli.journal.Rehearsal;
 import io.synod.cli.journal.ReplayStart;
 import io.synod.cli.members.SeedOptions;
 import io.synod.server.internal.clients.export.ExportClient;
-import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.server.internal.clients.export.LogCompactedException;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Spec;
       "Backs up a running cluster once.",
       "A backup is an archive with one snapshot, which contains everything that was committed"
           + " before this command started. synod archive verify checks it.",
+      "No snapshot is taken of an Aeron Cluster service. Its backup has the newest snapshot that exists, if any, and the log after it.",
       "If it is given the application, it then rehearses a restart: it loads the snapshot in its own process, follows the cluster's log for a few seconds, and compares with the recorded hashes."
     },
     exitCodeList = {
@@ -67,7 +69,6 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    final boolean isStream = location.equals(Archive.STREAM);
     final PrintWriter err = spec.commandLine().getErr();
     final Path workDirectory = cluster.workDirectory();
     return Termination.guard(
@@ -76,32 +77,51 @@ public final class BackupCommand implements Callable<Integer> {
           try (ExportClient log =
                   cluster.subscribe(seeds.cluster(), seeds.identity(), err::println);
               Backup backup = new Backup(location, store.options(), workDirectory)) {
-            final ExportClient.Cluster source = log.cluster();
-            if (source.appliedThrough() == 0) {
-              throw new UserException("the cluster has committed nothing yet, so it has no state");
-            }
-            // The snapshot's length is not known in advance.
-            try (TaskProgress progress = new TaskProgress("backup", -1)) {
-              log.downloadSnapshot(source.appliedThrough(), file, progress::to);
-            }
-            final SnapshotEntry entry = backup.write(source, file, System.out);
-            if (isStream && System.out.checkError()) {
-              throw new UserException(
-                  "the backup is incomplete: standard output cannot be written");
-            }
-            final SnapshotMetadata head = SnapshotReader.head(file);
-            final Rehearsal rehearsal =
-                applications.isGiven()
-                    ? rehearse(new LiveHistory(log, source), new ReplayStart(file, head))
-                    : null;
-            print(isStream ? err : spec.commandLine().getOut(), head, entry, rehearsal);
+            write(log, backup, file);
             return 0;
           } catch (final IOException e) {
             throw new UserException("the backup failed: " + FileProblem.describe(e), e);
+          } catch (final LogCompactedException e) {
+            throw new UserException("the backup failed: " + e.getMessage() + "; repeat it", e);
           } finally {
             Files.deleteIfExists(file);
           }
         });
+  }
+
+  private void write(final ExportClient log, final Backup backup, final Path file)
+      throws IOException, LogCompactedException {
+    final ExportClient.Cluster source = log.cluster();
+    if (source.appliedThrough() == 0) {
+      throw new UserException("the cluster has committed nothing yet, so it has no state");
+    }
+    final ReplayStart start = download(log, source.snapshotFor(source.appliedThrough()), file);
+    final LiveHistory history = new LiveHistory(log, source);
+    final LogWriter values =
+        backup.begin(source.clusterId(), source.application(), source.origin(), start.file());
+    history.readApplied(start.instance(), values::onValue);
+    final long bytes = backup.finish(System.out);
+    if (isStream() && System.out.checkError()) {
+      throw new UserException("the backup is incomplete: standard output cannot be written");
+    }
+    final Rehearsal rehearsal = applications.isGiven() ? rehearse(history, start) : null;
+    print(source, start, values.lastInstance(), bytes, rehearsal);
+  }
+
+  private static ReplayStart download(
+      final ExportClient log, final long minInstance, final Path file) throws IOException {
+    if (minInstance == 0) {
+      return ReplayStart.EMPTY;
+    }
+    // The snapshot's length is not known in advance.
+    try (TaskProgress progress = new TaskProgress("backup", -1)) {
+      log.downloadSnapshot(minInstance, file, progress::to);
+    }
+    return new ReplayStart(file, SnapshotReader.head(file));
+  }
+
+  private boolean isStream() {
+    return location.equals(Archive.STREAM);
   }
 
   /** A backup that fails the rehearsal is kept, because corrected code may be able to use it. */
@@ -113,21 +133,27 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
+  /** The hash and the version are known only if the backup ends with its snapshot. */
   private void print(
-      final PrintWriter out,
-      final SnapshotMetadata head,
-      final SnapshotEntry entry,
+      final ExportClient.Cluster source,
+      final ReplayStart start,
+      final long instance,
+      final long bytes,
       final Rehearsal rehearsal) {
-    final String hash = String.format(Locale.ROOT, "%016x", head.stateHash());
+    final PrintWriter out = isStream() ? spec.commandLine().getErr() : spec.commandLine().getOut();
+    final boolean hasLog = instance > start.instance();
+    final String hash = hasLog ? null : HexFormat.of().toHexDigits(start.head().stateHash());
+    final Integer version = hasLog ? null : start.head().applicationVersion();
     if (json) {
       final Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("location", location);
-      fields.put("application", head.application());
-      fields.put("applicationVersion", head.applicationVersion());
-      fields.put("clusterId", head.clusterId());
-      fields.put("instance", head.instance());
+      fields.put("application", source.application());
+      fields.put("applicationVersion", version);
+      fields.put("clusterId", source.clusterId());
+      fields.put("instance", instance);
+      fields.put("snapshot", start.instance());
       fields.put("stateHash", hash);
-      fields.put("bytes", entry.bytes());
+      fields.put("bytes", bytes);
       fields.put("checked", rehearsal == null ? "bytes" : "restart");
       fields.put("rehearsal", rehearsal);
       out.print(Json.text(fields));
@@ -135,14 +161,14 @@ public final class BackupCommand implements Callable<Integer> {
     } else {
       out.printf(
           Locale.ROOT,
-          "backup in %s: cluster %d as of instance %d, state hash %s, %,d bytes, application %s, version %d%n",
+          "backup in %s: cluster %d as of instance %d, %s, %,d bytes, application %s%s%n",
           location,
-          head.clusterId(),
-          head.instance(),
-          hash,
-          entry.bytes(),
-          head.application(),
-          head.applicationVersion());
+          source.clusterId(),
+          instance,
+          hasLog ? "with the log from instance " + (start.instance() + 1) : "state hash " + hash,
+          bytes,
+          source.application(),
+          hasLog ? "" : ", version " + version);
       out.println(rehearsal == null ? Rehearsal.BYTES_ONLY : rehearsal);
     }
   }

@@ -34,12 +34,11 @@ import org.agrona.collections.MutableBoolean;
  * with the hashes that the log records.
  */
 public final class LogReplay implements ValueVisitor {
-  private static final int MAX_REPLY_LENGTH = 16 * 1024 * 1024;
-
   /** The record of a checkpoint is not sought for longer than this after the replay's end. */
   private static final long RECORD_SEARCH_NS = TimeUnit.MINUTES.toNanos(1);
 
   private final ClusterHistory history;
+  private final long clusterId;
   private final ReplayStart start;
   private final StateOrigin origin;
   private final List<String> warnings = new ArrayList<>();
@@ -47,6 +46,7 @@ public final class LogReplay implements ValueVisitor {
   private final String application;
   private final StateMachine machine;
   private final CommandApplier applier;
+  private final int firstVersion;
   private long appliedThrough;
   private long failures;
   private String lastFailedCall;
@@ -71,6 +71,11 @@ public final class LogReplay implements ValueVisitor {
         EventSink.NONE);
   }
 
+  /** Loads a snapshot for values that belong to no history and record no hashes. */
+  public LogReplay(final ReplayStart start, final String application, final StateMachine machine) {
+    this(null, start, application, machine, ReplySink.NONE, PushSink.NONE, EventSink.NONE);
+  }
+
   LogReplay(
       final ClusterHistory history,
       final ReplayStart start,
@@ -83,8 +88,9 @@ public final class LogReplay implements ValueVisitor {
     this.machine = machine;
     this.history = history;
     this.start = start;
+    clusterId = history == null ? start.head().clusterId() : history.clusterId();
     origin = new StateOrigin(start.instance(), ServiceBuild.of(machine));
-    applier = new CommandApplier(machine, replies, pushes, events, MAX_REPLY_LENGTH);
+    applier = new CommandApplier(machine, replies, pushes, events);
     applier
         .gate()
         .failureListener(
@@ -107,6 +113,7 @@ public final class LogReplay implements ValueVisitor {
       throw new UserException(
           "the manifest is unreadable, so the first application version is unknown: replay from a snapshot");
     }
+    firstVersion = applier.applicationVersion();
   }
 
   @Override
@@ -231,6 +238,16 @@ public final class LogReplay implements ValueVisitor {
     }
   }
 
+  /**
+   * Whether the nodes of a new cluster could repeat this replay. They would stop at a contradicted
+   * hash, and they do not inherit the activation of a version.
+   */
+  public boolean isRepeatable() {
+    return stateMismatch == null
+        && outputMismatch == null
+        && applier.applicationVersion() == firstVersion;
+  }
+
   public long appliedThrough() {
     return appliedThrough;
   }
@@ -253,7 +270,7 @@ public final class LogReplay implements ValueVisitor {
     return failures;
   }
 
-  StateMachine machine() {
+  public StateMachine machine() {
     return machine;
   }
 
@@ -262,13 +279,13 @@ public final class LogReplay implements ValueVisitor {
   }
 
   /** Describes the state that has been reached. */
-  SnapshotMetadata head() {
-    return SnapshotMetadata.of(history.clusterId(), application, appliedThrough, machine, applier);
+  public SnapshotMetadata head() {
+    return SnapshotMetadata.of(clusterId, application, appliedThrough, machine, applier);
   }
 
   /** Writes the snapshot that a node would take now into a new directory, and returns its file. */
   public Path save(final Path directory) {
-    final SnapshotDirectory snapshots = new SnapshotDirectory(directory, history.clusterId(), 1);
+    final SnapshotDirectory snapshots = new SnapshotDirectory(directory, clusterId, 1);
     snapshots.save(head(), machine::saveSnapshot, applier.systemState()::save);
     return snapshots.file(appliedThrough);
   }

@@ -1,6 +1,8 @@
 package io.synod.cli.journal;
 
 import io.synod.api.Application;
+import io.synod.api.SnapshotPolicy;
+import io.synod.api.StateMachine;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
@@ -86,7 +88,13 @@ final class ReplayCommand implements Callable<Integer> {
       final ClusterHistory history, final ReplayStart start, final Application first) {
     try (ApplicationLoader loader = applications.open(otherClassPath)) {
       final Application second = period.application(loader, history);
-      final Class<?> type = first.createStateMachine().getClass();
+      final StateMachine machine = first.createStateMachine();
+      if (machine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
+        throw new UserException(
+            "--compare-with needs several instances in one process, which an Aeron Cluster service does not allow:"
+                + " run synod journal print with each release, and compare the output");
+      }
+      final Class<?> type = machine.getClass();
       if (type.equals(second.createStateMachine().getClass())) {
         throw new UserException(
             type.getName()

@@ -22,7 +22,7 @@ import org.agrona.DirectBuffer;
  *     recorded hash. It throws to end the replay.
  */
 public record ReplayStart(Path file, SnapshotMetadata head, Consumer<String> mismatches) {
-  static final ReplayStart EMPTY = new ReplayStart(null, null);
+  public static final ReplayStart EMPTY = new ReplayStart(null, null);
 
   /** Creates a start whose replay fails at a difference from a recorded hash. */
   public ReplayStart(final Path file, final SnapshotMetadata head) {

@@ -1,6 +1,7 @@
 package io.synod.cli.node;
 
 import io.synod.api.Application;
+import io.synod.api.StateMachine;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.JvmSetup;
@@ -10,6 +11,7 @@ import io.synod.cli.UserException;
 import io.synod.server.NodeApplication;
 import io.synod.server.SynodNode;
 import io.synod.server.common.NodeRemovedException;
+import io.synod.server.common.RestartRequiredException;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.node.host.NodeRunner;
@@ -151,7 +153,8 @@ public class NodeCommand implements Callable<Integer> {
       if (config.tls() != null) {
         SynodNode.installKeyUpdateLimit();
       }
-      return run(isSupervised ? supervised.await(application) : config, application);
+      final StateMachine machine = createStateMachine(application);
+      return run(isSupervised ? supervised.await(machine) : config, machine);
     }
   }
 
@@ -159,8 +162,8 @@ public class NodeCommand implements Callable<Integer> {
     return loader.forNode(configuredName);
   }
 
-  private int run(final NodeConfig config, final Application application) {
-    final int result = runUntilEnd(config, application);
+  private int run(final NodeConfig config, final StateMachine machine) {
+    final int result = runUntilEnd(config, machine);
     // Apart from a signal, only a removal ends a node successfully.
     if (result == 0 && staysIfRemoved && !Termination.isInProgress()) {
       Standby.stayRemoved(config);
@@ -168,9 +171,9 @@ public class NodeCommand implements Callable<Integer> {
     return result;
   }
 
-  private int runUntilEnd(final NodeConfig config, final Application application) {
+  private int runUntilEnd(final NodeConfig config, final StateMachine machine) {
     final PrintWriter out = spec.commandLine().getOut();
-    try (NodeRunner node = launch(config, application)) {
+    try (NodeRunner node = launch(config, machine)) {
       return awaitEnd(node);
     } catch (final NodeRemovedException e) {
       // A supervisor that restarts the node only after a failure then leaves it alone.
@@ -179,9 +182,18 @@ public class NodeCommand implements Callable<Integer> {
     }
   }
 
-  private static NodeRunner launch(final NodeConfig config, final Application application) {
+  /** A process creates only one, because a service may own static state, threads or ports. */
+  private static StateMachine createStateMachine(final Application application) {
     try {
-      return NodeRunner.launch(config, application.createStateMachine()).checkJvm();
+      return application.createStateMachine();
+    } catch (final RuntimeException e) {
+      throw new UserException(e.getMessage(), e);
+    }
+  }
+
+  private static NodeRunner launch(final NodeConfig config, final StateMachine machine) {
+    try {
+      return NodeRunner.launch(config, machine).checkJvm();
     } catch (final NodeRemovedException e) {
       throw e;
     } catch (final RuntimeException e) {
@@ -195,12 +207,17 @@ public class NodeCommand implements Callable<Integer> {
       node.terminationFuture().get();
       return 0;
     } catch (final InterruptedException e) {
+      if (!node.failure().isEmpty()) {
+        // The service has exited the JVM. With its exit code, a supervisor might not restart it.
+        Termination.overrideExitCode(FAILED);
+      }
       return 0;
     } catch (final ExecutionException | CompletionException e) {
       if (Liveness.needsOperator(e.getCause())) {
         reportFailureUntilStopped(node);
       }
-      if (e.getCause() instanceof TransportException) {
+      if (e.getCause() instanceof TransportException
+          || e.getCause() instanceof RestartRequiredException) {
         // The node has already logged the reason.
         return FAILED;
       }

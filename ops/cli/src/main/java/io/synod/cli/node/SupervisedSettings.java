@@ -8,7 +8,7 @@ import static io.synod.server.internal.node.config.NodeSettings.JOIN;
 import static io.synod.server.internal.node.config.NodeSettings.MEMBERS;
 import static io.synod.server.internal.node.config.NodeSettings.NODE_ID;
 
-import io.synod.api.Application;
+import io.synod.api.StateMachine;
 import io.synod.cli.UserException;
 import io.synod.server.internal.node.config.ClusterMember;
 import io.synod.server.internal.node.config.NodeConfig;
@@ -74,7 +74,7 @@ public final class SupervisedSettings {
   }
 
   /** Returns the settings to start with. Blocks while the cluster may not have been created yet. */
-  NodeConfig await(final Application application) throws InterruptedException {
+  NodeConfig await(final StateMachine machine) throws InterruptedException {
     // The ids in members are only those of the bootstrap, so they must not cause warnings later.
     final String members = builder.get(MEMBERS.name());
     final NodeConfig later = SettingsOptions.build(builder.unset(MEMBERS));
@@ -101,9 +101,7 @@ public final class SupervisedSettings {
       return later;
     }
     try {
-      return Standby.awaitBootstrap(joining, founding, application::createStateMachine)
-          ? founding
-          : later;
+      return Standby.awaitBootstrap(joining, founding, () -> machine) ? founding : later;
     } catch (final IllegalArgumentException | IllegalStateException | JournalException e) {
       throw new UserException(e.getMessage(), e);
     }

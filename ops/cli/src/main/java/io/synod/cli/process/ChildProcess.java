@@ -6,6 +6,7 @@ import io.synod.cli.UserException;
 import io.synod.server.internal.node.config.EnvironmentSettings;
 import io.synod.server.internal.node.config.NodeSettings;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ public final class ChildProcess implements AutoCloseable {
 
   private static final long GRACE_S = 10;
   private static final int TAIL_LINES = 3;
+  private static final int TAIL_LENGTH = 64 << 10;
 
   private final String name;
   private final Path log;
@@ -202,11 +204,11 @@ public final class ChildProcess implements AutoCloseable {
 
   /** Returns the end of the log, without what an earlier process wrote to the same file. */
   public String lastLines() {
-    try {
-      final byte[] all = Files.readAllBytes(log);
-      final int start = (int) Math.min(logStart, all.length);
+    try (InputStream input = Files.newInputStream(log)) {
+      final long length = Files.size(log);
+      input.skipNBytes(Math.min(length, Math.max(logStart, length - TAIL_LENGTH)));
       final List<String> lines =
-          new String(all, start, all.length - start, StandardCharsets.UTF_8)
+          new String(input.readAllBytes(), StandardCharsets.UTF_8)
               .lines()
               .filter(line -> !line.isBlank())
               .toList();

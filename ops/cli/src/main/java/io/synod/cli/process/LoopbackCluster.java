@@ -240,10 +240,6 @@ public final class LoopbackCluster extends ProcessCluster {
     all.put("data.dir", dataDirectory(id).toString());
     all.put("mtu", Integer.toString(MTU));
     all.put("aeron.dir", buffers.path().resolve("node-" + id).toString());
-    if (options.contains("--application=echo")) {
-      // An echo is as long as its command, and the default limit for replies is lower.
-      all.put("max.reply.length", settings.getOrDefault("max.command.length", "65536"));
-    }
     if (authority != null) {
       all.putAll(authority.nodeSettings(endpoint(id).toString()));
     }

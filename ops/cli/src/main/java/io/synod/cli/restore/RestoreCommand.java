@@ -1,8 +1,10 @@
 package io.synod.cli.restore;
 
 import io.synod.api.ApplicationFormatter;
+import io.synod.api.SnapshotPolicy;
 import io.synod.archive.Archive;
 import io.synod.archive.ArchiveException;
+import io.synod.archive.Backup;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
@@ -21,17 +23,19 @@ import io.synod.cli.journal.SourceOptions;
 import io.synod.cli.journal.StartOptions;
 import io.synod.cli.node.SettingsOptions;
 import io.synod.cli.node.SupervisedSettings;
+import io.synod.server.internal.clients.export.ValueHandler;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.HostLimits;
+import io.synod.server.internal.node.startup.RestoreSource;
 import io.synod.server.internal.node.startup.RestoredData;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.DirectoryLock;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
-import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -39,6 +43,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.agrona.IoUtil;
 import org.agrona.collections.MutableLong;
@@ -53,7 +58,8 @@ import picocli.CommandLine.Spec;
     name = "restore",
     description = {
       "Creates the data directory of one node of a new cluster from an archive, a backup, or the data directory of a stopped node. The source is only read.",
-      "It starts from the newest usable snapshot, replays the log after it, and stops if that contradicts a hash that the log records. With --application, it always checks that the snapshot loads. Run it for every node, with that node's settings, a new cluster.id, and the same source and target."
+      "It starts from the newest usable snapshot, replays the log after it, and stops if that contradicts a hash that the log records. With --application, it always checks that the snapshot loads. Run it for every node, with that node's settings, a new cluster.id, and the same source and target.",
+      "No snapshot is taken of an Aeron Cluster service. Its node gets a copy of the log, and replays that at its start."
     },
     exitCodeList = {
       "0:the directory is on disk, or --supervised had nothing to do",
@@ -97,7 +103,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--save",
       paramLabel = "DESTINATION",
       description =
-          "Also write the result as a backup, to a new directory or s3://BUCKET/PREFIX. The other nodes can be restored from that without a replay.")
+          "Also write the result as a backup, to a new directory or s3://BUCKET/PREFIX. The other nodes can be restored from that.")
   private String destination;
 
   @Option(
@@ -142,21 +148,23 @@ public final class RestoreCommand implements Callable<Integer> {
           Closeable lock = history instanceof DirectoryHistory ? lockSource(history) : null;
           ApplicationLoader loader = applications.open()) {
         RestoredData.check(config, history.clusterId());
-        final Path snapshot;
-        try (Archive backup = destination == null ? null : createBackup(history)) {
-          snapshot = snapshotAt(target, history, loader, scratch);
+        final RestoreSource state;
+        try (Backup backup = destination == null ? null : openBackup(scratch)) {
+          state = stateAt(target, history, loader, scratch);
           if (backup != null) {
-            backup.addSnapshot(snapshot);
+            state
+                .log()
+                .accept(
+                    backup.begin(
+                            history.clusterId(),
+                            history.application(),
+                            history.origin(),
+                            state.snapshot())
+                        ::onValue);
+            backup.finish(OutputStream.nullOutputStream());
           }
         }
-        try (TaskProgress progress = new TaskProgress("restoring", 2 * Files.size(snapshot))) {
-          final SnapshotMetadata head =
-              RestoredData.create(config, snapshot, history.origin(), progress::to, approval);
-          if (head != null) {
-            print(config, history, head, SnapshotReader.fullStateHash(snapshot));
-          }
-          return head != null;
-        }
+        return create(config, history, state, approval);
       }
     } catch (final IllegalArgumentException | SnapshotException | ArchiveException e) {
       throw new UserException(e.getMessage(), e);
@@ -168,6 +176,22 @@ public final class RestoreCommand implements Callable<Integer> {
         IoUtil.delete(scratch.toFile(), true);
       }
     }
+  }
+
+  private boolean create(
+      final NodeConfig config,
+      final ClusterHistory history,
+      final RestoreSource state,
+      final Predicate<NodeConfig> approval)
+      throws IOException {
+    final long length = state.snapshot() == null ? 0 : Files.size(state.snapshot());
+    try (TaskProgress progress = new TaskProgress("restoring", 2 * length)) {
+      if (!RestoredData.create(config, state, history.origin(), progress::to, approval)) {
+        return false;
+      }
+    }
+    print(config, history, state.end(), state.fullHash());
+    return true;
   }
 
   /** A supervisor repeats a restore that was killed, so its leftovers must not add up. */
@@ -219,26 +243,15 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /** The result may include votes that were never chosen, so it must not join a real archive. */
-  private Archive createBackup(final ClusterHistory history) {
-    final Archive backup =
-        Archive.create(
-            destination,
-            sourceOptions.storeOptions(),
-            history.clusterId(),
-            history.application(),
-            history.origin());
-    if (backup.lastInstance() > 0) {
-      backup.close();
-      throw new UserException(
-          "--save="
-              + destination
-              + " already holds an archive: restore from it, or name a new destination");
+  private Backup openBackup(final Path scratch) throws IOException {
+    if (destination.equals(Archive.STREAM)) {
+      throw new UserException("--save=- is not a location: name a directory or s3://BUCKET/PREFIX");
     }
-    return backup;
+    return new Backup(destination, sourceOptions.storeOptions(), scratch);
   }
 
-  /** Returns a snapshot of the source's cluster. Only a replay needs the application. */
-  private Path snapshotAt(
+  /** Returns a state of the source's cluster. Only a replay needs the application. */
+  private RestoreSource stateAt(
       final Moment target,
       final ClusterHistory history,
       final ApplicationLoader loader,
@@ -272,10 +285,34 @@ public final class RestoreCommand implements Callable<Integer> {
               + ": there is nothing to restore");
     }
     if (replay != null) {
-      return replay.save(scratch.resolve("result"));
+      return replayedState(history, start, scratch);
     }
     SnapshotVerifier.checkLoads(start.file(), start.head(), loader);
-    return start.file();
+    return RestoreSource.of(start.file());
+  }
+
+  /** If nobody has asked the state machine for a snapshot, the new cluster inherits its log. */
+  private RestoreSource replayedState(
+      final ClusterHistory history, final ReplayStart start, final Path scratch) {
+    if (replay.machine().snapshotPolicy() == SnapshotPolicy.AUTOMATIC) {
+      return RestoreSource.of(replay.save(scratch.resolve("result")));
+    }
+    if (!replay.isRepeatable()) {
+      throw new UserException(
+          "this application is saved only on request, and a new cluster could not replay its log, which activates a version"
+              + " or contradicts a recorded hash: restore from a later snapshot, or to an earlier target");
+    }
+    final Moment end = Moment.ofInstance(replay.appliedThrough());
+    final Consumer<ValueHandler> log =
+        handler ->
+            start.play(
+                history,
+                end,
+                (instance, buffer, offset, length) -> {
+                  handler.onValue(instance, buffer, offset, length);
+                  return true;
+                });
+    return RestoreSource.of(start.file(), log, replay.head());
   }
 
   /** Clients may have seen commands committed that a single node knows only as votes. */

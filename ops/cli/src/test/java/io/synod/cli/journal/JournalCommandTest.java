@@ -57,9 +57,8 @@ class JournalCommandTest {
   private Path directory;
   private final SumMachine chosen = new SumMachine();
   private final SumMachine half = new SumMachine();
-  private final CommandApplier toChosen =
-      new CommandApplier(chosen, TestJournal.NO_REPLIES, 1 << 16);
-  private final CommandApplier toHalf = new CommandApplier(half, TestJournal.NO_REPLIES, 1 << 16);
+  private final CommandApplier toChosen = new CommandApplier(chosen, TestJournal.NO_REPLIES);
+  private final CommandApplier toHalf = new CommandApplier(half, TestJournal.NO_REPLIES);
 
   @BeforeEach
   void write() {

@@ -54,7 +54,7 @@ class RehearsalTest {
 
   /** Writes a log with one command and its recorded hash. */
   private void record(final Sum machine) {
-    final CommandApplier leader = new CommandApplier(machine, ReplySink.NONE, 1);
+    final CommandApplier leader = new CommandApplier(machine, ReplySink.NONE);
     final DirectBuffer command = new UnsafeBuffer(new byte[1]);
     choose(leader, batch -> batch.appendOpen(1, 1, Integer.MAX_VALUE, 8, 10, ""));
     choose(leader, batch -> batch.append(machine.session, 0, 1, 0, command, 0, 1));

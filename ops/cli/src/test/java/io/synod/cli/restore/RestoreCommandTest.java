@@ -87,7 +87,7 @@ class RestoreCommandTest {
   @BeforeEach
   void write() {
     final SumMachine machine = new SumMachine();
-    final CommandApplier applier = new CommandApplier(machine, TestJournal.NO_REPLIES, 1 << 16);
+    final CommandApplier applier = new CommandApplier(machine, TestJournal.NO_REPLIES);
     final BatchBuilder batch = new BatchBuilder(1024, 256);
     long logBytes = 0;
     try (Journal journal = open(true);
@@ -259,8 +259,7 @@ class RestoreCommandTest {
       assertEquals(identity("a"), identity(name));
     }
     assertFalse(identity("a").equals(identity("other")));
-    assertRefused(
-        restore("node", "new", "--save=" + temp + "/archive"), "already holds an archive");
+    assertRefused(restore("node", "new", "--save=" + temp + "/archive"), "is not empty");
   }
 
   @Test

@@ -26,7 +26,7 @@ class ReplyBatchTest {
       MessageHeaderEncoder.ENCODED_LENGTH + RepliesEncoder.replyCountEncodingOffset();
   private static final int PAYLOAD_LENGTH_OFFSET = ReplyBuilder.HEADER_LENGTH + 8;
 
-  private final ReplyBuilder builder = new ReplyBuilder(BATCH_LENGTH, MAX_REPLY_LENGTH);
+  private final ReplyBuilder builder = new ReplyBuilder(BATCH_LENGTH);
   private final EgressAdapter adapter = new EgressAdapter();
   private final UnsafeBuffer payload = new UnsafeBuffer(new byte[MAX_REPLY_LENGTH]);
   private final List<String> received = new ArrayList<>();

@@ -22,8 +22,8 @@ final class ClientMutants {
               .edit("FrameChannel", "output.remove(written);", "output.remove(output.size());"),
           mutant("back-pressured frame dropped", "a frame waits until the node accepts it")
               .edit("FrameChannel", "at = isBackPressured ? start : at;", ""),
-          mutant("refused reply dropped", "a reply that the queue refuses is resent later")
-              .edit("ReplyBatcher", "connection.replies.resendFrom(firstNumber);", "")
+          mutant("refused reply dropped", "a reply that the queue refuses is sent later")
+              .edit("BacklogPool", "append(message, length);", "")
               .failsTest(HOSTILE, "shouldDeliverEveryReplyInOrderToAClientThatReadsLate"),
           mutant("new leader stays silent", "a node tells its idle clients that it leads")
               .edit("ControlPublisher", "connection.isLeaderDue = true;", "")
@@ -58,7 +58,7 @@ final class ClientMutants {
           mutant("unread replies ignored", "a client with a backlog is not read")
               .edit(
                   "IngressAdapter",
-                  "!connection.isLive() || !connection.replies.isCaughtUp()",
+                  "!connection.isLive() || connection.replies.isBlocked()",
                   "!connection.isLive()")
               .failsTest(HOSTILE, "shouldStopReadingAndThenEvictAClientThatNeverReads"));
 

@@ -105,9 +105,11 @@ final class SessionMutants {
                   "CommandApplier",
                   "confirm(sequence - session.window())",
                   "confirm(sequence - 1)"),
-          mutant("overflowed reply skipped", "a slow client gets every reply")
-              .edit("CommandApplier", "Math.max(from, session", "Math.max(from + 1, session")
-              .needs(Fault.SLOW_CLIENT),
+          mutant("backlog overtaken", "a slow client gets its messages in order")
+              .edit("ReplyChannel", "return backlog.isDrained() && queue", "return queue")
+              .failsTest(
+                  "server.internal.clients.frontend.HostileConnectionTest",
+                  "shouldNotLetAShortReplyOvertakeTheBacklog"),
           mutant("reply cache without a limit", "cached replies fit the limit in the log")
               .edit("ReplyCache", "bytes > limit ? evict() : 0", "0"),
           mutant(

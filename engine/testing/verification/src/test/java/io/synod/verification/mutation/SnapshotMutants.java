@@ -29,6 +29,15 @@ final class SnapshotMutants {
           mutant("archive fills the disk", "unarchived log is dropped before the disk is full")
               .edit("LogCompactor", "store.spareBytes() - margin", "store.spareBytes()")
               .failsTest(COMPACTION_TEST, "shouldKeepTheLogForTheArchiveUntilTheDiskIsNearlyFull"),
+          mutant(
+                  "used service loads a snapshot",
+                  "an Aeron Cluster service loads only at its start")
+              .needs(Fault.CRASH)
+              .edit("SnapshotLoader", "task.isOnRequest() && isStateMachineUsed()", "false")
+              .caughtBy("a used state machine must not load"),
+          mutant("service saved unasked", "an Aeron Cluster service is saved only on request")
+              .edit("SnapshotSaver", " || awaitsOperator()", "")
+              .failsTest(COMPACTION_TEST, "shouldNotSaveUnaskedEvenIfTheJournalIsFull"),
           mutant("events not synced", "the events that a snapshot covers are on disk")
               .edit("SnapshotManager", "applier.events().sync();", "")
               .failsTest(

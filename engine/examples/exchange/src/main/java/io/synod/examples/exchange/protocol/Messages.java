@@ -56,7 +56,7 @@ public final class Messages {
   /** The length of an execution report with its header, in bytes. */
   public static final int REPORT_LENGTH = HEADER_LENGTH + ExecutionReportDecoder.BLOCK_LENGTH;
 
-  /** No reply is longer than this many bytes, which is the default of {@code max.reply.length}. */
+  /** No reply is longer than this many bytes. */
   public static final int MAX_REPLY_LENGTH = 16 * 1024;
 
   /** The largest number of levels per side in a DepthQuery. */

@@ -47,9 +47,20 @@ public final class ExportClient implements AutoCloseable {
    *
    * @param origin the cluster's first configuration.
    * @param appliedThrough the highest instance that one of them has applied.
+   * @param storedSnapshot the newest snapshot of nodes that take none for a subscriber, or 0 if
+   *     they have none. Otherwise it is {@link ExportMessage#ON_DEMAND}.
    */
   public record Cluster(
-      long clusterId, String application, Configuration origin, long appliedThrough) {}
+      long clusterId,
+      String application,
+      Configuration origin,
+      long appliedThrough,
+      long storedSnapshot) {
+    /** Returns the instance for which to request a snapshot, or 0 if there is none to be had. */
+    public long snapshotFor(final long wantedInstance) {
+      return storedSnapshot == ExportMessage.ON_DEMAND ? wantedInstance : storedSnapshot;
+    }
+  }
 
   private record Source(Node node, ExportStatus status) {}
 
@@ -117,7 +128,11 @@ public final class ExportClient implements AutoCloseable {
             .orElseThrow(() -> new IOException(noAnswer()));
     final Description cluster = best.description();
     return new Cluster(
-        cluster.clusterId(), cluster.application(), cluster.origin(), best.appliedThrough());
+        cluster.clusterId(),
+        cluster.application(),
+        cluster.origin(),
+        best.appliedThrough(),
+        answers.stream().mapToLong(ExportStatus::storedSnapshot).max().orElseThrow());
   }
 
   /** Makes {@link #poll} continue after an instance. */

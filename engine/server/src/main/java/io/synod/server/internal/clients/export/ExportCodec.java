@@ -97,6 +97,7 @@ public final class ExportCodec {
     return out.compactedThrough(status.compactedThrough())
         .appliedThrough(status.appliedThrough())
         .chosenThrough(status.chosenThrough())
+        .storedSnapshot(status.storedSnapshot())
         .leader((short) (status.isLeader() ? 1 : 0))
         .putCluster(cluster, 0, cluster.length)
         .limit();
@@ -135,6 +136,7 @@ public final class ExportCodec {
         in.compactedThrough(),
         in.appliedThrough(),
         in.chosenThrough(),
+        instance(in.storedSnapshot(), ExportMessage.ON_DEMAND),
         (Description) cluster);
   }
 

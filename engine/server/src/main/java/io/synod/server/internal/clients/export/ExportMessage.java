@@ -8,6 +8,9 @@ import org.agrona.DirectBuffer;
  * a view, and is valid only until its connection receives the next message.
  */
 public sealed interface ExportMessage {
+  /** The stored snapshot of a node that takes a new one if a subscriber needs it. */
+  long ON_DEMAND = -1;
+
   record ExportRefusal(String reason) implements ExportMessage {}
 
   record ExportStatus(
@@ -15,6 +18,7 @@ public sealed interface ExportMessage {
       long compactedThrough,
       long appliedThrough,
       long chosenThrough,
+      long storedSnapshot,
       Description description)
       implements ExportMessage {}
 

@@ -2,6 +2,7 @@ package io.synod.server.internal.clients.export;
 
 import static io.synod.server.internal.clients.export.ExportConnection.HEARTBEAT_NS;
 
+import io.synod.api.SnapshotPolicy;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.clients.export.ExportMessage.ArchiveReport;
@@ -157,6 +158,7 @@ public final class ExportServer implements AutoCloseable {
             readers.compactedThrough(),
             readers.appliedThrough(),
             readers.chosenThrough(),
+            savesOnDemand() ? ExportMessage.ON_DEMAND : group.newestSnapshot(),
             description.get()));
     final ExportMessage request = connection.poll(ExportConnection.TIMEOUT_NS);
     checkAccess(connection);
@@ -202,6 +204,10 @@ public final class ExportServer implements AutoCloseable {
     if (newest >= wanted) {
       return newest;
     }
+    if (!savesOnDemand()) {
+      throw new ProtocolException(
+          "it has no snapshot of instance " + wanted + " or later, and takes none unasked");
+    }
     awaitApplied(connection, wanted);
     final CompletableFuture<Long> taken = group.takeSnapshot();
     while (!taken.isDone()) {
@@ -231,6 +237,10 @@ public final class ExportServer implements AutoCloseable {
       }
       keepWaiting(connection);
     }
+  }
+
+  private boolean savesOnDemand() {
+    return group.snapshotPolicy() == SnapshotPolicy.AUTOMATIC;
   }
 
   private void keepWaiting(final ExportConnection connection) throws IOException {

@@ -108,7 +108,7 @@ public final class ClientConnection {
 
   long leaderlessSinceNs;
 
-  /** The number of the session's latest push, whether or not it could be sent. */
+  /** The number of the session's latest push. */
   long pushedThrough;
 
   // Control messages that state the latest values, so a slow client never has many queued.
@@ -187,8 +187,7 @@ public final class ClientConnection {
   boolean hasWork() {
     return state != State.CLOSED
         && (state == State.PROPOSING
-            || !channel.isFlushed()
-            || replies.resendFrom() != 0
+            || !replies.isFlushed()
             || isClusterDue
             || isLeaderDue
             || isKeepAliveAckDue);

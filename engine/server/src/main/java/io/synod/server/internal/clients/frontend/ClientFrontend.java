@@ -43,7 +43,6 @@ public final class ClientFrontend implements AutoCloseable {
   private final ReplyBatcher batcher;
   private final PushPublisher pushes;
   private final ReaderDiversion diversion;
-  private CommandApplier applier;
   private SessionAdmission admission;
   private SessionExpiry expiry;
   private IngressAdapter ingress;
@@ -64,8 +63,8 @@ public final class ClientFrontend implements AutoCloseable {
     connections = new ConnectionTable(settings, clock);
     control = new ControlPublisher(settings, connections, counts);
     limiter = new ConnectionLimiter(settings, connections, control, counts, warnings);
-    batcher = new ReplyBatcher(settings, connections, limiter, clock, tracer, counts);
-    pushes = new PushPublisher(settings, connections, batcher, clock, counts);
+    batcher = new ReplyBatcher(settings, connections, clock, tracer, counts);
+    pushes = new PushPublisher(connections, batcher, clock, counts);
     diversion = new ReaderDiversion(settings, connections, control, clock);
     hasOtherLearner = hasOtherLearner(settings.members());
   }
@@ -86,7 +85,6 @@ public final class ClientFrontend implements AutoCloseable {
       final QueryApplier queries,
       final EpochNanoClock clusterClock,
       final Throttle throttle) {
-    this.applier = applier;
     admission =
         new SessionAdmission(settings, connections, control, batcher, diversion, applier, proposer);
     applier.sessionListener(admission);
@@ -321,12 +319,13 @@ public final class ClientFrontend implements AutoCloseable {
     int work =
         connection.state == ClientConnection.State.PROPOSING ? admission.propose(connection) : 0;
     if (!connection.replies.isBlocked()) {
-      work += batcher.resend(connection, applier);
       control.sendDue(connection);
     }
     work += connection.replies.flush(clock.nanoTime());
     if (connection.replies.hasEnded()) {
       connections.close(connection);
+    } else if (connection.replies.hasOverflowed()) {
+      limiter.evict(connection, "is further behind than reply.buffer.length allows");
     }
     return work;
   }

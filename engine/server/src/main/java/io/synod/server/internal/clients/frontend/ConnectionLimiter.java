@@ -106,8 +106,8 @@ final class ConnectionLimiter {
       hearsNoClient &=
           connection.channel.stream().isLocal() || nowNs - connection.lastHeardNs > silenceNs;
       connection.replies.onStall(nowNs, stallNs);
-      if (!connection.isLive() && nowNs - connection.stateSinceNs > LINGER_NS) {
-        connections.close(connection);
+      if (!connection.isLive()) {
+        closeAfterLinger(connection, nowNs);
       } else if (hasTimedOut(connection, nowNs)) {
         counts.timeouts++;
         connections.close(connection);
@@ -130,6 +130,20 @@ final class ConnectionLimiter {
    */
   boolean hearsNoClient() {
     return hearsNoClient;
+  }
+
+  /**
+   * A close may reset the connection, which destroys what the client has yet to read. A client that
+   * may be reading a burst therefore gets as much time as any slow one.
+   */
+  private void closeAfterLinger(final ClientConnection connection, final long nowNs) {
+    final boolean mayBeReading =
+        connection.replies.hasSentMuch()
+            && nowNs - connection.replies.lastProgressNs()
+                <= sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR;
+    if (nowNs - connection.stateSinceNs > LINGER_NS && !mayBeReading) {
+      connections.close(connection);
+    }
   }
 
   private boolean hasTimedOut(final ClientConnection connection, final long nowNs) {

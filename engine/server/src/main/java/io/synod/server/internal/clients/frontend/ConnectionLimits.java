@@ -19,6 +19,7 @@ public final class ConnectionLimits {
   private static final int SPARE_CONNECTIONS = 64;
   private static final int MIN_BUFFER_BUDGET = 4 << 20;
   private static final int FULL_BUFFERS = 16;
+  private static final int BUFFERS_OF_BACKLOG = 64;
 
   private ConnectionLimits() {}
 
@@ -38,6 +39,11 @@ public final class ConnectionLimits {
   /** Returns the bytes by which the input queues of all clients together may grow. */
   public static long inputBudget(final int maxCommandLength) {
     return bufferBudget(2L * maxCommandLength);
+  }
+
+  /** Returns the bytes that the backlogs of all clients may hold, for the length of one queue. */
+  public static long backlogBudget(final long replyBufferLength) {
+    return Math.max(MIN_BUFFER_BUDGET, BUFFERS_OF_BACKLOG * replyBufferLength);
   }
 
   /**

@@ -44,6 +44,7 @@ final class ConnectionTable {
   private final NanoClock clock;
   private final long inputBudget;
   private final long outputBudget;
+  private final BacklogPool backlogs;
   private Quota total;
   private Quota strangers;
   private long lastId;
@@ -53,6 +54,7 @@ final class ConnectionTable {
     this.clock = clock;
     inputBudget = ConnectionLimits.inputBudget(settings.maxCommandLength());
     outputBudget = ConnectionLimits.bufferBudget(settings.replyBufferLength());
+    backlogs = new BacklogPool(ConnectionLimits.backlogBudget(settings.replyBufferLength()));
   }
 
   /** Returns all connections. Closing one moves the last into its place. */
@@ -112,7 +114,7 @@ final class ConnectionTable {
             ConnectionLimits.MAX_UNAUTHENTICATED_FRAME_LENGTH,
             quota.input,
             quota.output);
-    final ReplyChannel replies = new ReplyChannel(channel, settings.replyBufferLength());
+    final ReplyChannel replies = new ReplyChannel(channel, settings.replyBufferLength(), backlogs);
     final ClientConnection connection =
         new ClientConnection(--lastId, channel, replies, name, host, clock.nanoTime());
     connection.quota = quota;
@@ -146,7 +148,6 @@ final class ConnectionTable {
     connection.state = next;
     connection.stateSinceNs = clock.nanoTime();
     connection.isLeaderDue = next == State.IDLE;
-    connection.replies.resendFrom(0);
     if (connection.isAdmitting()) {
       admitting
           .computeIfAbsent(connection.request.client(), client -> new ArrayList<>())
@@ -185,6 +186,7 @@ final class ConnectionTable {
       }
       transition(connection, State.CLOSED);
       connection.channel.close();
+      connection.replies.close();
       connection.quota.connections--;
       all.get(all.size() - 1).index = connection.index;
       ArrayListUtil.fastUnorderedRemove(all, connection.index);

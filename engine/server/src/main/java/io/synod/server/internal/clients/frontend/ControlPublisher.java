@@ -187,7 +187,7 @@ final class ControlPublisher {
   }
 
   private void send(final ClientConnection connection, final int bodyLength) {
-    connection.channel.send(message, HEADER_LENGTH + bodyLength);
+    connection.replies.sendControl(message, HEADER_LENGTH + bodyLength);
     connections.schedule(connection);
   }
 

@@ -12,7 +12,6 @@ public final class FrontendCounts {
   public long repliesDelayed;
   public long pushes;
   public long pushesDelayed;
-  public long pushesDropped;
   public long connectRequests;
   public long rejections;
   public long authenticationFailures;
@@ -33,7 +32,6 @@ public final class FrontendCounts {
     metrics.register(Metric.REPLIES_DELAYED, () -> repliesDelayed);
     metrics.register(Metric.PUSHES_SENT, () -> pushes);
     metrics.register(Metric.PUSHES_DELAYED, () -> pushesDelayed);
-    metrics.register(Metric.PUSHES_DROPPED, () -> pushesDropped);
     metrics.register(Metric.CLIENT_CONNECT_REQUESTS, () -> connectRequests);
     metrics.register(Metric.CLIENT_REJECTIONS, () -> rejections);
     metrics.register(Metric.CLIENT_AUTHENTICATION_FAILURES, () -> authenticationFailures);

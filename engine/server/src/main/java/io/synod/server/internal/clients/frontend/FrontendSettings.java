@@ -26,7 +26,6 @@ public record FrontendSettings(
     Durability durability,
     Authoriser authoriser,
     int maxCommandLength,
-    int maxReplyLength,
     int replyBufferLength,
     long replyCacheBytes,
     int maxConnections,

@@ -159,7 +159,7 @@ final class IngressAdapter implements FrameChannel.Handler {
 
   @Override
   public boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
-    if (!connection.isLive() || !connection.replies.isCaughtUp()) {
+    if (!connection.isLive() || connection.replies.isBlocked()) {
       return false;
     }
     connection.lastFrameNs = clock.nanoTime();
@@ -323,9 +323,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean offerNextQuery(final QueryConsistency kind) {
-    if (queryApplier.isSliceOver()
-        || !connection.isConnected()
-        || !connection.replies.isCaughtUp()) {
+    if (queryApplier.isSliceOver() || !connection.isConnected() || connection.replies.isBlocked()) {
       return false;
     }
     final String rejection =

@@ -7,20 +7,11 @@ import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.SessionTable;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Sends the state machine's pushes to the admitted clients that accept them. A push that a client
- * cannot receive at once is queued, but may fill only half of the queue. Beyond that it is dropped,
- * and the client detects the gap in the push numbers.
- */
+/** Sends the state machine's pushes to the admitted clients that accept them. */
 final class PushPublisher implements PushSink {
-  private static final int OVERHEAD =
-      MessageHeaderEncoder.ENCODED_LENGTH
-          + PushEncoder.BLOCK_LENGTH
-          + PushEncoder.payloadHeaderLength();
-
   private final MessageHeaderEncoder header = new MessageHeaderEncoder();
   private final PushEncoder push = new PushEncoder();
 
@@ -28,13 +19,10 @@ final class PushPublisher implements PushSink {
   private final ReplyBatcher batcher;
   private final NanoClock clock;
   private final FrontendCounts counts;
-  private final UnsafeBuffer message;
-
-  private final int maxQueuedBytes;
+  private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
   private SessionTable sessions;
 
   PushPublisher(
-      final FrontendSettings settings,
       final ConnectionTable connections,
       final ReplyBatcher batcher,
       final NanoClock clock,
@@ -43,9 +31,6 @@ final class PushPublisher implements PushSink {
     this.batcher = batcher;
     this.clock = clock;
     this.counts = counts;
-    message = new UnsafeBuffer(new byte[OVERHEAD + settings.maxReplyLength()]);
-
-    maxQueuedBytes = settings.replyBufferLength() / 2;
   }
 
   /** Sets the table that numbers the pushes. */
@@ -75,8 +60,7 @@ final class PushPublisher implements PushSink {
       return;
     }
     encode(instance, buffer, offset, length);
-    // The loop runs backwards because an evicted client leaves the list.
-    for (int i = recipients.size() - 1; i >= 0; i--) {
+    for (int i = 0; i < recipients.size(); i++) {
       final ClientSession session = sessions.find(recipients.get(i).sessionId);
       if (session != null) {
         send(recipients.get(i), session);
@@ -93,17 +77,11 @@ final class PushPublisher implements PushSink {
 
   private void send(final ClientConnection connection, final ClientSession session) {
     batcher.sendIfFor(connection);
-    if (!connection.isAdmitted()) {
-      return;
-    }
     connection.pushedThrough = sessions.pushedThrough(session);
     push.number(connection.pushedThrough);
     final int length = MessageHeaderEncoder.ENCODED_LENGTH + push.encodedLength();
-    final ReplyChannel replies = connection.replies;
-    if (replies.resendFrom() != 0
-        || !replies.offer(message, length, maxQueuedBytes, clock.nanoTime())) {
-      counts.pushesDropped++;
-    } else if (replies.isBlocked()) {
+    connection.replies.send(message, length, clock.nanoTime());
+    if (connection.replies.isBlocked()) {
       counts.pushesDelayed++;
     } else {
       counts.pushes++;

@@ -4,7 +4,6 @@ import io.synod.codec.client.ReplyKind;
 import io.synod.codec.frame.ClientFrame;
 import io.synod.codec.frame.ReplyBuilder;
 import io.synod.server.internal.observe.latency.CommitTracer;
-import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import java.nio.ByteOrder;
@@ -16,18 +15,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Sends the replies to commands and the answers to queries. Consecutive replies of one kind to one
  * client from one instance share a message.
- *
- * <p>Messages are queued in the client's {@link ReplyChannel}. If the queue is full, replies to
- * commands are resent from the reply cache later. Answers to queries are not cached, so their
- * client is evicted.
  */
 final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
 
   private static final DirectBuffer NO_PAYLOAD = new UnsafeBuffer(new byte[0]);
 
   private final ConnectionTable connections;
-  private final ConnectionLimiter limiter;
-  private final int maxQueuedBytes;
   private final CachedNanoClock clock;
   private final CommitTracer tracer;
   private final FrontendCounts counts;
@@ -40,12 +33,10 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
 
   private long batchInstance;
   private ReplyKind batchKind = ReplyKind.COMMAND;
-  private long firstNumber;
 
   ReplyBatcher(
       final FrontendSettings settings,
       final ConnectionTable connections,
-      final ConnectionLimiter limiter,
       final CachedNanoClock clock,
       final CommitTracer tracer,
       final FrontendCounts counts) {
@@ -53,11 +44,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     this.clock = clock;
     this.tracer = tracer;
     this.counts = counts;
-    this.limiter = limiter;
-    maxQueuedBytes = settings.replyBufferLength();
-    batch =
-        new ReplyBuilder(
-            Math.min(ClientFrame.BATCH_LENGTH, maxQueuedBytes / 4), settings.maxReplyLength());
+    batch = new ReplyBuilder(Math.min(ClientFrame.BATCH_LENGTH, settings.replyBufferLength() / 4));
   }
 
   @Override
@@ -117,7 +104,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
   @Override
   public boolean hasCapacity(final long connectionId) {
     final ClientConnection connection = connections.findConnected(connectionId);
-    return connection == null || connection.replies.isCaughtUp();
+    return connection == null || !connection.replies.isBlocked();
   }
 
   /** Adds an answer to the batch. The caller must call {@link #send} eventually. */
@@ -151,13 +138,9 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     }
     tracer.onReplying();
     connections.schedule(connection);
-    final boolean isQueued =
-        connection.replies.offer(batch.buffer(), batch.length(), maxQueuedBytes, clock.nanoTime());
-    counts.repliesDelayed += isQueued && !connection.replies.isBlocked() ? 0 : batch.count();
-    if (!isQueued && isCached()) {
-      connection.replies.resendFrom(firstNumber);
-    } else if (!isQueued) {
-      limiter.evict(connection, "does not read its replies");
+    connection.replies.send(batch.buffer(), batch.length(), clock.nanoTime());
+    if (connection.replies.isBlocked()) {
+      counts.repliesDelayed += batch.count();
     }
   }
 
@@ -166,26 +149,6 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     if (recipient == connection) {
       send();
     }
-  }
-
-  /** Resends the replies that did not fit into a client's queue. Returns the work count. */
-  int resend(final ClientConnection connection, final CommandApplier applier) {
-    final ReplyChannel replies = connection.replies;
-    if (replies.resendFrom() == 0) {
-      return 0;
-    }
-    // The client may have confirmed some of them, if it received them on another connection.
-    long next = applier.firstCached(connection.sessionId, replies.resendFrom());
-    replies.resendFrom(0);
-    while (next != 0 && replies.isCaughtUp()) {
-      applier.resendReply(connection.sessionId, next);
-      next = applier.firstCached(connection.sessionId, next + 1);
-    }
-    send();
-    if (replies.resendFrom() == 0) {
-      replies.resendFrom(next);
-    }
-    return 1;
   }
 
   private void reply(
@@ -200,11 +163,6 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
       send();
       final ClientConnection connection = connections.findAdmitted(sessionId);
       if (connection == null) {
-        return;
-      }
-      if (connection.replies.resendFrom() != 0) {
-        // The retry of an older command can follow the commands of an earlier connection.
-        connection.replies.resendFrom(Math.min(sequence, connection.replies.resendFrom()));
         return;
       }
       begin(connection, instance, kind);
@@ -223,7 +181,6 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     recipient = connection;
     batchInstance = instance;
     batchKind = kind;
-    firstNumber = 0;
     batch.begin(instance, kind);
   }
 
@@ -232,19 +189,10 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     if (!batch.append(number, buffer, offset, length)) {
       final ClientConnection connection = recipient;
       send();
-      if (!connection.isConnected() || (connection.replies.resendFrom() != 0 && isCached())) {
-        // The client was evicted, or gets this reply from the cache later.
-        return;
-      }
       begin(connection, batchInstance, batchKind);
       batch.append(number, buffer, offset, length);
     }
-    firstNumber = firstNumber == 0 ? number : firstNumber;
     counts.replies++;
     counts.replyBytes += length;
-  }
-
-  private boolean isCached() {
-    return batchKind != ReplyKind.QUERY && batchKind != ReplyKind.REJECTED_QUERY;
   }
 }

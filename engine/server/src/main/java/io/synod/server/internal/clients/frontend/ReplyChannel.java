@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
+import io.synod.codec.frame.ClientFrame;
 import io.synod.net.protocol.ByteQueue;
 import io.synod.net.protocol.FrameChannel;
 import java.util.concurrent.TimeUnit;
@@ -7,14 +8,20 @@ import org.agrona.DirectBuffer;
 
 /**
  * The direction from this node to one client. The messages of a duty cycle are queued and written
- * together, and the queue is bounded. Replies that do not fit are resent from the session's reply
- * cache later.
+ * together. Those that do not fit into the queue wait in a backlog behind it. No message is dropped
+ * or overtaken for as long as the connection lasts.
  */
 final class ReplyChannel {
   /**
    * The queue is written without waiting for the end of the duty cycle if it reaches this length.
    */
   private static final int FLUSH_LENGTH = 64 << 10;
+
+  /** During a burst, a full socket is tried again after this many further bytes. */
+  private static final int RETRY_LENGTH = 256 << 10;
+
+  /** A long backlog is written over several duty cycles, so that it delays no heartbeat. */
+  private static final int MAX_BACKLOG_WRITE = 1 << 20;
 
   /** A full socket is tried again after this fraction of the time for which it has been full. */
   private static final int RETRY_DIVISOR = 4;
@@ -27,25 +34,28 @@ final class ReplyChannel {
 
   private final FrameChannel channel;
   private final ByteQueue queue;
+  private final BacklogPool.Backlog backlog;
+  private final int maxQueuedBytes;
   private final int flushLength;
   private boolean isBlocked;
   private boolean hasEnded;
   private long lastProgressNs;
   private long retryNs;
-  private long resendFrom;
+  private long queuedInTotal;
+  private long queuedSinceWrite;
 
-  ReplyChannel(final FrameChannel channel, final int maxQueuedBytes) {
+  ReplyChannel(final FrameChannel channel, final int maxQueuedBytes, final BacklogPool pool) {
     this.channel = channel;
+    this.maxQueuedBytes = maxQueuedBytes;
+    backlog = pool.newBacklog();
     queue = channel.output();
     flushLength = Math.min(FLUSH_LENGTH, maxQueuedBytes / 4);
   }
 
-  /** Returns true if the client reads what it is sent. Otherwise its requests are not accepted. */
-  boolean isCaughtUp() {
-    return !isBlocked && resendFrom == 0;
-  }
-
-  /** Returns true if the stream did not accept everything in the last write. */
+  /**
+   * Returns true if the stream did not accept everything in the last write. The client's requests
+   * are not accepted meanwhile.
+   */
   boolean isBlocked() {
     return isBlocked;
   }
@@ -64,40 +74,66 @@ final class ReplyChannel {
     lastProgressNs += Math.min(stallNs, nowNs - lastProgressNs);
   }
 
-  /** Returns the first command whose reply must be resent from the reply cache, or 0 for none. */
-  long resendFrom() {
-    return resendFrom;
+  /** Returns true if all messages have been passed on to the network. */
+  boolean isFlushed() {
+    return !isBlocked && channel.isFlushed() && backlog.isDrained();
   }
 
-  void resendFrom(final long sequence) {
-    resendFrom = sequence;
+  /** Returns true if messages were discarded for lack of memory, so the connection must end. */
+  boolean hasOverflowed() {
+    return backlog.isDiscarded();
   }
 
-  /** Queues a message, unless the queue would exceed a length or its budget is used up. */
-  boolean offer(
-      final DirectBuffer message, final int length, final int maxQueuedBytes, final long nowNs) {
+  /** Returns true if the client has been sent more than it can be expected to read at once. */
+  boolean hasSentMuch() {
+    return queuedInTotal > ClientFrame.BATCH_LENGTH;
+  }
+
+  /** Returns when the stream last accepted bytes. */
+  long lastProgressNs() {
+    return lastProgressNs;
+  }
+
+  void close() {
+    backlog.discard();
+  }
+
+  /** Queues a reply or a push. */
+  void send(final DirectBuffer message, final int length, final long nowNs) {
     final int frameLength = FrameChannel.PREFIX_LENGTH + length;
-    if (!isBlocked && (queue.size() + frameLength > flushLength || !mayGrowBy(frameLength))) {
+    queuedSinceWrite += frameLength;
+    queuedInTotal += frameLength;
+    if (isBlocked ? queuedSinceWrite >= RETRY_LENGTH : !fits(frameLength, flushLength)) {
+      retryNs = nowNs;
       flush(nowNs);
     }
-    if (!(queue.isEmpty() || queue.size() + frameLength <= maxQueuedBytes)
-        || !mayGrowBy(frameLength)) {
-      return false;
+    if (fits(frameLength, maxQueuedBytes)) {
+      channel.send(message, length);
+    } else {
+      backlog.add(message, length);
     }
-    channel.send(message, length);
-    return true;
+  }
+
+  /** Queues a control message, which is exempt from the limits of the queue. */
+  void sendControl(final DirectBuffer message, final int length) {
+    if (backlog.isDrained()) {
+      channel.send(message, length);
+    } else {
+      backlog.add(message, length);
+    }
   }
 
   /** Writes the queue, and returns the work count. */
   int flush(final long nowNs) {
-    if (channel.isFlushed() || (isBlocked && nowNs - retryNs < 0)) {
+    if (isFlushed() || (isBlocked && nowNs - retryNs < 0)) {
       return 0;
     }
-    final int written = channel.flush();
+    queuedSinceWrite = 0;
+    final int written = write();
     hasEnded = written == FrameChannel.END;
     lastProgressNs = written != 0 || !isBlocked ? nowNs : lastProgressNs;
     retryNs = nowNs + Math.min(MAX_RETRY_DELAY_NS, (nowNs - lastProgressNs) / RETRY_DIVISOR);
-    isBlocked = !channel.isFlushed();
+    isBlocked = !(channel.isFlushed() && backlog.isDrained() && channel.stream().flush());
     trim();
     return written == 0 ? 0 : 1;
   }
@@ -107,6 +143,20 @@ final class ReplyChannel {
     if (!queue.budget().isAmpleFor(flushLength)) {
       queue.trim();
     }
+  }
+
+  /** Returns the number of bytes written, or {@link FrameChannel#END}. */
+  private int write() {
+    final int fromQueue = channel.flush();
+    if (fromQueue == FrameChannel.END || !queue.isEmpty()) {
+      return fromQueue;
+    }
+    final int fromBacklog = backlog.writeTo(channel.stream(), MAX_BACKLOG_WRITE);
+    return fromBacklog == FrameChannel.END ? fromBacklog : fromQueue + fromBacklog;
+  }
+
+  private boolean fits(final int frameLength, final int limit) {
+    return backlog.isDrained() && queue.size() + frameLength <= limit && mayGrowBy(frameLength);
   }
 
   /** Clients with a backlog leave half of the budget to the others. */

@@ -1,6 +1,5 @@
 package io.synod.server.internal.node.config;
 
-import io.synod.codec.frame.ReplyBuilder;
 import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.Member;
 import io.synod.server.common.DriverMode;
@@ -148,11 +147,6 @@ final class ConfigChecks {
   }
 
   void checkLengths() {
-    if (config.replyBufferLength() / 2 < ReplyBuilder.lengthOf(config.maxReplyLength())) {
-      report(
-          "reply.buffer.length=%d must hold two replies of max.reply.length=%d",
-          config.replyBufferLength(), config.maxReplyLength());
-    }
     final int longest = config.maxValueLength() + MessageKind.MAX_VALUE_HEAD;
     if (config.termLength() / NodeSettings.MESSAGES_PER_TERM < longest) {
       report(

@@ -3,6 +3,7 @@ package io.synod.server.internal.node.config;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
+import io.synod.api.SnapshotPolicy;
 import io.synod.api.WarmUpWorkload;
 import io.synod.codec.peer.AcceptEncoder;
 import io.synod.codec.peer.MessageHeaderEncoder;
@@ -297,6 +298,13 @@ public final class NodeConfig {
     final NodeConfig copy = new NodeConfig(this);
     copy.indexableJournalBytes = bytes;
     return copy;
+  }
+
+  /** Returns a copy that has no snapshot interval by default, if the policy demands that. */
+  public NodeConfig withDefaultsOf(final SnapshotPolicy policy) {
+    return policy == SnapshotPolicy.ON_REQUEST && !isStated(NodeSettings.SNAPSHOT_INTERVAL_BYTES)
+        ? with(NodeSettings.SNAPSHOT_INTERVAL_BYTES, 0L)
+        : this;
   }
 
   /** Returns a copy with this application name, unless application.name is set. */
@@ -696,10 +704,6 @@ public final class NodeConfig {
 
   public int maxCommandLength() {
     return getInt(NodeSettings.MAX_COMMAND_LENGTH);
-  }
-
-  public int maxReplyLength() {
-    return getInt(NodeSettings.MAX_REPLY_LENGTH);
   }
 
   public long electionTimeoutMs() {

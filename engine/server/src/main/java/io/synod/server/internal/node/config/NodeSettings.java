@@ -73,6 +73,12 @@ public final class NodeSettings {
               + " machine's maxVersion(). It must be the same on every node, including witnesses."
               + " Only the bootstrap uses this; later versions are activated through the log.");
 
+  public static final Setting<Boolean> APPLICATION_STATELESS =
+      add(
+          flag("application.stateless", false),
+          "Declares that an Aeron Cluster service has no state, so that a snapshot without a"
+              + " message may replace the log. Otherwise such a snapshot fails.");
+
   public static final Setting<Long> NODE_ID =
       add(
           number("node.id", "", null, 1, 0xFFFF),
@@ -186,12 +192,6 @@ public final class NodeSettings {
               + " value, and change it later with synod settings set. After the bootstrap this"
               + " setting only sizes the node's buffers, which always hold the highest limit that"
               + " the cluster has had. To raise the limit, first restart each node with it.");
-
-  public static final Setting<Long> MAX_REPLY_LENGTH =
-      add(
-          number("max.reply.length", "bytes", 16 * KIB, 0, ReplyCache.MAX_REPLY_LENGTH),
-          "The maximum length of a reply, push or query result. Raise it by a rolling restart"
-              + " before the state machine needs it.");
 
   public static final Setting<Long> ELECTION_TIMEOUT_MS =
       add(
@@ -331,7 +331,8 @@ public final class NodeSettings {
       add(
           number("snapshot.interval.bytes", "bytes", 1024 * MIB, 0, Long.MAX_VALUE),
           "The growth of the log that triggers a snapshot, or 0 for no such trigger. Nodes"
-              + " with the same value stagger their snapshots. A rolling restart changes it safely.");
+              + " with the same value stagger their snapshots. A rolling restart changes it safely."
+              + " For an Aeron Cluster service the default is 0, in every profile.");
 
   public static final Setting<Long> SNAPSHOT_INTERVAL_MS =
       add(
@@ -426,8 +427,9 @@ public final class NodeSettings {
   public static final Setting<Long> REPLY_BUFFER_LENGTH =
       add(
           powerOfTwo("reply.buffer.length", "bytes", MIB, 4 * KIB, 1 << 29),
-          "The length of the reply backlog of a slow client. Further replies wait in the"
-              + " reply cache. It must hold two replies of max.reply.length.");
+          "The length of each client's queue of replies and pushes. Longer bursts wait in direct memory"
+              + " that all clients share, of 64 times this length. If that runs out, the client"
+              + " that is furthest behind is disconnected.");
 
   public static final Setting<String> HTTP_PORT =
       add(

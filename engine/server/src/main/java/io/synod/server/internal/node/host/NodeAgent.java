@@ -3,6 +3,7 @@ package io.synod.server.internal.node.host;
 import com.sun.management.ThreadMXBean;
 import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
+import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Service;
@@ -21,6 +22,7 @@ import io.synod.server.internal.node.runtime.AutoIdleStrategy;
 import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.node.startup.CertificateSigner;
 import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.node.startup.MemberService;
@@ -70,6 +72,7 @@ import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingIdleStrategy;
@@ -111,6 +114,9 @@ public final class NodeAgent implements Agent {
   private ReplicaGroup group;
   private StorageCheck storage;
   private ProgressFile archiveProgress;
+
+  /** Null unless the state machine must be saved and loaded on the node's thread. */
+  private StandInWorker stateWorker;
 
   /** Null if the node runs on the caller's thread. */
   private IdleStrategy ownIdle;
@@ -239,6 +245,14 @@ public final class NodeAgent implements Agent {
 
   @Override
   public int doWork() {
+    final int work = doGuardedCycle();
+    if (stateWorker != null && stateWorker.hasTask()) {
+      stateWorker.runTask(this::doGuardedCycle, new BackoffIdleStrategy());
+    }
+    return work;
+  }
+
+  private int doGuardedCycle() {
     if (isFailed) {
       throw new IllegalStateException("node " + config.nodeId() + " has already failed: close it");
     }
@@ -256,6 +270,9 @@ public final class NodeAgent implements Agent {
       throw e;
     } finally {
       isFailed = !isDone;
+      if (isFailed) {
+        abortSaveOnOwnThread();
+      }
     }
   }
 
@@ -322,6 +339,22 @@ public final class NodeAgent implements Agent {
         this::closeJournal,
         safetyStop,
         countersFile);
+  }
+
+  /** Call this after {@link #onClose} and as late as possible, because it may end the process. */
+  void stopStateMachine() {
+    if (group != null) {
+      group.stopStateMachine();
+    }
+  }
+
+  /**
+   * The node's thread cannot stop while it saves. Any thread may call this after {@link #onStart}.
+   */
+  void abortSaveOnOwnThread() {
+    if (stateWorker != null && group != null) {
+      group.stopSaving();
+    }
   }
 
   /** Returns true if the cluster has removed this node, and the node should now be closed. */
@@ -604,13 +637,22 @@ public final class NodeAgent implements Agent {
         tcpClients,
         journal,
         snapshots,
-        ThreadWorker::startedForTasks,
+        this::createWorker,
         feed.events(),
         new BuildFile(config.dataDirectory(), build, logger::onWarning),
         metrics,
         latency.tracer(),
         logger,
         Interceptor.NONE);
+  }
+
+  private Worker createWorker(final String name) {
+    if (name.startsWith(SnapshotManager.STATE_WORKER)
+        && stateMachine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
+      stateWorker = new StandInWorker(name);
+      return stateWorker;
+    }
+    return ThreadWorker.startedForTasks(name);
   }
 
   /**

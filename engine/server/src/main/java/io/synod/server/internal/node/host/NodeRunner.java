@@ -4,6 +4,7 @@ import io.synod.api.StateMachine;
 import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity;
 import io.synod.server.common.Membership;
+import io.synod.server.common.RestartRequiredException;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.clients.export.ExportServer;
 import io.synod.server.internal.clients.listener.Listener;
@@ -49,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -64,6 +66,7 @@ import org.agrona.concurrent.IdleStrategy;
 public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private static final String RECOVERING = "is recovering its journal";
+  private static final long EXIT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final long startedMs = System.currentTimeMillis();
   private final NodeConfig config;
@@ -236,11 +239,15 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     return config.withoutHttp();
   }
 
-  /** Takes the application's name and version from the state machine, unless they are set. */
+  /**
+   * Takes the application's name, its version and its snapshot interval from the state machine,
+   * unless they are set.
+   */
   private static NodeConfig withDefaultsOf(final StateMachine machine, final NodeConfig validated) {
     final SupportedVersions versions = SupportedVersions.of(machine);
     final NodeConfig config =
         validated
+            .withDefaultsOf(machine.snapshotPolicy())
             .withDefaultApplicationName(NodeConfig.applicationNameOf(machine.getClass()))
             .withDefaultApplicationVersion(versions.max());
     if (config.bootstrap() && config.hasIdentity() && config.self().member().isLearner()) {
@@ -508,11 +515,11 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final boolean wasRunning = isRunning;
       isRunning = false;
       if (thread != null) {
-        // An interrupt would close the journal's files, so the thread must end by itself.
-        thread.join();
+        agent.abortSaveOnOwnThread();
+        awaitThread();
       } else if (wasRunning) {
         logStop();
-        agent.onClose();
+        CloseHelper.closeAll(agent::onClose, agent::stopStateMachine);
         ended.complete(null);
       }
     } finally {
@@ -523,7 +530,22 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private void onFailure(final Throwable cause) {
     failure = cause;
-    logger.onError("has failed and is stopping; it does not vote until it is restarted", cause);
+    if (cause instanceof RestartRequiredException) {
+      logger.onWarning("is stopping: " + cause.getMessage());
+    } else {
+      logger.onError("has failed and is stopping; it does not vote until it is restarted", cause);
+    }
+  }
+
+  /**
+   * An interrupt would close the journal's files, so the thread must end by itself. If it exits the
+   * JVM instead, it waits for the shutdown hooks, one of which may be waiting for this method.
+   */
+  private void awaitThread() {
+    boolean hasEnded = false;
+    while (!hasEnded) {
+      hasEnded = thread.join(EXIT_CHECK_NS) || thread.isExitingJvm();
+    }
   }
 
   private void logStop() {
@@ -565,7 +587,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       onFailure(e);
     }
     try {
-      agent.onClose();
+      // A service may exit the JVM when it is stopped.
+      CloseHelper.closeAll(agent::onClose, logger::flush, agent::stopStateMachine);
     } catch (final RuntimeException | Error e) {
       failed = failed == null ? e : failed;
       logger.onError("did not close cleanly", e);
@@ -647,6 +670,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
                 () -> List.of(agent.journal().queueViewWarning()),
                 agent.archiveProgress()::warnings,
                 agent.group()::clockWarnings,
+                agent.group()::serviceWarnings,
                 search::warnings));
     final MemberService service =
         new MemberService(

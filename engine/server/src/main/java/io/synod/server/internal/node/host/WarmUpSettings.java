@@ -80,7 +80,6 @@ final class WarmUpSettings {
   NodeConfig.Builder node(final int id, final Path directory) {
     final NodeConfig.Builder builder = NodeConfig.builder();
     INHERITED.forEach(setting -> inherit(builder, setting));
-    final int maxReplyLength = Math.max(model.maxReplyLength(), EchoWorkload.MAX_LENGTH);
     return builder
         .set(NodeSettings.PROFILE, Profile.SMALL)
         .set(NodeSettings.APPLICATION_NAME, "warm-up")
@@ -92,10 +91,6 @@ final class WarmUpSettings {
         .set(NodeSettings.IDLE_STRATEGY.name(), "back-off")
         .set(NodeSettings.ELECTION_TIMEOUT_MS, ELECTION_TIMEOUT_MS)
         .set(NodeSettings.LEASE_MS, Math.min(model.leaseMs(), ELECTION_TIMEOUT_MS))
-        .set(NodeSettings.MAX_REPLY_LENGTH, maxReplyLength)
-        .set(
-            NodeSettings.REPLY_BUFFER_LENGTH,
-            BitUtil.findNextPositivePowerOfTwo(4L * maxReplyLength))
         .set(NodeSettings.TERM_LENGTH, termLength)
         .set(NodeSettings.SEGMENT_LENGTH, Math.max(4 * MIB, termLength))
         .set(NodeSettings.SNAPSHOT_INTERVAL_BYTES, 8 * MIB)

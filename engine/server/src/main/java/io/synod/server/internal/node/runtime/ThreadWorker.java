@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.runtime;
 
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -83,6 +84,15 @@ public final class ThreadWorker extends Worker {
       Thread.currentThread().interrupt();
     }
     return !thread.isAlive();
+  }
+
+  /** Returns true if the thread has called {@link System#exit}, from which it will never return. */
+  public boolean isExitingJvm() {
+    return Arrays.stream(thread.getStackTrace())
+        .anyMatch(
+            frame ->
+                frame.getClassName().equals(Runtime.class.getName())
+                    && frame.getMethodName().equals("exit"));
   }
 
   /** Interrupts the thread, which closes any file or socket channel that it is using. */

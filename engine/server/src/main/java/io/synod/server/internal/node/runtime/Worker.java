@@ -65,7 +65,7 @@ public abstract class Worker implements AutoCloseable {
   }
 
   /** Runs the queued completions on the owner's thread and returns their number. */
-  public final int doWork() {
+  public int doWork() {
     int count = 0;
     for (Runnable next = completions.poll(); next != null; next = completions.poll()) {
       next.run();

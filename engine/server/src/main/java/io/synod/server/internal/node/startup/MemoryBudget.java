@@ -1,7 +1,7 @@
 package io.synod.server.internal.node.startup;
 
+import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
-import io.synod.codec.frame.ReplyBuilder;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
@@ -60,14 +60,16 @@ public final class MemoryBudget {
   private final NodeConfig config;
   private final Values configured;
   private final long machineBytes;
-  private final int maxTimers;
+  private final long timerBytes;
 
   public MemoryBudget(final NodeConfig config, final StateMachine machine) {
     this.config = config;
     configured = config::get;
     final boolean hasState = config.self().member().isLearner();
     machineBytes = hasState ? machine.maxHeapBytes() : 0;
-    maxTimers = hasState ? machine.maxTimers() : 0;
+    // An unused state machine has no old table.
+    final int tables = machine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST ? 1 : 2;
+    timerBytes = tables * Timers.maxHeapBytes(hasState ? machine.maxTimers() : 0);
   }
 
   /**
@@ -113,9 +115,9 @@ public final class MemoryBudget {
   private List<Item> heap(final Values values) {
     final long sessions = values.applyAsLong(NodeSettings.SESSION_LIMIT);
     return List.of(
-        new Item("the engine", BASE_HEAP + 16L * config.maxReplyLength()),
+        new Item("the engine", BASE_HEAP),
         new Item("the state machine's maxHeapBytes()", machineBytes),
-        new Item("the state machine's maxTimers()", 2 * Timers.maxHeapBytes(maxTimers)),
+        new Item("the state machine's maxTimers()", timerBytes),
         item(
             NodeSettings.SESSION_LIMIT,
             2 * sessions * HEAP_PER_SESSION + connections(values) * HEAP_PER_CONNECTION),
@@ -143,6 +145,9 @@ public final class MemoryBudget {
     final long commandLength = values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH);
     return List.of(
         new Item("the engine", BASE_DIRECT),
+        item(
+            NodeSettings.REPLY_BUFFER_LENGTH,
+            ConnectionLimits.backlogBudget(values.applyAsLong(NodeSettings.REPLY_BUFFER_LENGTH))),
         item(NodeSettings.FEED_MAX_BYTES, config.feedMaxBytes() > 0 ? FEED_DIRECT : 0),
         item(
             NodeSettings.REPLY_CACHE_BYTES, 2 * values.applyAsLong(NodeSettings.REPLY_CACHE_BYTES)),
@@ -209,10 +214,6 @@ public final class MemoryBudget {
   }
 
   private boolean isValid(final Setting<Long> setting, final long value) {
-    if (setting.equals(NodeSettings.REPLY_BUFFER_LENGTH)
-        && value / 2 < ReplyBuilder.lengthOf(config.maxReplyLength())) {
-      return false;
-    }
     if (setting.equals(NodeSettings.JOURNAL_MAX_BYTES) && value < minLogBytes(configured)) {
       return false;
     }

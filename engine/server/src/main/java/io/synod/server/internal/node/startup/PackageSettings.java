@@ -138,7 +138,6 @@ public final class PackageSettings {
         config.durability(),
         config.authoriser(),
         config.maxCommandLength(),
-        config.maxReplyLength(),
         config.replyBufferLength(),
         config.replyCacheBytes(),
         Math.min(clientRoom, ConnectionLimits.maxConnections(config.sessionLimit())),
@@ -178,6 +177,7 @@ public final class PackageSettings {
         config.diskReserveBytes(),
         // The journal can only keep whole segments.
         config.historyMaxBytes() / config.segmentLength() * config.segmentLength(),
-        config.applicationName());
+        config.applicationName(),
+        config.get(NodeSettings.APPLICATION_STATELESS));
   }
 }

@@ -1,11 +1,15 @@
 package io.synod.server.internal.node.startup;
 
+import io.synod.codec.frame.ClientFrame;
 import io.synod.paxos.AgreedSettings;
+import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
+import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.VoteStore;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeIdentity;
 import io.synod.server.internal.node.runtime.HostLimits;
+import io.synod.server.internal.replica.rsm.BatchBuilder;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
@@ -28,42 +32,45 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableLong;
 
 /**
- * Creates the data directory of one node of a new cluster from a snapshot of another cluster. A
+ * Creates the data directory of one node of a new cluster from the state of another cluster. A
  * single node must never be restored from a copy, because the copy lacks its later promises and
  * votes. A whole cluster can be restored safely if it gets a new cluster id and all its nodes start
- * with the same state. The snapshot's instance and full hash are therefore part of the cluster's
+ * with the same state. The state's instance and full hash are therefore part of the cluster's
  * fingerprint, and nodes that were restored differently do not begin a history together.
  *
  * <p>The result is the directory of a node that has cast no votes. It starts without {@code
  * bootstrap}, so a node that the operator forgot to restore cannot start with an empty state.
  */
 public final class RestoredData {
+  /** The ballot of the inherited values, which is below that of every leader. */
+  private static final long LOWEST_BALLOT = Ballot.of(1, 0);
+
   private RestoredData() {}
 
   /**
    * Creates the directory atomically. It is assembled under a hidden name until it is approved.
    *
    * @param config the node's settings. Its data directory must be absent or empty.
-   * @param snapshot a snapshot of the other cluster.
    * @param former the first configuration of the other cluster, or null if it is not known.
    * @param progress receives the number of bytes verified and copied, up to twice the snapshot's
    *     length.
    * @param approval receives the settings with the new cluster's identity, and may block.
-   * @return the metadata of the snapshot that the node starts from, or null without approval.
+   * @return false without approval.
    * @throws IllegalArgumentException if a setting is unsuitable. Nothing has been written then.
    * @throws io.synod.server.internal.storage.snapshot.SnapshotException if the snapshot is corrupt.
    * @throws UncheckedIOException if the directory cannot be written.
    */
-  public static SnapshotMetadata create(
+  public static boolean create(
       final NodeConfig config,
-      final Path snapshot,
+      final RestoreSource source,
       final Configuration former,
       final LongConsumer progress,
       final Predicate<NodeConfig> approval) {
-    final SnapshotMetadata origin = SnapshotReader.verify(snapshot, progress);
-
+    final SnapshotMetadata origin = source.end();
     check(config, origin.clusterId());
     final NodeConfig named =
         config
@@ -72,9 +79,8 @@ public final class RestoredData {
     checkVersions(named, origin);
     final Configuration last = origin.change() == null ? former : origin.change();
     final List<Long> revoked = last == null ? List.of() : last.agreed().revoked();
-    final long fullHash = SnapshotReader.fullStateHash(snapshot);
     return write(
-        restoredFrom(named, origin, fullHash, revoked), origin, snapshot, progress, approval);
+        restoredFrom(named, origin, source.fullHash(), revoked), source, progress, approval);
   }
 
   /**
@@ -116,48 +122,60 @@ public final class RestoredData {
     }
   }
 
-  private static SnapshotMetadata write(
+  private static boolean write(
       final NodeConfig config,
-      final SnapshotMetadata origin,
-      final Path snapshot,
+      final RestoreSource source,
       final LongConsumer progress,
       final Predicate<NodeConfig> approval) {
-    final long[] copied = {snapshot.toFile().length()};
+    final Path snapshot = source.snapshot();
+    final SnapshotMetadata head =
+        snapshot == null ? null : SnapshotReader.verify(snapshot, progress);
     final Path directory = config.dataDirectory().toAbsolutePath();
     final Path part = Directories.staging(directory);
     final Path existing = HostLimits.nearestExisting(directory);
     try {
       CloseHelper.close(() -> Directories.delete(part));
-      createJournal(PackageSettings.journal(config, part, true, true));
-      final SnapshotMetadata head =
-          origin.inNewCluster(config.clusterId(), config.applicationName());
-      try (SnapshotReader reader = SnapshotReader.open(snapshot, origin.clusterId())) {
-        new SnapshotDirectory(
-                part.resolve(SnapshotManager.DIRECTORY), config.clusterId(), config.keptSnapshots())
-            .save(
-                head,
-                output ->
-                    reader.copyTo(
-                        (buffer, offset, length) -> {
-                          output.write(buffer, offset, length);
-                          copied[0] += length;
-                          progress.accept(copied[0]);
-                        }),
-                output -> {
-                  reader.beginSessions();
-                  reader.copyTo(output);
-                });
+      createJournal(
+          PackageSettings.journal(config, part, true, true),
+          head == null ? 0 : head.instance(),
+          source);
+      if (snapshot != null) {
+        copySnapshot(config, snapshot, head, part.resolve(SnapshotManager.DIRECTORY), progress);
       }
       if (!approval.test(config)) {
-        return null;
+        return false;
       }
       handOver(part, existing);
       Directories.publish(part, directory, Journal.MANIFEST_FILE_NAME);
-      return head;
+      return true;
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
     } finally {
       CloseHelper.close(() -> Directories.delete(part));
+    }
+  }
+
+  private static void copySnapshot(
+      final NodeConfig config,
+      final Path snapshot,
+      final SnapshotMetadata head,
+      final Path directory,
+      final LongConsumer progress) {
+    final MutableLong copied = new MutableLong(snapshot.toFile().length());
+    try (SnapshotReader reader = SnapshotReader.open(snapshot, head.clusterId())) {
+      new SnapshotDirectory(directory, config.clusterId(), config.keptSnapshots())
+          .save(
+              head.inNewCluster(config.clusterId(), config.applicationName()),
+              output ->
+                  reader.copyTo(
+                      (buffer, offset, length) -> {
+                        output.write(buffer, offset, length);
+                        progress.accept(copied.addAndGet(length));
+                      }),
+              output -> {
+                reader.beginSessions();
+                reader.copyTo(output);
+              });
     }
   }
 
@@ -248,8 +266,12 @@ public final class RestoredData {
     }
   }
 
-  /** Creates a cleanly closed journal without votes or promises. */
-  private static void createJournal(final JournalSettings settings) {
+  /**
+   * Creates a cleanly closed journal that has the values after a snapshot, but no votes or
+   * promises.
+   */
+  private static void createJournal(
+      final JournalSettings settings, final long snapshot, final RestoreSource source) {
     try (Journal journal = new Journal(settings)) {
       journal.recover(
           new VoteStore.Recovery() {
@@ -263,6 +285,46 @@ public final class RestoredData {
               // Always 0, because nothing has been chosen.
             }
           });
+      if (snapshot > 0 && source.end().instance() > snapshot) {
+        journal.installed(snapshot);
+      }
+      source
+          .log()
+          .accept(
+              (instance, value, offset, length) ->
+                  appendChosen(journal, settings, instance, value, offset, length));
     }
+  }
+
+  /**
+   * The new cluster has its own members, so a configuration change is replaced. The length stays,
+   * because a recorded hash counts only at the same length of the log.
+   */
+  private static void appendChosen(
+      final Journal journal,
+      final JournalSettings settings,
+      final long instance,
+      final DirectBuffer value,
+      final int offset,
+      final int length) {
+    if (ConfigurationCodec.isChange(value, offset, length)) {
+      appendChosen(journal, settings, instance, BatchBuilder.filler(length), 0, length);
+      return;
+    }
+    if (length > settings.maxValueLength()) {
+      throw new IllegalArgumentException(
+          "instance "
+              + instance
+              + " of the log is too long for the new cluster: set max.command.length="
+              + Math.min(length, ClientFrame.MAX_PAYLOAD_LENGTH)
+              + " or more on every node");
+    }
+    while (journal.learned(instance, LOWEST_BALLOT, value, offset, length) == VoteStore.REFUSED) {
+      if (!journal.outOfSpaceReason().isEmpty()) {
+        throw new UncheckedIOException(new IOException(journal.outOfSpaceReason()));
+      }
+      Thread.onSpinWait();
+    }
+    journal.chosenThrough(instance);
   }
 }

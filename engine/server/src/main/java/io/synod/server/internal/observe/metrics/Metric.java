@@ -159,7 +159,7 @@ public enum Metric {
   CLIENT_AUTHENTICATION_FAILURES(COUNTER, "Clients that failed to authenticate."),
   CLIENT_AUTHORISATION_FAILURES(COUNTER, "Commands and queries that the authoriser denied."),
   SLOW_CLIENTS_EVICTED(
-      COUNTER, "Clients that were disconnected because they did not read their replies."),
+      COUNTER, "Clients that were disconnected because they did not read their messages in time."),
   CLIENT_TIMEOUTS(
       COUNTER,
       "Connections that were closed because the client was silent, unreachable or slow"
@@ -181,7 +181,6 @@ public enum Metric {
   REPLIES_DELAYED(COUNTER, "Replies that had to wait for a slow client."),
   PUSHES_SENT(COUNTER, "Pushed messages sent to clients."),
   PUSHES_DELAYED(COUNTER, "Pushed messages that had to wait for a slow client."),
-  PUSHES_DROPPED(COUNTER, "Pushed messages that were dropped because the client was too slow."),
 
   // State machine
   COMMANDS_APPLIED(COUNTER, "Commands applied to the state machine."),
@@ -241,6 +240,7 @@ public enum Metric {
   SNAPSHOTS_FETCHED(COUNTER, "Snapshots that this node has fetched from other nodes."),
   SNAPSHOTS_INSTALLED(COUNTER, "Snapshots that replaced a part of the log which this node lacked."),
   SNAPSHOTS_FAILED(COUNTER, "Attempts to write or fetch a snapshot that failed."),
+  SNAPSHOT_SAVE_FAILING(GAUGE, "1 from a failed save until the node has a newer snapshot."),
   SNAPSHOT_FETCH_BYTES(GAUGE, "Received part of the snapshot that is being fetched."),
   SNAPSHOT_SAVE_MAX_NANOSECONDS(
       GAUGE, "Longest time that the state machine took to save a snapshot."),

@@ -1,6 +1,7 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.api.Durability;
+import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.DivergenceDetector;
@@ -48,6 +49,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
@@ -80,6 +82,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final int nodeId;
   private final boolean isDurable;
   private final boolean isLearner;
+  private final SnapshotPolicy snapshotPolicy;
   private final PeerNetwork peers;
 
   private final LogStore store;
@@ -133,6 +136,7 @@ public final class ReplicaGroup implements AutoCloseable {
     nodeId = config.frontend().nodeId();
     isDurable = config.frontend().durability() == Durability.DURABLE;
     isLearner = config.frontend().self().isLearner();
+    snapshotPolicy = stateMachine.snapshotPolicy();
     peers = env.peers();
     store = env.store();
     metrics = env.metrics();
@@ -354,6 +358,18 @@ public final class ReplicaGroup implements AutoCloseable {
     return clusterClock.warnings();
   }
 
+  /**
+   * The warnings about the service and its snapshots, and empty texts. Any thread may call this.
+   */
+  public List<String> serviceWarnings() {
+    return Stream.concat(snapshots.warnings().stream(), Stream.of(lifecycle.warning())).toList();
+  }
+
+  /** Any thread may call this. */
+  public SnapshotPolicy snapshotPolicy() {
+    return snapshotPolicy;
+  }
+
   /** The instance of the newest snapshot, or 0. Any thread may call this. */
   public long newestSnapshot() {
     return snapshots.newest();
@@ -371,6 +387,11 @@ public final class ReplicaGroup implements AutoCloseable {
 
   public ReplayPhase replayPhase() {
     return replay.phase();
+  }
+
+  /** Aborts the saves of a node that is stopping. Any thread may call this. */
+  public void stopSaving() {
+    snapshots.stopSaving();
   }
 
   /** A number that changes while a snapshot is saved or loaded. Any thread may call this. */
@@ -430,7 +451,18 @@ public final class ReplicaGroup implements AutoCloseable {
   @Override
   public void close() {
     refuseStateHashes("is closed");
-    CloseHelper.closeAll(transfer::close, changes::close, snapshots, lifecycle::stop);
+    CloseHelper.closeAll(transfer::close, changes::close, snapshots);
+  }
+
+  /**
+   * Tells the state machine that the node has ended. The host calls this after all else is closed.
+   */
+  public void stopStateMachine() {
+    if (snapshotPolicy == SnapshotPolicy.ON_REQUEST && replay.origin().snapshot() > 0) {
+      // A load starts such a service, and the node may have ended right after it.
+      lifecycle.ensureStarted();
+    }
+    lifecycle.stop();
   }
 
   private void onReconfigured() {
@@ -569,8 +601,7 @@ public final class ReplicaGroup implements AutoCloseable {
             stateMachine,
             interceptor.replies(frontend.replies()),
             interceptor.pushes(frontend.pushes()),
-            env.events(),
-            config.frontend().maxReplyLength());
+            env.events());
     created.warnings(logger::onWarning);
     created.gate().failureListener(new CallbackFailures(clock, logger, metrics));
     return created;
@@ -608,8 +639,7 @@ public final class ReplicaGroup implements AutoCloseable {
         replica,
         env.clock(),
         this::isStateBusy,
-        config.frontend().maxCommandLength(),
-        config.frontend().maxReplyLength());
+        config.frontend().maxCommandLength());
   }
 
   private NodeHealth createHealth() {

@@ -115,6 +115,22 @@ public final class BatchBuilder {
     return HEADER_LENGTH + entryLength(COMMAND_OVERHEAD, commandLength);
   }
 
+  /**
+   * Returns a batch without an effect that has the length of a configuration change. It pads the
+   * block of its header, which readers allow for the sake of later versions.
+   */
+  public static DirectBuffer filler(final int length) {
+    final BatchBuilder empty = new BatchBuilder(0, 0);
+    empty.appendTime();
+    empty.finish(0);
+    empty.header.blockLength(BatchEncoder.BLOCK_LENGTH + length - empty.length);
+    empty.batch.length(length);
+    final UnsafeBuffer padded = new UnsafeBuffer(new byte[length]);
+    padded.putBytes(0, empty.buffer, 0, HEADER_LENGTH);
+    padded.putBytes(length - TIME_LENGTH, empty.buffer, HEADER_LENGTH, TIME_LENGTH);
+    return padded;
+  }
+
   /** Returns the length in bytes of the longest batch that the given limits allow. */
   public static int maxLength(final int batchLength, final int maxCommandLength) {
     return Math.max(Math.max(batchLength, lengthOf(maxCommandLength)), MAX_LENGTH_WITH_TEXT);

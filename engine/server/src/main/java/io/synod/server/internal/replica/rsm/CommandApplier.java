@@ -82,9 +82,8 @@ public final class CommandApplier {
   private long evicted;
 
   /** Creates an applier that discards the state machine's pushes and events. */
-  public CommandApplier(
-      final StateMachine stateMachine, final ReplySink replies, final int maxReplyLength) {
-    this(stateMachine, replies, PushSink.NONE, EventSink.NONE, maxReplyLength);
+  public CommandApplier(final StateMachine stateMachine, final ReplySink replies) {
+    this(stateMachine, replies, PushSink.NONE, EventSink.NONE);
   }
 
   /**
@@ -93,20 +92,16 @@ public final class CommandApplier {
    * @param replies receives exactly one reply for each applied command.
    * @param pushes receives the unsolicited messages that the state machine sends to clients.
    * @param events receives the events that the state machine publishes.
-   * @param maxReplyLength the maximum length of a reply, push or event, in bytes.
    */
   public CommandApplier(
       final StateMachine stateMachine,
       final ReplySink replies,
       final PushSink pushes,
-      final EventSink events,
-      final int maxReplyLength) {
+      final EventSink events) {
     this.stateMachine = stateMachine;
     this.replies = replies;
     this.events = events;
-    invoker =
-        new StateMachineInvoker(
-            stateMachine, replies, pushes, events, systemState, gate, maxReplyLength);
+    invoker = new StateMachineInvoker(stateMachine, replies, pushes, events, systemState, gate);
     versions = SupportedVersions.of(stateMachine);
     checkpoints = new Checkpoints(versions.max());
     restore(UNCONFIGURED);
@@ -217,25 +212,8 @@ public final class CommandApplier {
     return invoker.lastCallInstance();
   }
 
-  /**
-   * Returns the first sequence number at or after {@code from} whose command was applied and whose
-   * reply the client has not confirmed, or 0 if there is none. The reply may have been evicted.
-   */
-  public long firstCached(final long sessionId, final long from) {
-    final ClientSession session = sessions.find(sessionId);
-    if (session == null) {
-      return 0;
-    }
-    final long first = Math.max(from, session.replies().confirmedThrough() + 1);
-    return session.replies().holds(first) ? first : 0;
-  }
-
-  /**
-   * Passes a cached reply to the sink again, or reports that it was evicted.
-   *
-   * @param sequence a sequence number that {@link #firstCached} returned.
-   */
-  public void resendReply(final long sessionId, final long sequence) {
+  /** Passes a cached reply to the sink again, or reports that it was evicted. */
+  private void resendReply(final long sessionId, final long sequence) {
     final SessionReplies cached = sessions.find(sessionId).replies();
     if (sequence <= cached.evictedThrough()) {
       if (cached.wasRejected(sequence)) {
@@ -251,8 +229,8 @@ public final class CommandApplier {
       replies.onCommandFailed(sessionId, sequence, instance, "");
     } else if (reply.outcome() == Outcome.REJECTED) {
       replies.onCommandRejected(sessionId, sequence, instance, reply.payload(), 0, reply.length());
-    } else if (reply.length() > invoker.maxReplyLength()) {
-      replies.onReplyTooLong(sessionId, sequence, invoker.maxReplyLength());
+    } else if (reply.length() > EventContext.MAX_MESSAGE_LENGTH) {
+      replies.onReplyTooLong(sessionId, sequence, EventContext.MAX_MESSAGE_LENGTH);
     } else {
       replies.onReply(sessionId, sequence, instance, reply.payload(), 0, reply.length());
     }

@@ -2,8 +2,10 @@ package io.synod.server.internal.replica.rsm;
 
 import io.synod.api.Lifecycle;
 import io.synod.api.LocalNode;
+import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
+import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
@@ -28,12 +30,14 @@ public final class LifecycleInvoker implements LocalNode {
   private final CallbackGate gate;
   private final IntSupplier maxCommandLength;
   private final Log log;
+  private final boolean isOnRequest;
 
   /** This node leads, and has applied its predecessors' log when it has applied this instance. */
   private long leadsAfter = NEVER;
 
   private long latestBallot;
   private long reportedBallot;
+  private boolean hasTriedToStart;
   private boolean isStarted;
   private boolean isToldToLead;
 
@@ -41,6 +45,7 @@ public final class LifecycleInvoker implements LocalNode {
   private boolean isDeposed;
 
   private boolean isWorking;
+  private volatile String warning = "";
 
   /**
    * An exception of the engine during an append. It stops the node, even if the caller catches it.
@@ -60,6 +65,7 @@ public final class LifecycleInvoker implements LocalNode {
     this.gate = gate;
     this.maxCommandLength = maxCommandLength;
     this.log = log;
+    isOnRequest = machine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST;
     lifecycle = isLearner ? machine.lifecycle().orElse(null) : null;
   }
 
@@ -80,9 +86,7 @@ public final class LifecycleInvoker implements LocalNode {
     if (lifecycle == null) {
       return;
     }
-    if (!isStarted) {
-      start();
-    }
+    ensureStarted();
     if (isDeposed) {
       isDeposed = false;
       reportRole(false);
@@ -95,7 +99,8 @@ public final class LifecycleInvoker implements LocalNode {
 
   /** Does an {@link #update} and the background work, and returns the amount of work done. */
   public int doWork(final long appliedThrough, final long nowNs) {
-    if (lifecycle == null) {
+    // A blank node may need a peer's snapshot, which only an unused state machine could load.
+    if (lifecycle == null || (appliedThrough == 0 && isOnRequest && leadsAfter != 0)) {
       return 0;
     }
     update(appliedThrough);
@@ -114,12 +119,30 @@ public final class LifecycleInvoker implements LocalNode {
     return Math.max(0, work);
   }
 
+  /** Reports the start, unless that has been done. */
+  public void ensureStarted() {
+    if (lifecycle != null && !hasTriedToStart) {
+      hasTriedToStart = true;
+      start();
+    }
+  }
+
   /** Reports the end, if the start was reported. No other thread may use the state machine. */
   public void stop() {
     if (isStarted) {
       isStarted = false;
       lifecycle.onStop();
     }
+  }
+
+  /** Returns the state machine's warning, or an empty string. Any thread may call this. */
+  public String warning() {
+    return warning;
+  }
+
+  @Override
+  public void warn(final String text) {
+    warning = Objects.requireNonNull(text, "text");
   }
 
   @Override

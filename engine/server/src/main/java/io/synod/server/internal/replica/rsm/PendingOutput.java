@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.rsm;
 
+import io.synod.api.EventContext;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -15,10 +16,8 @@ final class PendingOutput {
   static final int CLOSE = 6;
   static final int FAILURE = 7;
 
-  /**
-   * One byte more than any node can send is enough to tell every node that a message is too long.
-   */
-  static final int MAX_KEPT_LENGTH = ReplyCache.MAX_REPLY_LENGTH + 1;
+  /** One byte beyond the limit is enough to tell that a message is too long. */
+  static final int MAX_KEPT_LENGTH = EventContext.MAX_MESSAGE_LENGTH + 1;
 
   private static final int FULL_LENGTH = 4 << 20;
   private static final int KIND_OFFSET = 0;
@@ -62,7 +61,7 @@ final class PendingOutput {
   /**
    * Adds the messages to the running hash, passes them on and forgets them.
    *
-   * @param keepsReply true while the callback runs, because a failure may still replace its reply.
+   * @param keepsReply true while a failure of the callback may still replace its reply.
    */
   void drain(final SystemState systemState, final Handler handler, final boolean keepsReply) {
     final int end = limit;

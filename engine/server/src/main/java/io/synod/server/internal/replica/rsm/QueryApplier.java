@@ -106,7 +106,6 @@ public final class QueryApplier {
    * @param isStateBusy tells whether a snapshot or an unchecked replay keeps the state from being
    *     read.
    * @param maxQueryLength the maximum length of a query in bytes.
-   * @param maxReplyLength the maximum length of a result in bytes.
    */
   public QueryApplier(
       final StateMachine stateMachine,
@@ -115,15 +114,14 @@ public final class QueryApplier {
       final Replica replica,
       final NanoClock clock,
       final BooleanSupplier isStateBusy,
-      final int maxQueryLength,
-      final int maxReplyLength) {
+      final int maxQueryLength) {
     this.sink = sink;
     this.replica = replica;
     this.clock = clock;
     this.isStateBusy = isStateBusy;
     this.maxQueryLength = maxQueryLength;
     queryCapacity = maxQueryLength;
-    invoker = new QueryInvoker(stateMachine, applier, maxReplyLength);
+    invoker = new QueryInvoker(stateMachine, applier);
   }
 
   /** Sets the agreed limit on queries, in bytes. It cannot exceed the constructor's limit. */

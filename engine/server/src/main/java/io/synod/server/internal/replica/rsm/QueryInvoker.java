@@ -1,7 +1,9 @@
 package io.synod.server.internal.replica.rsm;
 
+import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.StateMachine;
+import io.synod.codec.frame.ClientFrame;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -14,7 +16,6 @@ public final class QueryInvoker implements QueryContext {
   private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
   private final StateMachine stateMachine;
   private final CommandApplier applier;
-  private final int maxReplyLength;
 
   private String principal;
   private long instance;
@@ -24,11 +25,9 @@ public final class QueryInvoker implements QueryContext {
   private int length;
 
   /** Creates an invoker that takes the cluster time and the active version from an applier. */
-  public QueryInvoker(
-      final StateMachine stateMachine, final CommandApplier applier, final int maxReplyLength) {
+  public QueryInvoker(final StateMachine stateMachine, final CommandApplier applier) {
     this.applier = applier;
     this.stateMachine = stateMachine;
-    this.maxReplyLength = maxReplyLength;
   }
 
   /**
@@ -65,11 +64,11 @@ public final class QueryInvoker implements QueryContext {
     }
   }
 
-  /** Replaces the outcome with a rejection. The reason is truncated to the maximum reply length. */
+  /** Replaces the outcome with a rejection. A long reason is truncated. */
   void reject(final String reason) {
     isRejected = true;
     final byte[] text = reason.getBytes(StandardCharsets.US_ASCII);
-    length = Math.min(text.length, maxReplyLength);
+    length = Math.min(text.length, ClientFrame.BATCH_LENGTH);
     bytes.putBytes(0, text, 0, length);
   }
 
@@ -112,9 +111,12 @@ public final class QueryInvoker implements QueryContext {
     if (hasReplied) {
       throw new IllegalStateException("the query already has a result; call reply at most once");
     }
-    if (replyLength < 0 || replyLength > maxReplyLength) {
+    if (replyLength < 0 || replyLength > EventContext.MAX_MESSAGE_LENGTH) {
       throw new IllegalArgumentException(
-          "the result is too long: length=" + replyLength + " max.reply.length=" + maxReplyLength);
+          "the result is too long: length="
+              + replyLength
+              + " limit="
+              + EventContext.MAX_MESSAGE_LENGTH);
     }
     hasReplied = true;
     length = replyLength;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.rsm;
 
+import io.synod.api.EventContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +22,6 @@ public final class ReplyCache {
 
   /** The largest limit in bytes. */
   public static final long MAX_LIMIT = 1L << 36;
-
-  /** The highest value of {@code max.reply.length}, in bytes. */
-  public static final int MAX_REPLY_LENGTH = 1 << 20;
 
   /** Eviction frees this fraction of the limit, so that it does not run after every command. */
   private static final int HEADROOM_DIVISOR = 16;
@@ -56,7 +54,7 @@ public final class ReplyCache {
    */
   public static long maxMemory(final long limit, final long sessions) {
     // One reply can exceed the limit until its command has been applied.
-    return limit + MAX_REPLY_LENGTH + 2 * sessions * ReplyPage.LENGTH + SLAB_LENGTH;
+    return limit + EventContext.MAX_MESSAGE_LENGTH + 2 * sessions * ReplyPage.LENGTH + SLAB_LENGTH;
   }
 
   /** Returns the limit in bytes that the log has set. */

@@ -93,7 +93,7 @@ public final class SnapshotDigest implements SnapshotOutput {
   public void writeByte(final byte value) {
     if (position < HEAD_LENGTH) {
       head[(int) position] = value;
-    } else if (position == HEAD_LENGTH && isSaving && isAt(0, CLUSTERED_SERVICE)) {
+    } else if (position == HEAD_LENGTH && isSaving && isOfClusteredService()) {
       throw new SaveAborted();
     }
     counts[Byte.toUnsignedInt(value)]++;
@@ -126,8 +126,12 @@ public final class SnapshotDigest implements SnapshotOutput {
     return Hash.add(hash, stateHash);
   }
 
+  public boolean isOfClusteredService() {
+    return isAt(0, CLUSTERED_SERVICE);
+  }
+
   private boolean isOpaque() {
-    return isAt(0, CLUSTERED_SERVICE) || headContains(JAVA_SERIALISATION) || headContains(GZIP);
+    return isOfClusteredService() || headContains(JAVA_SERIALISATION) || headContains(GZIP);
   }
 
   private boolean headContains(final byte[] signature) {

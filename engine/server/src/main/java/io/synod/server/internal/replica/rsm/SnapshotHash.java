@@ -19,7 +19,7 @@ public final class SnapshotHash implements SnapshotOutput {
   private int filled;
   private long hash;
 
-  private SnapshotHash(final int applicationVersion) {
+  public SnapshotHash(final int applicationVersion) {
     this.applicationVersion = applicationVersion;
   }
 
@@ -70,7 +70,7 @@ public final class SnapshotHash implements SnapshotOutput {
   }
 
   /** Returns the hash of the bytes written so far. */
-  private long value() {
+  public long value() {
     return Hash.add(hash, block, 0, filled);
   }
 }

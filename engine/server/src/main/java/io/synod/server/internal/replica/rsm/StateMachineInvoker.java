@@ -15,9 +15,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * published events. Every output and every failure enters the running hash. Messages are passed on
  * after the callback has returned, because the connections may be lent to another thread meanwhile
  * (see {@link CallbackGate}).
- *
- * <p>Nodes may differ in {@code max.reply.length}, so that limit affects only what this node sends.
- * A longer message changes the replicated state in the same way as any other.
  */
 final class StateMachineInvoker implements CommandContext {
   private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
@@ -32,7 +29,6 @@ final class StateMachineInvoker implements CommandContext {
   private final CallbackGate gate;
   private final PendingOutput pending = new PendingOutput();
   private final PendingOutput.Handler deliverer = this::deliver;
-  private final int maxReplyLength;
 
   /**
    * The sessions to end after the current call. It is empty between entries, so it is not saved.
@@ -52,6 +48,7 @@ final class StateMachineInvoker implements CommandContext {
 
   private long sequence;
   private boolean isReplied;
+  private boolean isReplyCommitted;
 
   /** The exception of the current callback, or null. */
   private Throwable failure;
@@ -67,8 +64,7 @@ final class StateMachineInvoker implements CommandContext {
       final PushSink pushes,
       final EventSink events,
       final SystemState systemState,
-      final CallbackGate gate,
-      final int maxReplyLength) {
+      final CallbackGate gate) {
     this.machine = machine;
     this.replies = replies;
     this.pushes = pushes;
@@ -77,7 +73,6 @@ final class StateMachineInvoker implements CommandContext {
     this.gate = gate;
     sessions = systemState.sessions();
     timers = systemState.timers();
-    this.maxReplyLength = Math.min(maxReplyLength, ReplyCache.MAX_REPLY_LENGTH);
   }
 
   void warnings(final Consumer<String> listener) {
@@ -90,10 +85,6 @@ final class StateMachineInvoker implements CommandContext {
 
   long lastCallInstance() {
     return lastCallInstance;
-  }
-
-  int maxReplyLength() {
-    return maxReplyLength;
   }
 
   /** Advances to an instance and a cluster time, and fires the timers that are then due. */
@@ -122,6 +113,7 @@ final class StateMachineInvoker implements CommandContext {
     sender = session;
     sequence = number;
     isReplied = false;
+    isReplyCommitted = false;
     final DirectBuffer command = gate.input(buffer, offset, length);
     gate.enter(Callback.COMMAND, session.principal());
     try {
@@ -248,6 +240,11 @@ final class StateMachineInvoker implements CommandContext {
   }
 
   @Override
+  public void commitReply() {
+    isReplyCommitted = isReplied;
+  }
+
+  @Override
   public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {
     if (!Timers.isInterval(intervalNs)) {
       throw new IllegalArgumentException(
@@ -271,13 +268,20 @@ final class StateMachineInvoker implements CommandContext {
   @Override
   public void push(
       final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
+    if (length > MAX_MESSAGE_LENGTH) {
+      throw new IllegalArgumentException(
+          "a push is too long: length="
+              + length
+              + " limit="
+              + MAX_MESSAGE_LENGTH
+              + "; split the message");
+    }
     emit(PendingOutput.PUSH, sessionId, buffer, offset, length);
   }
 
   @Override
   public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
-    // Every node stores the events, so a node's own max.reply.length must not apply.
-    if (!fits(length, MAX_EVENT_LENGTH, "an event is not published", "split the event")) {
+    if (!fits(length, "an event is not published")) {
       return false;
     }
     emit(PendingOutput.EVENT, 0, buffer, offset, length);
@@ -309,7 +313,7 @@ final class StateMachineInvoker implements CommandContext {
     gate.reclaim();
     checkSinks();
     try {
-      pending.drain(systemState, deliverer, true);
+      pending.drain(systemState, deliverer, !isReplyCommitted);
     } catch (final RuntimeException | Error e) {
       sinkFailure = e;
       throw e;
@@ -354,7 +358,7 @@ final class StateMachineInvoker implements CommandContext {
   }
 
   private void deliverReply(final DirectBuffer buffer, final int offset, final int length) {
-    if (failure != null) {
+    if (failure != null && !isReplyCommitted) {
       sender.replies().add(instance, Outcome.FAILED, EMPTY, 0, 0);
       replies.onCommandFailed(sender.id(), sequence, instance, failure.getClass().getName());
       return;
@@ -364,50 +368,39 @@ final class StateMachineInvoker implements CommandContext {
     if (fits(length, "a reply is replaced by an error")) {
       replies.onReply(sender.id(), sequence, instance, buffer, offset, length);
     } else {
-      replies.onReplyTooLong(sender.id(), sequence, maxReplyLength);
+      replies.onReplyTooLong(sender.id(), sequence, MAX_MESSAGE_LENGTH);
     }
   }
 
   private void deliverPush(
       final long sessionId, final DirectBuffer buffer, final int offset, final int length) {
-    final boolean fits = fits(length, "a push is dropped");
     if (sessionId == ALL_SESSIONS) {
       sessions.onPushToAll();
-      if (fits) {
-        pushes.onPushToAll(instance, buffer, offset, length);
-      }
+      pushes.onPushToAll(instance, buffer, offset, length);
     } else {
       final ClientSession session = sessions.find(sessionId);
       if (session != null) {
         session.onPush();
-        if (fits) {
-          pushes.onPush(session, instance, buffer, offset, length);
-        }
+        pushes.onPush(session, instance, buffer, offset, length);
       }
     }
   }
 
-  private boolean fits(final int length, final String consequence) {
-    return fits(length, maxReplyLength, consequence, "raise max.reply.length on every node");
-  }
-
   /** Checks a message's length. Warnings become ever rarer, because a client can provoke them. */
-  private boolean fits(
-      final int length, final int limit, final String consequence, final String remedy) {
-    if (length > limit && Long.bitCount(++tooLong) == 1) {
+  private boolean fits(final int length, final String consequence) {
+    if (length > MAX_MESSAGE_LENGTH && Long.bitCount(++tooLong) == 1) {
       warnings.accept(
           consequence
               + " because it is too long: length="
               + length
               + " limit="
-              + limit
+              + MAX_MESSAGE_LENGTH
               + " instance="
               + instance
               + " occurrences="
               + tooLong
-              + "; "
-              + remedy);
+              + "; split the message");
     }
-    return length <= limit;
+    return length <= MAX_MESSAGE_LENGTH;
   }
 }

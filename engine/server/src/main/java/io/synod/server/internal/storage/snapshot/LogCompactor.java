@@ -96,6 +96,11 @@ final class LogCompactor {
     history.onSnapshot();
   }
 
+  /** Handles older snapshots that have been verified after the start. */
+  void onCovered(final long through) {
+    coveredThrough = Math.max(coveredThrough, through);
+  }
+
   /**
    * Handles an operator's snapshot request. If the journal is out of space, the log is truncated
    * through the newest snapshot, because no later snapshot may ever be taken. The older snapshots

@@ -131,6 +131,25 @@ public final class SnapshotDirectory {
   }
 
   /**
+   * After {@link #findNewest} has found one, verifies older snapshots until the retained number is
+   * reached.
+   */
+  void verifyOlder() {
+    try {
+      for (final Path file : list(disk, directory)) {
+        if (verified.size() < kept && file.compareTo(file(verified.get(0).instance())) < 0) {
+          final SnapshotMetadata head = SnapshotReader.verify(disk, file, clusterId);
+          if (file.equals(file(head.instance()))) {
+            verified.add(0, head);
+          }
+        }
+      }
+    } catch (final IOException | SnapshotException ignored) {
+      // The node then keeps its log until it has newer snapshots.
+    }
+  }
+
+  /**
    * Returns the metadata of the newest verified snapshot.
    *
    * @throws IllegalStateException if there is none.

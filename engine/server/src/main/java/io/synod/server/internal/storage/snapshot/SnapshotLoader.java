@@ -2,6 +2,7 @@ package io.synod.server.internal.storage.snapshot;
 
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
+import io.synod.server.common.RestartRequiredException;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.replica.rsm.CommandApplier;
@@ -126,7 +127,11 @@ final class SnapshotLoader {
     }
   }
 
-  /** Installs a snapshot, if one is waiting. No save or load may be in progress. */
+  /**
+   * Installs a snapshot, if one is waiting. No save or load may be in progress.
+   *
+   * @throws RestartRequiredException if only an unused state machine may load it.
+   */
   void installWaiting() {
     final SnapshotMetadata head = toInstall;
     if (head == null) {
@@ -134,6 +139,9 @@ final class SnapshotLoader {
     }
     replica.stepDown();
     if (replica.status().applies() && head.instance() > replica.status().appliedThrough()) {
+      if (task.isOnRequest() && isStateMachineUsed()) {
+        throw new RestartRequiredException(head.instance());
+      }
       load(
           head,
           () -> {
@@ -143,6 +151,10 @@ final class SnapshotLoader {
     } else {
       onInstalled(head);
     }
+  }
+
+  private boolean isStateMachineUsed() {
+    return replica.status().appliedThrough() > 0 || applier.gate().calls() > 0;
   }
 
   private void onInstalled(final SnapshotMetadata head) {

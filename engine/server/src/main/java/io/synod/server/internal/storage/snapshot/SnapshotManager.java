@@ -3,6 +3,7 @@ package io.synod.server.internal.storage.snapshot;
 import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Replica;
+import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.SnapshotSender;
 import io.synod.server.common.StateHash;
@@ -12,8 +13,10 @@ import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.ReplayPhase;
 import io.synod.server.internal.storage.journal.LogSpace;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -35,6 +38,15 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** The name of the snapshot directory inside the data directory. */
   public static final String DIRECTORY = "snapshots";
 
+  /** The start of the name of the worker that saves and loads the state machine. */
+  public static final String STATE_WORKER = "synod-state-";
+
+  private static final String GROWTH_WARNING =
+      "has used half of the space for its journal, takes no snapshot by itself, and stops voting if"
+          + " the space runs out: run synod snapshot take from time to time, which releases the log"
+          + " before the previous snapshot, or enlarge the disk, journal.max.bytes or the heap, which"
+          + " holds the journal's index";
+
   private final SnapshotSettings settings;
   private final StateMachine stateMachine;
   private final SnapshotTask task;
@@ -46,6 +58,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private final Supplier<CompletableFuture<Long>> requests;
 
   private final LogSpace store;
+  private final SnapshotListener replay;
   private final SnapshotSaver saver;
   private final SnapshotLoader loader;
   private final LogCompactor compactor;
@@ -66,6 +79,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   private String fetchProblem = "";
   private volatile long newest;
+  private volatile boolean isOutgrowingSpace;
   private long readerNeedsAfter = LogRetention.NONE;
   private long archivedThrough = LogRetention.NONE;
   private int count;
@@ -103,9 +117,13 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     this.applier = applier;
     this.replica = replica;
     this.store = store;
+    this.replay = replay;
     task =
         new SnapshotTask(
-            stateMachine, replica.prefix(), workers.create("synod-state-" + settings.nodeId()));
+            stateMachine,
+            replica.prefix(),
+            workers.create(STATE_WORKER + settings.nodeId()),
+            settings.isStateless());
     isLearner = replica.status().applies();
     applier.restore(settings.configuration());
     saver =
@@ -155,6 +173,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
       if (isLearner) {
         loader.start(directory.newest());
       }
+      if (task.isOnRequest()) {
+        worker.execute(this::verifyOlder);
+      }
     }
   }
 
@@ -192,6 +213,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         });
   }
 
+  /** Fails the current save and all later ones at their next write. Any thread may call this. */
+  public void stopSaving() {
+    task.stopSaving();
+  }
+
   /** Whether another thread is loading a snapshot into the state machine. */
   public boolean isLoading() {
     return loader.isLoading();
@@ -212,6 +238,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** Returns the instance of the newest snapshot, or 0. Any thread may call this. */
   public long newest() {
     return newest;
+  }
+
+  /** Returns the conditions that need an operator, and empty texts. Any thread may call this. */
+  public List<String> warnings() {
+    return List.of(saver.warning(), isOutgrowingSpace ? GROWTH_WARNING : "");
   }
 
   /**
@@ -258,9 +289,10 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     replaceCorruptRecords();
     saver.doSlowWork(requests);
     loader.doSlowWork();
+    watchGrowth();
     requestRetention();
     if (isLearner) {
-      retention.report(replica.status().chosenThrough(), nowNs);
+      retention.report(reportedPosition(), nowNs);
     }
     final long compacted = replica.prefix().compactedThrough();
     compactor.doSlowWork(
@@ -346,6 +378,26 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     }
   }
 
+  /**
+   * A node that restarts to load a snapshot is silent for too long for a request, but a report does
+   * not expire.
+   */
+  private long reportedPosition() {
+    final long incoming =
+        task.isOnRequest() ? Math.max(fetcher.instance(), loader.installing()) : 0;
+    return Math.max(incoming, replica.status().chosenThrough());
+  }
+
+  /**
+   * Without this, a node that restarts for each snapshot would never have enough of them to compact
+   * its log.
+   */
+  private void verifyOlder() {
+    directory.verifyOlder();
+    final long covered = directory.coveredThrough();
+    worker.complete(() -> compactor.onCovered(covered));
+  }
+
   /** A restart does not publish the events of the newest snapshot again, so they are synced. */
   private SnapshotMetadata admit(final Path file, final long instance) {
     applier.events().sync();
@@ -384,7 +436,27 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   }
 
   private boolean wantsCopy() {
+    if (saver.awaitsOperator()) {
+      // One request then gives every node the snapshot, as it does in Aeron Cluster.
+      return isLevelWithLeader();
+    }
     return isLearner ? saver.wantsCopy() : isCopyDue();
+  }
+
+  /** A node that lags must not look for a snapshot, because it would prefer that to the log. */
+  private boolean isLevelWithLeader() {
+    final ReplicaStatus status = replica.status();
+    return replay.phase() == ReplayPhase.LIVE
+        && status.leaderId() != Replica.NO_LEADER
+        && status.chosenThrough() >= status.knownChosen();
+  }
+
+  private void watchGrowth() {
+    final boolean isShort = saver.awaitsOperator() && store.isShortOfSpace();
+    if (isShort && !isOutgrowingSpace) {
+      logger.onWarning(GROWTH_WARNING);
+    }
+    isOutgrowingSpace = isShort;
   }
 
   /** Whether a witness, which takes no snapshots itself, should fetch a newer one. */

@@ -10,6 +10,7 @@ import io.synod.codec.snapshot.SnapshotEndDecoder;
 import io.synod.paxos.AgreedSettings;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.SnapshotDigest;
+import io.synod.server.internal.replica.rsm.SnapshotHash;
 import io.synod.server.internal.replica.rsm.SystemState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -133,15 +134,22 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
 
   /**
    * Returns the {@link CommandApplier#fullStateHash} of the state in a snapshot, without loading
-   * it.
+   * it. For an Aeron Cluster service, whose snapshot a restore only copies, it covers the exact
+   * bytes.
    *
    * @throws SnapshotException if the state machine's bytes are corrupt.
    */
   public static long fullStateHash(final Path file) {
     try (SnapshotReader reader = open(SnapshotDisk.SYSTEM, file).requireKnownFormat()) {
       final SnapshotDigest bytes = new SnapshotDigest();
-      reader.copyTo(bytes);
-      return bytes.with(reader.head.stateHash());
+      final SnapshotHash exact = new SnapshotHash(reader.head.applicationVersion());
+      reader.copyTo(
+          (buffer, offset, length) -> {
+            bytes.write(buffer, offset, length);
+            exact.write(buffer, offset, length);
+          });
+      exact.writeLong(reader.head.stateHash());
+      return bytes.isOfClusteredService() ? exact.value() : bytes.with(reader.head.stateHash());
     }
   }
 

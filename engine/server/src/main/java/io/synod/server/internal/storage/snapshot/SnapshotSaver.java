@@ -92,6 +92,9 @@ final class SnapshotSaver {
   private long taken;
   private long failures;
 
+  /** Describes the last failure until the node has a newer snapshot. Otherwise it is empty. */
+  private volatile String warning = "";
+
   SnapshotSaver(
       final SnapshotSettings settings,
       final SnapshotDirectory directory,
@@ -143,6 +146,7 @@ final class SnapshotSaver {
 
   /** Ends the turn, because a newer snapshot has arrived from a peer. */
   void onCopied() {
+    warning = "";
     if (state != State.SAVING) {
       state = State.IDLE;
     }
@@ -179,7 +183,7 @@ final class SnapshotSaver {
    * with a peer's snapshot. Returns false if that cannot help, or has failed.
    */
   boolean saveToFreeSpace() {
-    if (!status.applies() || replay.phase() != ReplayPhase.LIVE) {
+    if (!status.applies() || replay.phase() != ReplayPhase.LIVE || awaitsOperator()) {
       return false;
     }
     if (isBusy()) {
@@ -196,12 +200,23 @@ final class SnapshotSaver {
     return !rescue.isCompletedExceptionally();
   }
 
+  /** Whether only an operator's request may cause a save. */
+  boolean awaitsOperator() {
+    return task.isOnRequest() && !settings.hasInterval();
+  }
+
+  /** Any thread may call this. */
+  String warning() {
+    return warning;
+  }
+
   long failures() {
     return failures;
   }
 
   void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.SNAPSHOTS_TAKEN, () -> taken);
+    metrics.register(Metric.SNAPSHOT_SAVE_FAILING, () -> warning.isEmpty() ? 0 : 1);
     metrics.register(Metric.SNAPSHOT_SAVE_MAX_NANOSECONDS, () -> longestSaveNs);
   }
 
@@ -352,6 +367,7 @@ final class SnapshotSaver {
       return;
     }
     state = State.IDLE;
+    warning = "";
     taken++;
     lastSaveNs = nowNs - saveStartNs;
     logger.onInfo(
@@ -376,7 +392,8 @@ final class SnapshotSaver {
           "a snapshot was abandoned because the node may have to lead or must load a newer"
               + " snapshot; it will be taken again");
     } else {
-      logger.onError("could not take a snapshot and will retry at its next scheduled one", reason);
+      warning = "could not take its last snapshot: " + reason.getMessage();
+      logger.onError("could not take a snapshot, and keeps its log until one succeeds", reason);
     }
     state = isAbandoned ? State.DUE : State.IDLE;
     failures++;

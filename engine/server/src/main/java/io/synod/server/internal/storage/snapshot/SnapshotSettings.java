@@ -15,6 +15,7 @@ import io.synod.paxos.Configuration;
  * @param reserveBytes the disk space that a fetched snapshot must leave free.
  * @param lagBytes the budget within which the journal keeps log for members that lag.
  * @param application the application's name; a snapshot that records another one is refused.
+ * @param isStateless whether a snapshot that is declared empty may replace the log.
  */
 public record SnapshotSettings(
     long clusterId,
@@ -27,10 +28,15 @@ public record SnapshotSettings(
     long retryNs,
     long reserveBytes,
     long lagBytes,
-    String application) {
+    String application,
+    boolean isStateless) {
   public static final int PART_LENGTH = 256 * 1024;
   public static final int CHUNK_LENGTH = 32 * 1024;
   public static final long RETRY_NS = 250_000_000;
+
+  boolean hasInterval() {
+    return intervalBytes > 0 || intervalNs > 0;
+  }
 
   /** Returns the time for which a snapshot or the log is kept for a peer that has fallen silent. */
   long expiryNs() {

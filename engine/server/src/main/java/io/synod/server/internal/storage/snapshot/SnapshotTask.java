@@ -1,6 +1,7 @@
 package io.synod.server.internal.storage.snapshot;
 
 import io.synod.api.SnapshotOutput;
+import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.paxos.ChosenPrefix;
 import io.synod.server.internal.node.runtime.Worker;
@@ -13,20 +14,35 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Hands the state machine to a separate thread that saves or loads it. Meanwhile the node's thread
  * keeps voting but applies nothing. Both hand-overs go through queues, so each thread sees all of
- * the other's writes.
+ * the other's writes. For {@link SnapshotPolicy#ON_REQUEST}, the host lets the two threads swap
+ * their jobs.
  */
 final class SnapshotTask implements AutoCloseable {
   private final StateMachine stateMachine;
   private final Worker worker;
   private final ChosenPrefix prefix;
+  private final boolean isOnRequest;
+  private final boolean isStateless;
   private boolean isInProgress;
   private volatile boolean isAbandoned;
+  private volatile boolean isStopping;
   private final AtomicLong steps = new AtomicLong();
 
-  SnapshotTask(final StateMachine stateMachine, final ChosenPrefix prefix, final Worker worker) {
+  SnapshotTask(
+      final StateMachine stateMachine,
+      final ChosenPrefix prefix,
+      final Worker worker,
+      final boolean isStateless) {
+    this.isStateless = isStateless;
     this.prefix = prefix;
     this.stateMachine = stateMachine;
     this.worker = worker;
+    isOnRequest = stateMachine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST;
+  }
+
+  /** Whether the state machine has {@link SnapshotPolicy#ON_REQUEST}. */
+  boolean isOnRequest() {
+    return isOnRequest;
   }
 
   /**
@@ -66,6 +82,13 @@ final class SnapshotTask implements AutoCloseable {
   /** Aborts a save at its next write, because the node needs the state machine back soon. */
   void abandon() {
     isAbandoned = true;
+  }
+
+  /**
+   * Aborts this save and every later one, because the node is stopping. Any thread may call this.
+   */
+  void stopSaving() {
+    isStopping = true;
   }
 
   /** Whether the latest task was told to abort. */
@@ -131,6 +154,13 @@ final class SnapshotTask implements AutoCloseable {
     }
 
     @Override
+    public void declareEmpty() {
+      if (!isStateless) {
+        output.declareEmpty();
+      }
+    }
+
+    @Override
     public int applicationVersion() {
       return output.applicationVersion();
     }
@@ -139,7 +169,7 @@ final class SnapshotTask implements AutoCloseable {
     public void write(final DirectBuffer buffer, final int offset, final int length) {
       int taken = 0;
       while (taken < length) {
-        if (isAbandoned) {
+        if (isAbandoned || isStopping) {
           throw new SnapshotException(
               "the snapshot was abandoned because the node may have to lead, must load a"
                   + " newer snapshot or is stopping; try again");

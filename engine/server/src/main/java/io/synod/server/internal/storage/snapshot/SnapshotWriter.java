@@ -96,6 +96,13 @@ final class SnapshotWriter implements SnapshotOutput {
   }
 
   @Override
+  public void declareEmpty() {
+    throw new SnapshotException(
+        "the service has saved nothing, so its log is kept: implement its snapshot, or set"
+            + " application.stateless=true if it has no state");
+  }
+
+  @Override
   public int applicationVersion() {
     return applicationVersion;
   }

@@ -170,7 +170,7 @@ class BackPressureTest implements ConnectionListener {
         new TestCluster(
             directory,
             BASE_PORT,
-            context -> context.set("reply.buffer.length", 1 << 16).maxReplyLength(LONG / 2),
+            context -> context.set("reply.buffer.length", 1 << 16),
             "server")) {
       cluster.start(1, true, new EchoMachine().replyLength(LONG / 2));
       final List<Long> replies = new ArrayList<>();
@@ -211,7 +211,6 @@ class BackPressureTest implements ConnectionListener {
                 context
                     .durability(Durability.DURABLE)
                     .set("window.instances", WINDOW)
-                    .maxReplyLength(large.capacity())
                     .electionTimeoutMs(10_000),
             "server")) {
       if (hasTls) {

@@ -26,11 +26,12 @@ class ReplyChannelTest {
               MAX_LENGTH,
               BufferBudget.unlimited(),
               BufferBudget.unlimited()),
-          MAX_LENGTH);
+          MAX_LENGTH,
+          new BacklogPool(1 << 20));
 
   @BeforeEach
   void blockAReply() {
-    assertTrue(replies.offer(new UnsafeBuffer(new byte[8]), 8, MAX_LENGTH, 0));
+    replies.send(new UnsafeBuffer(new byte[8]), 8, 0);
     replies.flush(0);
     assertTrue(replies.isBlocked());
   }

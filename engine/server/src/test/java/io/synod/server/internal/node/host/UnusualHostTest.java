@@ -10,6 +10,7 @@ import io.synod.server.EchoMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
+import io.synod.server.internal.node.startup.RestoreSource;
 import io.synod.server.internal.node.startup.RestoredData;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.storage.datadir.SafetyStop;
@@ -142,7 +143,11 @@ class UnusualHostTest {
         restored = cluster.context(1).clusterId(2).dataDirectory(directory.resolve("volume"));
       }
       RestoredData.create(
-          NodeInternals.config(restored), snapshot, null, bytes -> {}, settings -> true);
+          NodeInternals.config(restored),
+          RestoreSource.of(snapshot),
+          null,
+          bytes -> {},
+          settings -> true);
       SynodNode.launchOnCallerThread(restored, new EchoMachine()).close();
       System.out.println(DONE);
     }

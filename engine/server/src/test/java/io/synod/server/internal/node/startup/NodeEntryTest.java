@@ -180,7 +180,11 @@ class NodeEntryTest {
             .build();
     try (Stream<Path> files = Files.list(backup)) {
       RestoredData.create(
-          config, files.findFirst().orElseThrow(), null, bytes -> {}, settings -> true);
+          config,
+          RestoreSource.of(files.findFirst().orElseThrow()),
+          null,
+          bytes -> {},
+          settings -> true);
     }
     return NodeEntry.resolve(config, log::add);
   }

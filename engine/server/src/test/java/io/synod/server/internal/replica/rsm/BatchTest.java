@@ -165,7 +165,7 @@ class BatchTest {
   @Test
   void shouldLoadASnapshotOfEveryWindowThatTheLogAllows() {
     final CommandApplier applier =
-        new CommandApplier(new Recording((context, length) -> {}), new Replies(), 64);
+        new CommandApplier(new Recording((context, length) -> {}), new Replies());
     builder.appendOpen(1, 1, 1000, Integer.MAX_VALUE, 10, "");
     builder.finish(1);
     applier.apply(1, builder.buffer(), 0, builder.length());
@@ -194,7 +194,7 @@ class BatchTest {
   @Test
   void shouldRejectASnapshotWhosePrincipalWouldGrow() {
     final CommandApplier applier =
-        new CommandApplier(new Recording((context, length) -> {}), new Replies(), 64);
+        new CommandApplier(new Recording((context, length) -> {}), new Replies());
     builder.appendOpen(1, 1, 1000, 16, 10, "a".repeat(BatchBuilder.MAX_TEXT_LENGTH));
     builder.finish(1);
     applier.apply(1, builder.buffer(), 0, builder.length());
@@ -212,7 +212,7 @@ class BatchTest {
   @Test
   void shouldLimitClusterTimeSoThatDeadlinesCannotOverflow() {
     final CommandApplier applier =
-        new CommandApplier(new Recording((context, length) -> {}), new Replies(), 64);
+        new CommandApplier(new Recording((context, length) -> {}), new Replies());
     builder.appendTime();
     builder.finish(Long.MAX_VALUE);
 
@@ -253,9 +253,7 @@ class BatchTest {
     final List<Long> times = new ArrayList<>();
     final CommandApplier applier =
         new CommandApplier(
-            new Recording((context, length) -> times.add(context.clusterTimeNs())),
-            new Replies(),
-            64);
+            new Recording((context, length) -> times.add(context.clusterTimeNs())), new Replies());
 
     final long session = open(applier);
     long sequence = 0;
@@ -283,8 +281,7 @@ class BatchTest {
                         IllegalStateException.class, () -> context.reply(payload, 0, length));
                   }
                 }),
-            replies,
-            64);
+            replies);
     final long session = open(applier);
     builder.clear();
     replies.received.clear();
@@ -300,22 +297,19 @@ class BatchTest {
   }
 
   @Test
-  void shouldReportATooLongReplyAndItsRetryAndKeepTheStateIndependentOfTheLimit() {
-    final int max = ReplyCache.MAX_REPLY_LENGTH;
-    assertEquals(answerTwice(65, 64, "too long 1>64"), answerTwice(65, 65, "/1@2:65"));
-    assertEquals(
-        answerTwice(20 * max, 64, "too long 1>64"), answerTwice(20 * max, max, "1>" + max));
+  void shouldReportATooLongReplyAndItsRetry() {
+    final int max = EventContext.MAX_MESSAGE_LENGTH;
+    answerTwice(max, "/1@2:" + max);
+    assertEquals(answerTwice(max + 1, "too long 1>" + max), answerTwice(20 * max, "1>" + max));
   }
 
   /** Applies a command and its retry, checks both answers, and returns a snapshot's hash. */
-  private long answerTwice(final int replyLength, final int limit, final String expected) {
+  private long answerTwice(final int replyLength, final String expected) {
     final UnsafeBuffer reply = new UnsafeBuffer(new byte[replyLength]);
     final Replies replies = new Replies();
     final CommandApplier applier =
         new CommandApplier(
-            new Recording((context, length) -> context.reply(reply, 0, replyLength)),
-            replies,
-            limit);
+            new Recording((context, length) -> context.reply(reply, 0, replyLength)), replies);
     final long session = open(applier);
     builder.clear();
     builder.append(session, 0, 1, 0, payload, 0, 0);

@@ -74,7 +74,7 @@ class CheckpointsTest {
   /** The checkpoints are instances 2 and 5. Each follows a message and precedes its record. */
   @BeforeEach
   void writeLog() {
-    final CommandApplier leader = new CommandApplier(new Sum(0, 2, 1), ReplySink.NONE, 1);
+    final CommandApplier leader = new CommandApplier(new Sum(0, 2, 1), ReplySink.NONE);
     for (final byte amount : new byte[] {1, 2}) {
       choose(
           leader, batch -> batch.appendLeaderMessage(new UnsafeBuffer(new byte[] {amount}), 0, 1));
@@ -126,7 +126,7 @@ class CheckpointsTest {
   }
 
   private Checkpoints replay(final StateMachine machine) {
-    final CommandApplier applier = new CommandApplier(machine, ReplySink.NONE, 1);
+    final CommandApplier applier = new CommandApplier(machine, ReplySink.NONE);
     applier.warnings(warnings::add);
     applier.checkpoints().mismatchListener(mismatches::add);
     for (int i = 0; i < log.size(); i++) {

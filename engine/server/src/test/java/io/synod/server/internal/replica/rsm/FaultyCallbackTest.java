@@ -63,8 +63,26 @@ class FaultyCallbackTest {
   }
 
   @Test
+  void shouldSendACommittedReplyInOrderAlthoughTheCommandFails() {
+    final DirectBuffer push = new UnsafeBuffer(new byte[EventContext.MAX_MESSAGE_LENGTH + 1]);
+    node.command(
+        context -> {
+          context.reply(TEXT, 0, 2);
+          context.commitReply();
+          for (int i = 0; i < 5; i++) {
+            context.push(SESSION, push, 0, EventContext.MAX_MESSAGE_LENGTH);
+          }
+          context.push(SESSION, push, 0, push.capacity());
+        });
+
+    assertEquals("reply 2", node.outputs.get(0));
+    assertEquals(6, node.outputs.size());
+    assertEquals(1, node.failures.size(), "the last push is too long");
+  }
+
+  @Test
   void shouldHoldTheReplyBackWhileLongOutputIsPassedOn() {
-    final DirectBuffer event = new UnsafeBuffer(new byte[EventContext.MAX_EVENT_LENGTH]);
+    final DirectBuffer event = new UnsafeBuffer(new byte[EventContext.MAX_MESSAGE_LENGTH]);
     final Consumer<CommandContext> flood =
         context -> {
           context.publish(TEXT, 0, 1);
@@ -144,7 +162,7 @@ class FaultyCallbackTest {
 
   @Test
   void shouldLendTheEngineOnlyWhileNoSinkRuns() {
-    final DirectBuffer event = new UnsafeBuffer(new byte[EventContext.MAX_EVENT_LENGTH]);
+    final DirectBuffer event = new UnsafeBuffer(new byte[EventContext.MAX_MESSAGE_LENGTH]);
     final CallbackGate gate = node.applier.gate();
     node.onEvent = () -> assertFalse(gate.tryBorrow());
     node.command(
@@ -161,7 +179,7 @@ class FaultyCallbackTest {
 
   @Test
   void shouldStopIfASinkFailsAlthoughTheCallbackCatchesThat() {
-    final DirectBuffer event = new UnsafeBuffer(new byte[EventContext.MAX_EVENT_LENGTH]);
+    final DirectBuffer event = new UnsafeBuffer(new byte[EventContext.MAX_MESSAGE_LENGTH]);
     node.onEvent =
         () -> {
           throw new ArithmeticException();
@@ -209,7 +227,7 @@ class FaultyCallbackTest {
     private long applied;
 
     Node() {
-      applier = new CommandApplier(this, this, this, this, 64);
+      applier = new CommandApplier(this, this, this, this);
       applier.gate().failureListener((kind, call, thrown) -> failures.add(call));
       batch.appendOpen(1, 0, 1_000, 1, 8, "ann");
       apply();
@@ -224,7 +242,7 @@ class FaultyCallbackTest {
     QueryInvoker query() {
       final UnsafeBuffer direct = new UnsafeBuffer(ByteBuffer.allocateDirect(TEXT.capacity()));
       direct.putBytes(0, TEXT, 0, TEXT.capacity());
-      final QueryInvoker invoker = new QueryInvoker(this, applier, 64);
+      final QueryInvoker invoker = new QueryInvoker(this, applier);
       invoker.invoke("ann", applied, direct, 2, 3);
       return invoker;
     }

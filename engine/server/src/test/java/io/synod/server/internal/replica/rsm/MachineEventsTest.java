@@ -38,8 +38,7 @@ class MachineEventsTest {
           ReplySink.NONE,
           new Pushed(),
           (number, timeNs, buffer, offset, length) ->
-              published.add(number + "@" + timeNs + "=" + length),
-          64);
+              published.add(number + "@" + timeNs + "=" + length));
   private final SessionTable sessions = applier.sessions();
   private Consumer<EventContext> onCommand = context -> {};
   private Consumer<EventContext> onEvent = context -> {};
@@ -174,28 +173,14 @@ class MachineEventsTest {
     final List<String> warnings = new ArrayList<>();
     applier.warnings(warnings::add);
     command(session, 130);
-    assertEquals("5@130=65", published.get(4), "max.reply.length does not limit events");
+    assertEquals("5@130=65", published.get(4));
 
-    final UnsafeBuffer huge = new UnsafeBuffer(new byte[EventContext.MAX_EVENT_LENGTH + 1]);
+    final UnsafeBuffer huge = new UnsafeBuffer(new byte[EventContext.MAX_MESSAGE_LENGTH + 1]);
     onCommand = context -> assertFalse(context.publish(huge, 0, huge.capacity()));
     command(session, 140);
     assertEquals(5, published.size());
     assertEquals(5, applier.systemState().published());
     assertTrue(warnings.get(0).contains("an event is not published"), warnings::toString);
-  }
-
-  @Test
-  void shouldNumberButNotSendAPushThatIsTooLong() {
-    final long session = open(100);
-    onCommand =
-        context -> {
-          context.push(session, payload, 0, 65);
-          context.push(EventContext.ALL_SESSIONS, payload, 0, 65);
-        };
-    command(session, 110);
-
-    assertEquals(List.of(), pushed);
-    assertEquals(2, applier.sessions().pushedThrough(applier.sessions().find(session)));
   }
 
   @Test

@@ -29,7 +29,7 @@ class ReplyCacheTest implements StateMachine, ReplySink {
   private final UnsafeBuffer payload = new UnsafeBuffer(new byte[3 * ReplyPage.LENGTH]);
   private final BatchBuilder builder = new BatchBuilder(4096, 1024);
   private final List<String> received = new ArrayList<>();
-  private final CommandApplier applier = new CommandApplier(this, this, REPLY_LENGTH);
+  private final CommandApplier applier = new CommandApplier(this, this);
   private long instance;
   private long executions;
 

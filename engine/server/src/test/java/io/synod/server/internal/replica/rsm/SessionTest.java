@@ -33,7 +33,7 @@ class SessionTest {
   private final List<String> received = new ArrayList<>();
   private final List<Long> sessionEpochs = new ArrayList<>();
   private final Recorder listener = new Recorder();
-  private final CommandApplier applier = new CommandApplier(machine, listener, 1024);
+  private final CommandApplier applier = new CommandApplier(machine, listener);
   private long instance;
   private long timeNs = 1;
 
@@ -55,21 +55,6 @@ class SessionTest {
     assertEquals(List.of(session + "/1@2=1", session + "/2@3=2"), received);
     assertEquals(2, machine.commands);
     assertEquals(2, applier.deduplicated());
-  }
-
-  /** The client may have received a reply on another connection, and still needs the later ones. */
-  @Test
-  void shouldFindTheCachedRepliesAfterAConfirmedOne() {
-    final long session = open(1);
-    command(session, 1);
-    command(session, 2);
-    command(session, 3);
-    assertEquals(1, applier.firstCached(session, 1));
-    applier.sessions().find(session).replies().confirm(2);
-
-    assertEquals(3, applier.firstCached(session, 1));
-    assertEquals(0, applier.firstCached(session, 4));
-    assertEquals(0, applier.firstCached(session + 1, 1));
   }
 
   /** A deposed leader's value can be chosen in a later instance than a newer leader's value. */

@@ -23,7 +23,7 @@ class UnequalOutputTest {
   }
 
   private static long hash(final Machine machine) {
-    final CommandApplier applier = new CommandApplier(machine, new DiscardedReplies(), 1024);
+    final CommandApplier applier = new CommandApplier(machine, new DiscardedReplies());
     final BatchBuilder batch = new BatchBuilder(1024, 16);
     batch.appendOpen(1, 1, 1000, 4, 4, "");
     batch.append(SessionTable.idOf(1, 0), 1, 1, 0, BYTES, 0, 1);

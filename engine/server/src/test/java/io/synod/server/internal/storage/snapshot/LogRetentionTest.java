@@ -12,7 +12,8 @@ class LogRetentionTest {
   private static final long START_NS = -1_000_000;
 
   private final SnapshotSettings settings =
-      new SnapshotSettings(7, Configuration.servers(1, 2, 3), 1, 0, 0, 64, 16, RETRY_NS, 0, 0, "");
+      new SnapshotSettings(
+          7, Configuration.servers(1, 2, 3), 1, 0, 0, 64, 16, RETRY_NS, 0, 0, "", false);
   private final List<Integer> asked = new ArrayList<>();
   private final LogRetention retention =
       new LogRetention(

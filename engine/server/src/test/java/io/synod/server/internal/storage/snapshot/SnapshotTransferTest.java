@@ -305,7 +305,7 @@ class SnapshotTransferTest {
 
   private SnapshotSettings settings(final int nodeId) {
     return new SnapshotSettings(
-        CLUSTER, configuration, nodeId, 0, 0, PART_LENGTH, CHUNK_LENGTH, RETRY_NS, 0, 0, "");
+        CLUSTER, configuration, nodeId, 0, 0, PART_LENGTH, CHUNK_LENGTH, RETRY_NS, 0, 0, "", false);
   }
 
   private void drive(final BooleanSupplier condition) {

@@ -7,6 +7,7 @@ import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
+import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.api.Throttle;
 import io.synod.codec.frame.Bytes;
@@ -63,6 +64,7 @@ public final class SimulatedMachine implements StateMachine {
   private long queriedInstance;
   private boolean executing;
   private boolean isLoaded;
+  private boolean isUsed;
   private boolean isHashWrong;
   private LongPredicate isOutputWrong = instance -> false;
 
@@ -331,6 +333,10 @@ public final class SimulatedMachine implements StateMachine {
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
+    if (isUsed && snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
+      throw new SimulationFailure("a used state machine must not load a snapshot: node=" + node);
+    }
+    isUsed = true;
     current.loadSnapshot(input);
     afterLoad.accept(input);
     isLoaded = true;
@@ -351,6 +357,11 @@ public final class SimulatedMachine implements StateMachine {
   @Override
   public Optional<Lifecycle> lifecycle() {
     return current.lifecycle();
+  }
+
+  @Override
+  public SnapshotPolicy snapshotPolicy() {
+    return plan.savesOnRequest() ? SnapshotPolicy.ON_REQUEST : current.snapshotPolicy();
   }
 
   @Override
@@ -405,6 +416,7 @@ public final class SimulatedMachine implements StateMachine {
   /** Passes every exception on to the engine, as production does. */
   private void call(final Runnable callback, final long instance, final Supplier<String> occasion) {
     duringCallback.run();
+    isUsed = true;
     thrown = null;
     try {
       callback.run();

@@ -96,7 +96,6 @@ public final class NodeContexts {
         .set(NodeSettings.APPLICATION_NAME, "simulated")
         .set(NodeSettings.DATA_DIR, "simulated")
         .set(NodeSettings.MAX_COMMAND_LENGTH, SimulationPlan.MAX_COMMAND_LENGTH)
-        .set(NodeSettings.MAX_REPLY_LENGTH, plan.maxReplyLength())
         .set(NodeSettings.REPLY_BUFFER_LENGTH, 4L * Integer.highestOneBit(plan.maxReplyLength()))
         .authoriser(principals.authoriser())
         .set(NodeSettings.REPLY_CACHE_BYTES, plan.replyCacheBytes(node))

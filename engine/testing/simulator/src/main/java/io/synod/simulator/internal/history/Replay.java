@@ -165,6 +165,6 @@ public final class Replay implements CommandContext, QueryContext {
   @Override
   public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
     onOutput("event", copy(buffer, offset, length));
-    return length <= MAX_EVENT_LENGTH;
+    return length <= MAX_MESSAGE_LENGTH;
   }
 }

@@ -449,7 +449,7 @@ final class GroupObserver implements Interceptor, EventSink {
               + sessionId
               + " sequence="
               + sequence
-              + " max.reply.length="
+              + " limit="
               + maxLength);
     }
 

@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.node;
 
 import io.synod.paxos.Replica;
+import io.synod.server.common.RestartRequiredException;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent;
@@ -135,6 +136,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
   public void shutDown(final Runnable check) {
     try {
       group.close();
+      group.stopStateMachine();
     } catch (final RuntimeException e) {
       throw translate(e);
     }
@@ -310,6 +312,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     }
     // A node stops if its state machine cannot load a snapshot.
     if (failure instanceof InjectedException
+        || failure instanceof RestartRequiredException
         || (failure instanceof SnapshotException
             && failure.getCause() instanceof InjectedException)) {
       return new CrashSignal();

@@ -376,6 +376,11 @@ public record SimulationPlan(
     return has(Fault.GREEDY_CLIENT) ? 1 + random("principal limit").nextInt(2) : 0;
   }
 
+  /** Whether the nodes treat the standard workload as they treat a service of Aeron Cluster. */
+  public boolean savesOnRequest() {
+    return !hasCustomWorkload() && has(Fault.CRASH) && oneIn(8, "snapshots on request");
+  }
+
   /** Returns the maximum length of a reply, in bytes. */
   public int maxReplyLength() {
     return hasCustomWorkload() ? MAX_CUSTOM_REPLY_LENGTH : MAX_WORKLOAD_REPLY_LENGTH;
@@ -425,7 +430,8 @@ public record SimulationPlan(
           2 * retryNs,
           0,
           lagBytes(),
-          "");
+          "",
+          false);
     }
     final SeededRandom drawn = random("snapshots");
     final boolean takesNone = drawn.nextInt(3) == 0;
@@ -447,7 +453,8 @@ public record SimulationPlan(
         2 * retryNs,
         has(Fault.SNAPSHOT_ERROR) ? 1 : 0,
         lagBytes(),
-        "");
+        "",
+        false);
   }
 
   /** The approximate length of an instance in the log. Many carry no command. */

@@ -19,11 +19,7 @@ class FailingCommandsTest {
 
   private final ScriptedNode node =
       new ScriptedNode(
-          new FirstByteMachine(),
-          settings ->
-              settings
-                  .set(NodeSettings.MAX_REPLY_LENGTH, 0)
-                  .set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
+          new FirstByteMachine(), settings -> settings.set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
   private final Client faulty = node.admitted(null, 1);
 
   @Test

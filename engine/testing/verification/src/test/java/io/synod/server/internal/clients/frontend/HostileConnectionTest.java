@@ -206,12 +206,7 @@ class HostileConnectionTest {
 
   @Test
   void shouldDeliverEveryReplyInOrderToAClientThatReadsLate() {
-    node =
-        new ScriptedNode(
-            settings ->
-                settings
-                    .set(NodeSettings.MAX_REPLY_LENGTH, 1024)
-                    .set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
+    node = new ScriptedNode(settings -> settings.set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
     final Client client = node.admitted(null, 1);
     client.stream.other().writeCredit = 0;
     client.wire.commands(1, 0, Collections.nCopies(15, new byte[1000]));
@@ -226,12 +221,7 @@ class HostileConnectionTest {
 
   @Test
   void shouldResendTheOldestReplyIfThoseOfAnEarlierConnectionFillTheQueue() {
-    node =
-        new ScriptedNode(
-            settings ->
-                settings
-                    .set(NodeSettings.MAX_REPLY_LENGTH, 1024)
-                    .set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
+    node = new ScriptedNode(settings -> settings.set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
     final Client earlier = node.admitted(null, 1).commit(1, 1000);
     final Client client = node.client(null).connect(1, earlier.sessionId(), 1);
     final long admission = node.replica.status().tail();
@@ -250,6 +240,20 @@ class HostileConnectionTest {
     assertEquals(
         IntStream.rangeClosed(1, 8).mapToObj(i -> "COMMAND " + i).toList(),
         replies.subList(replies.size() - 8, replies.size()));
+  }
+
+  @Test
+  void shouldNotLetAShortReplyOvertakeTheBacklog() {
+    node = new ScriptedNode(settings -> settings.set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
+    final Client client = node.admitted(null, 1);
+    client.stream.other().writeCredit = 0;
+    client.wire.commands(1, 0, Collections.nCopies(5, new byte[1020]));
+    client.wire.commands(6, 0, List.of(new byte[100]));
+    node.pass(500, node::choose);
+
+    client.stream.other().writeCredit = Long.MAX_VALUE;
+    node.pass(500, () -> {});
+    assertEquals(IntStream.rangeClosed(1, 6).mapToObj(i -> "COMMAND " + i).toList(), client.take());
   }
 
   @Test

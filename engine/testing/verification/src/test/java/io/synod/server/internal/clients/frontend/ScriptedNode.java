@@ -108,17 +108,10 @@ public final class ScriptedNode implements ReplicaListener {
         new ClientFrontend(
             PackageSettings.frontend(config), this::poll, CommitTracer.UNTIMED, warnings::add);
     proposer = new CommandProposer(replica, () -> nowNs, 64, LENGTH, LENGTH);
-    applier = new CommandApplier(machine, frontend.replies(), LENGTH);
+    applier = new CommandApplier(machine, frontend.replies());
     queries =
         new QueryApplier(
-            machine,
-            frontend.answers(),
-            applier,
-            replica,
-            () -> nowNs,
-            () -> false,
-            LENGTH,
-            LENGTH);
+            machine, frontend.answers(), applier, replica, () -> nowNs, () -> false, LENGTH);
     frontend.start(
         applier, proposer, new Room(), queries, () -> nowNs, machine.throttle().orElse(null));
     replica.start(0, 0, null);

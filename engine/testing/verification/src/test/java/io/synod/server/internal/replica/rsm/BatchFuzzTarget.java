@@ -81,8 +81,7 @@ public final class BatchFuzzTarget implements FuzzTarget {
   }
 
   private static CommandApplier apply(final byte[] input) {
-    final CommandApplier applier =
-        new CommandApplier(new ExchangeMachine(HEAP_BYTES), NO_REPLIES, MAX_LENGTH);
+    final CommandApplier applier = new CommandApplier(new ExchangeMachine(HEAP_BYTES), NO_REPLIES);
     long instance = 0;
     for (final byte[] value : FuzzInput.split(input)) {
       applier.apply(++instance, new UnsafeBuffer(value), 0, value.length);

@@ -57,11 +57,10 @@ class QueryApplierTest {
         new QueryApplier(
             machine,
             new Answers(),
-            new CommandApplier(machine, ReplySink.NONE, MAX_LENGTH),
+            new CommandApplier(machine, ReplySink.NONE),
             leader,
             () -> cluster.nowNs() + pausedNs,
             () -> isSnapshotInProgress,
-            MAX_LENGTH,
             MAX_LENGTH);
     queries.start();
   }

@@ -41,7 +41,7 @@ class SessionExpiryTest implements ReplySink {
       final Long silentNs,
       final int expectedEntries,
       final String rule) {
-    final CommandApplier applier = new CommandApplier(new EchoMachine(), this, LENGTH);
+    final CommandApplier applier = new CommandApplier(new EchoMachine(), this);
     open(applier, 1);
     final CommandProposer proposer = proposer(cluster(), LENGTH);
     final SessionExpiry expiry =
@@ -60,7 +60,7 @@ class SessionExpiryTest implements ReplySink {
   @Test
   void shouldReachEverySessionIfTheWindowHoldsOnlySome() {
     final int sessions = 100;
-    final CommandApplier applier = new CommandApplier(new EchoMachine(), this, LENGTH);
+    final CommandApplier applier = new CommandApplier(new EchoMachine(), this);
     for (int id = 1; id <= sessions; id++) {
       open(applier, id);
     }

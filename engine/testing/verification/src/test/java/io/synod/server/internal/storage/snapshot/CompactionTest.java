@@ -2,14 +2,17 @@ package io.synod.server.internal.storage.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.SnapshotPolicy;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Replica;
 import io.synod.paxos.Role;
+import io.synod.server.common.RestartRequiredException;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
@@ -72,8 +75,8 @@ class CompactionTest {
 
   private final UnsafeBuffer value = new UnsafeBuffer(new byte[VALUE_LENGTH]);
   private final SnapshotManagerTest.Counter machine = new SnapshotManagerTest.Counter();
-  private final SnapshotManagerTest.Tasks ofState = new SnapshotManagerTest.Tasks();
-  private final SnapshotManagerTest.Tasks ofFiles = new SnapshotManagerTest.Tasks();
+  private SnapshotManagerTest.Tasks ofState;
+  private SnapshotManagerTest.Tasks ofFiles;
   private final List<String> errors = new ArrayList<>();
   private final Map<Integer, Long> retained = new HashMap<>();
   private final List<Long> newestAtSyncs = new ArrayList<>();
@@ -89,6 +92,8 @@ class CompactionTest {
   private long lagBytes;
   private long historyBytes;
   private int dropWarnings;
+  private int growthWarnings;
+  private long reported;
   private long spareBytes = Long.MAX_VALUE;
   private final FixedPhase replay = new FixedPhase();
   private long nowNs;
@@ -200,6 +205,41 @@ class CompactionTest {
 
     assertEquals(last, snapshots.newest());
     awaitSpace();
+  }
+
+  @Test
+  void shouldNotSaveUnaskedEvenIfTheJournalIsFull() {
+    machine.policy = SnapshotPolicy.ON_REQUEST;
+    start(SERVERS, 0, 2, 6);
+    final long offered = fill() + 1_000;
+    pass(LONG_NS);
+
+    snapshots.onSnapshotChunk(2, offered, 0, VALUE_LENGTH, value, 0, 0);
+    work(ofState);
+    work(ofFiles);
+    pass(5 * RETRY_NS);
+
+    assertEquals(0, snapshots.newest());
+    assertEquals(1, growthWarnings);
+    assertEquals(offered, reported, "the peers must keep the log during the restart");
+  }
+
+  @Test
+  void shouldStoreAPeersSnapshotAndCompactAfterTheRestartThatLoadsIt() throws IOException {
+    machine.policy = SnapshotPolicy.ON_REQUEST;
+    start(SERVERS, 0, 2, 0);
+    followThrough(30);
+    assertEquals(30, take());
+    replay.phase = ReplayPhase.REPLAYING;
+
+    assertThrows(RestartRequiredException.class, () -> give(1_000));
+    end();
+    start(SERVERS, 0, 2, 0);
+    work(ofState);
+    work(ofFiles);
+
+    assertEquals(1_000, snapshots.newest());
+    assertEquals(30, directory.coveredThrough());
   }
 
   @Test
@@ -482,10 +522,12 @@ class CompactionTest {
       final long intervalBytes,
       final int kept,
       final int maxSegments) {
+    ofState = new SnapshotManagerTest.Tasks();
+    ofFiles = new SnapshotManagerTest.Tasks();
     journal =
         new Journal(
             new TestSettings(temp.resolve("journal"), CLUSTER, 1)
-                .withBootstrap(true)
+                .withBootstrap(journal == null)
                 .withSegmentLengthBytes(SEGMENT_LENGTH)
                 .withMaxValueLength(VALUE_LENGTH)
                 .withQuota(new DiskQuota(0, (long) maxSegments * SEGMENT_LENGTH, 0, historyBytes))
@@ -507,11 +549,12 @@ class CompactionTest {
                 RETRY_NS,
                 0,
                 lagBytes,
-                ""),
+                "",
+                false),
             directory,
             machine,
             new CommandApplier(
-                machine, new SnapshotManagerTest.NoReplies(), PushSink.NONE, new Feed(), 1),
+                machine, new SnapshotManagerTest.NoReplies(), PushSink.NONE, new Feed()),
             replica,
             new Space(),
             replay,
@@ -631,6 +674,8 @@ class CompactionTest {
     public boolean retainLog(final int to, final long after, final boolean isCatchingUp) {
       if (isCatchingUp) {
         retained.put(to, after);
+      } else {
+        reported = after;
       }
       return true;
     }
@@ -654,6 +699,10 @@ class CompactionTest {
   private final class Errors implements ErrorLogger {
     @Override
     public void onWarning(final String words) {
+      if (words.contains("takes no snapshot by itself")) {
+        growthWarnings++;
+        return;
+      }
       if (!words.contains("drop history")) {
         throw new AssertionError(words);
       }

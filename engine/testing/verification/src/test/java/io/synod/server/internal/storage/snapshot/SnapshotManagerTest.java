@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
+import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.codec.peer.Durability;
 import io.synod.paxos.Ballot;
@@ -59,7 +60,7 @@ class SnapshotManagerTest {
   private static final long CLUSTER = 7;
   private static final Configuration CONFIGURATION = Configuration.servers(1, 2, 3);
   private static final SnapshotSettings SETTINGS =
-      new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 0, 0, 1 << 20, 1 << 20, 100, 0, 0, "");
+      new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 0, 0, 1 << 20, 1 << 20, 100, 0, 0, "", false);
 
   @TempDir private Path temp;
 
@@ -88,7 +89,7 @@ class SnapshotManagerTest {
             SETTINGS,
             own,
             machine,
-            new CommandApplier(machine, new NoReplies(), 1),
+            new CommandApplier(machine, new NoReplies()),
             replica,
             new EmptyLog(),
             replay,
@@ -124,7 +125,7 @@ class SnapshotManagerTest {
     final SnapshotDirectory other = directory("other");
     save(other, 20, third);
     final UnsafeBuffer file = new UnsafeBuffer(Files.readAllBytes(other.file(20)));
-    final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
+    final CommandApplier applier = new CommandApplier(machine, new NoReplies());
     final Replica replica = replica(origin, new SimulatedStore(false));
     try (SnapshotManager snapshots = started(origin, 0, applier, replica)) {
       replay.offer(snapshots, 20, file);
@@ -138,7 +139,7 @@ class SnapshotManagerTest {
     }
 
     final Replica restarted = replica(origin, new SimulatedStore(false));
-    started(origin, 0, new CommandApplier(machine, new NoReplies(), 1), restarted).close();
+    started(origin, 0, new CommandApplier(machine, new NoReplies()), restarted).close();
     assertEquals(third, restarted.status().configuration());
   }
 
@@ -171,7 +172,7 @@ class SnapshotManagerTest {
     final long ballot = Ballot.of(1, 2);
     kept = 2;
     try (SnapshotManager snapshots =
-        started(origin, 0, new CommandApplier(machine, new NoReplies(), 1), replica)) {
+        started(origin, 0, new CommandApplier(machine, new NoReplies()), replica)) {
       for (long instance = 1; instance <= 10; instance++) {
         replica.inbox().onAccept(2, ballot, 1, instance, instance, change, 0, 0);
       }
@@ -210,7 +211,7 @@ class SnapshotManagerTest {
     final Configuration joined =
         origin.next(2, CONFIGURATION.members(), Quorums.majority(3), origin.agreed(), 0);
     final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
-    final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
+    final CommandApplier applier = new CommandApplier(machine, new NoReplies());
     final Replica replica = replica(origin, new SimulatedStore(false));
     try (SnapshotManager snapshots = started(origin, 1, applier, replica)) {
       replica.campaign();
@@ -244,7 +245,7 @@ class SnapshotManagerTest {
             3,
             0);
     final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
-    final CommandApplier applier = new CommandApplier(machine, new NoReplies(), 1);
+    final CommandApplier applier = new CommandApplier(machine, new NoReplies());
     final List<Long> taken = new ArrayList<>();
     final Replica replica = replica();
     try (SnapshotManager snapshots = started(origin, 6 * 128, applier, replica)) {
@@ -269,7 +270,7 @@ class SnapshotManagerTest {
   void shouldAnswerARequestForAFullHashIfItIsClosedMeanwhile() {
     final CompletableFuture<StateHash> request = new CompletableFuture<>();
     try (SnapshotManager snapshots =
-        started(CONFIGURATION, 0, new CommandApplier(machine, new NoReplies(), 1), replica())) {
+        started(CONFIGURATION, 0, new CommandApplier(machine, new NoReplies()), replica())) {
       snapshots.hashFully(request);
     }
 
@@ -283,7 +284,7 @@ class SnapshotManagerTest {
     final List<Throwable> outcomes = new ArrayList<>();
     final Replica replica = replica();
     replica.start(nowNs, 0, null);
-    try (SnapshotTask task = new SnapshotTask(machine, replica.prefix(), ofState)) {
+    try (SnapshotTask task = new SnapshotTask(machine, replica.prefix(), ofState, false)) {
       task.submit(state -> LangUtil.rethrowUnchecked(checked), outcomes::add);
       ofState.runAll();
       task.doWork();
@@ -311,7 +312,7 @@ class SnapshotManagerTest {
     final SnapshotManager snapshots =
         new SnapshotManager(
             new SnapshotSettings(
-                CLUSTER, origin, 1, intervalBytes, 0, 1 << 20, 1 << 20, 100, 0, 0, ""),
+                CLUSTER, origin, 1, intervalBytes, 0, 1 << 20, 1 << 20, 100, 0, 0, "", false),
             own,
             machine,
             applier,
@@ -341,10 +342,11 @@ class SnapshotManagerTest {
     final Replica replica = replica();
     try (SnapshotManager snapshots =
         new SnapshotManager(
-            new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 1, 0, 1 << 20, 1 << 20, 100, 0, 0, ""),
+            new SnapshotSettings(
+                CLUSTER, CONFIGURATION, 1, 1, 0, 1 << 20, 1 << 20, 100, 0, 0, "", false),
             own,
             machine,
-            new CommandApplier(machine, new NoReplies(), 1),
+            new CommandApplier(machine, new NoReplies()),
             replica,
             new EmptyLog(),
             replay,
@@ -399,7 +401,7 @@ class SnapshotManagerTest {
             SETTINGS,
             own,
             machine,
-            new CommandApplier(machine, new NoReplies(), 1),
+            new CommandApplier(machine, new NoReplies()),
             replica,
             new EmptyLog(),
             replay,
@@ -435,7 +437,7 @@ class SnapshotManagerTest {
     final Replica replica = replica();
     final List<Long> startsNs = new ArrayList<>();
     try (SnapshotManager snapshots =
-        started(CONFIGURATION, 1, new CommandApplier(machine, new NoReplies(), 1), replica)) {
+        started(CONFIGURATION, 1, new CommandApplier(machine, new NoReplies()), replica)) {
       for (long instance = 1; nowNs <= 200; instance++, nowNs += 10) {
         snapshots.doWork(nowNs);
         apply(instance, replica, snapshots);
@@ -458,7 +460,7 @@ class SnapshotManagerTest {
     final UnsafeBuffer file = new UnsafeBuffer(Files.readAllBytes(other.file(1)));
     final Replica replica = replica();
     try (SnapshotManager snapshots =
-        started(CONFIGURATION, 1, new CommandApplier(machine, new NoReplies(), 1), replica)) {
+        started(CONFIGURATION, 1, new CommandApplier(machine, new NoReplies()), replica)) {
       replay.offer(snapshots, 1, file);
       work(snapshots, ofFiles);
       apply(1, replica, snapshots);
@@ -602,6 +604,12 @@ class SnapshotManagerTest {
 
   static final class Counter implements StateMachine {
     long value;
+    SnapshotPolicy policy = SnapshotPolicy.AUTOMATIC;
+
+    @Override
+    public SnapshotPolicy snapshotPolicy() {
+      return policy;
+    }
 
     @Override
     public void onCommand(
