@@ -205,12 +205,14 @@ tests:
       - {series: 'synod_history_size_bytes{job="synod",cluster="a",instance="3"}', values: 0x30}
       - {series: 'synod_disk_free_bytes{job="synod",cluster="a",instance="4"}', values: 5e10-5e8x30}
       - {series: 'synod_history_size_bytes{job="synod",cluster="a",instance="4"}', values: 0+5e8x30}
+      - {series: 'synod_snapshot_needed{job="synod",cluster="a",instance="3"}', values: 0x5 1x24}
     promql_expr_test:
       - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="SynodDiskSpaceLow",cluster="a",instance="2"}', value: 1}
           - {labels: '{alertname="SynodDiskSpaceLow",cluster="a",instance="3"}', value: 1}
+          - {labels: '{alertname="SynodJournalHalfFull",cluster="a",instance="3"}', value: 1}
 
   - name: Failed snapshots matter only if none succeeds
     interval: 1m

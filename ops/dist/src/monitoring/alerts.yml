@@ -147,6 +147,17 @@ groups:
           description: "{{ $labels.instance }} does not vote, because its disk or its journal is full."
           runbook_url: file:///opt/synod/doc/operations/alerts.md#synodjournalfull
 
+      - alert: SynodJournalHalfFull
+        expr: |
+          synod_snapshot_needed == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A journal needs a snapshot.
+          description: "{{ $labels.instance }} has used half of the space for its journal, and takes no snapshot unasked."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#synodjournalhalffull
+
       - alert: SynodDiskSpaceLow
         expr: |
           synod_disk_free_bytes + synod_history_size_bytes < 2^30

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.cluster.ClusterTool;
+import io.aeron.cluster.RecordingLog;
 import io.synod.aeron.AuctionHouse;
 import io.synod.aeron.ClusteredServiceMachine;
 import io.synod.aeron.HabitualService;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +38,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.collections.ArrayUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -73,9 +76,15 @@ class MigrationTest {
 
     assertMatches(
         "with 2 restarts.*Aeron's snapshot +it loads.*has passed", trial(0, AuctionHouse.class));
+    assertImportFails(AuctionHouse.class, "two possible starts");
     assertMatches(
         "from +Aeron's snapshot.*6 events after .* may be uncommitted.*timers +3\nservice messages +0\nsessions to close 1",
-        run(0, "import", AuctionHouse.class, "--to=" + directory.resolve("backup")));
+        run(
+            0,
+            "import",
+            AuctionHouse.class,
+            "--from-snapshot",
+            "--to=" + directory.resolve("backup")));
     assertEquals(before, listFiles());
 
     final Path settings = directory.resolve("node.properties");
@@ -162,7 +171,7 @@ class MigrationTest {
 
   @Test
   void shouldKeepTheSeedOfALogAndTheTimersOfALeader() {
-    try (OnAeron aeron = new OnAeron(directory, LeadingAuctionHouse::new)) {
+    try (OnAeron aeron = new OnAeron(directory, AuctionHouse::new)) {
       aeron.call("open 1 3600000", 1);
       aeron.snapshot();
     }
@@ -192,6 +201,44 @@ class MigrationTest {
   }
 
   @Test
+  void shouldFailAtAnExitAHoleOrTheRecordingLogOfAnotherCluster() throws Exception {
+    final Path openCatalog = directory.resolve("catalog");
+    try (OnAeron aeron = new OnAeron(directory, HabitualService::new)) {
+      member = aeron.member(aeron.leader());
+      aeron.call("deposit 1", 1);
+      Files.copy(member.resolve("archive/archive.catalog"), openCatalog);
+    }
+    final List<String> arguments = guide("synod import", 1);
+    arguments.set(arguments.size() - 1, HabitualService.Quitting.class.getName());
+    try (ChildProcess tool =
+        ChildProcess.start("import", directory.resolve("tool.log"), List.of(), arguments)) {
+      assertEquals(1, tool.process().waitFor());
+      assertMatches("has ended the process", Files.readString(directory.resolve("tool.log")));
+    }
+
+    final Path recordingLog = member.resolve("cluster/recording.log");
+    final byte[] original = Files.readAllBytes(recordingLog);
+    for (final long offsetMs : new long[] {-3_600_000, 3_600_000}) {
+      final UnsafeBuffer shifted = new UnsafeBuffer(original.clone());
+      shifted.getAndAddLong(RecordingLog.TIMESTAMP_OFFSET, offsetMs);
+      Files.write(recordingLog, shifted.byteArray());
+      assertImportFails(HabitualService.class, "from another time");
+    }
+    Files.write(recordingLog, original);
+
+    Files.copy(
+        openCatalog,
+        member.resolve("archive/archive.catalog"),
+        StandardCopyOption.REPLACE_EXISTING);
+    final int secondFrame = 96;
+    try (FileChannel log =
+        FileChannel.open(member.resolve("archive/0-0.rec"), StandardOpenOption.WRITE)) {
+      log.write(ByteBuffer.allocate(Integer.BYTES), secondFrame);
+    }
+    assertImportFails(HabitualService.class, "damaged at position " + secondFrame);
+  }
+
+  @Test
   void shouldReportFaultyServicesAndRefuseFaultyRecordings() throws IOException {
     try (OnAeron aeron = new OnAeron(directory, HabitualService.Forgetful::new)) {
       member = aeron.member(aeron.leader());
@@ -205,9 +252,11 @@ class MigrationTest {
         trial(1, HabitualService.Forgetful.class));
     assertMatches("not deterministic", trial(1, HabitualService.Erratic.class));
     assertMatches(
-        "unsupported calls +Cluster.context.. returns null from clusterDir",
+        "unsupported calls +Cluster.context.. has no clusterDir",
         trial(1, HabitualService.Curious.class));
-    assertImportFails(HabitualService.Curious.class, "null from clusterDir()", "--from-beginning");
+    assertImportFails(
+        HabitualService.Archiving.class, "null from archiveContext()", "--from-beginning");
+    assertImportFails(HabitualService.Curious.class, "has no clusterDir()", "--from-beginning");
 
     final Path segment = member.resolve("archive/0-0.rec");
     try (FileChannel log = FileChannel.open(segment, StandardOpenOption.WRITE)) {

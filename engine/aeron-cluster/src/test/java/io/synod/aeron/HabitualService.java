@@ -64,6 +64,22 @@ public class HabitualService implements ClusteredService {
     }
   }
 
+  /** Uses a part of its context that is null. */
+  public static final class Archiving extends HabitualService {
+    @Override
+    public void onSessionOpen(final ClientSession session, final long timestamp) {
+      calls.add(cluster.context().archiveContext().controlRequestChannel());
+    }
+  }
+
+  /** Ends its process in the middle of the log. */
+  public static final class Quitting extends HabitualService {
+    @Override
+    public void onSessionOpen(final ClientSession session, final long timestamp) {
+      System.exit(0);
+    }
+  }
+
   /** Uses a part of the context that Synod lacks. */
   public static class Curious extends HabitualService {
     @Override

@@ -4,6 +4,7 @@ import static io.aeron.cluster.client.AeronCluster.SESSION_HEADER_LENGTH;
 import static io.synod.aeron.AuctionHouse.text;
 import static io.synod.aeron.Inbox.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -232,6 +233,28 @@ class SynodClusterTest {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
       }
       await(() -> connected.pollEgress() == 0 && connected.isClosed());
+    }
+  }
+
+  @Test
+  void shouldPaceABurstThatExceedsTheBacklogForAsLongAsItsClientReads() {
+    try (LocalCluster cluster =
+            LocalCluster.start(
+                1,
+                () -> ClusteredServiceMachine.of(new HabitualService()),
+                node ->
+                    node.set("reply.buffer.length", "256KiB")
+                        .set("callback.timeout.ms", "600000"));
+        SynodCluster connected = connect(cluster)) {
+      send("list 100 1000000");
+      for (int i = 0; i < 100; i++) {
+        assertTrue(next().startsWith(i + "x"));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+      }
+      assertFalse(connected.isClosed());
+
+      send("list 100 1000000");
+      await(() -> cluster.node(1).metrics().get("synod_slow_clients_evicted_total") == 1);
     }
   }
 

@@ -25,9 +25,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  * running archive would write to the directory.
  *
  * @param stop the position after the last frame, or -1 if the archive was killed while it recorded.
+ * @param stopTimeMs the wall-clock time at which the recording stopped, or -1.
  */
 record ArchiveRecording(
-    Path directory, long id, long start, long stop, int segmentLength, int termLength, int mtu) {
+    Path directory,
+    long id,
+    long start,
+    long stop,
+    long stopTimeMs,
+    int segmentLength,
+    int termLength,
+    int mtu) {
 
   /** Receives a reassembled message at index 0 of a buffer, and the position after it. */
   @FunctionalInterface
@@ -78,7 +86,8 @@ record ArchiveRecording(
             original,
             source) ->
             found.set(
-                new ArchiveRecording(directory, id, start, stop, segmentLength, termLength, mtu)));
+                new ArchiveRecording(
+                    directory, id, start, stop, stopTime, segmentLength, termLength, mtu)));
     return found.get();
   }
 
@@ -152,6 +161,7 @@ record ArchiveRecording(
       frame.wrap(segment, offset, HEADER_LENGTH);
       final int length = frame.frameLength();
       if (length == 0 && stop < 0) {
+        requireIntact(isBlankFrom(segment, offset), file, position);
         break;
       }
       requireIntact(
@@ -166,6 +176,16 @@ record ArchiveRecording(
       }
     }
     return position;
+  }
+
+  /** Tells the end of a recording from a hole in it. */
+  private static boolean isBlankFrom(final UnsafeBuffer segment, final int offset) {
+    for (int at = offset; at <= segment.capacity() - Long.BYTES; at += Long.BYTES) {
+      if (segment.getLong(at) != 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static void requireIntact(final boolean holds, final Path file, final long position)

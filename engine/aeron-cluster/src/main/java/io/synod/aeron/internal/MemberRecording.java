@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -34,6 +35,7 @@ public final class MemberRecording {
   public record Extent(long end, long events, long uncertainEvents, long nextSessionId) {}
 
   private static final int ENTRY_ALIGNMENT = 64;
+  private static final long MAX_CLOCK_OFFSET_MS = 60_000;
 
   private final Path archive;
   private final List<RecordingLog.Entry> entries;
@@ -89,7 +91,11 @@ public final class MemberRecording {
     require(
         event.type() == RecordedEvent.Type.NEW_TERM,
         "the log does not begin with a term, so it is truncated or foreign: use another member");
-    return new MemberSnapshot(ClusterClock.map(event.term.timeUnit()));
+    final TimeUnit unit = ClusterClock.map(event.term.timeUnit());
+    require(
+        newestSnapshotPosition() > 0 || hasJoinedDuringLog(unit, event.time()),
+        "recording.log is from another time than the log, so one of them is foreign: name the directories of one member");
+    return new MemberSnapshot(unit);
   }
 
   /**
@@ -161,6 +167,18 @@ public final class MemberRecording {
 
   ArchiveRecording log() {
     return log;
+  }
+
+  /**
+   * Without a snapshot, only times tie the two directories together. A custom cluster clock may be
+   * ahead of the archive's clock.
+   */
+  private boolean hasJoinedDuringLog(final TimeUnit unit, final long firstTime) {
+    final long firstMs = unit.toMillis(firstTime);
+    final long lastMs = log.stopTimeMs() < firstMs ? Long.MAX_VALUE : log.stopTimeMs();
+    final long joinedMs =
+        unit.toMillis(entries(RecordingLog.ENTRY_TYPE_TERM).findFirst().orElseThrow().timestamp);
+    return joinedMs + MAX_CLOCK_OFFSET_MS >= firstMs && joinedMs - MAX_CLOCK_OFFSET_MS <= lastMs;
   }
 
   private MemberSnapshot snapshotAt(final long position) throws IOException {

@@ -243,7 +243,7 @@ public final class ServiceContainer<S extends ClusteredService> {
     final S created = factory.get();
     cluster =
         new ServiceCluster(
-            state, output, ServiceContext.of(created, errors), () -> memberId.getAsInt());
+            state, output, ServiceContext.of(created, errors, output), () -> memberId.getAsInt());
     explaining(() -> created.onStart(cluster, snapshot));
     service = created;
     if (role != cluster.role()) {

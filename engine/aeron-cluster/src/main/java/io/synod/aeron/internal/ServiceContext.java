@@ -32,8 +32,6 @@ final class ServiceContext {
               "Aeron",
               "archiveContext()",
               "AeronArchive$Context",
-              "clusterDir()",
-              "File",
               "clusterMarkFile()",
               "ClusterMarkFile",
               "delegatingErrorHandler()",
@@ -42,22 +40,22 @@ final class ServiceContext {
               "DutyCycleTracker",
               "errorLog()",
               "DistinctErrorLog",
-              "markFileDir()",
-              "File",
               "snapshotDurationTracker()",
               "SnapshotDurationTracker"));
 
-  private static final String REMEDY = "pass what the service needs to its constructor";
+  static final String REMEDY = "pass what the service needs to its constructor";
 
   private ServiceContext() {}
 
   static ClusteredServiceContainer.Context of(
-      final ClusteredService service, final ErrorHandler errors) {
+      final ClusteredService service, final ErrorHandler errors, final ServiceOutput output) {
     final UnsafeBuffer counter =
         new UnsafeBuffer(ByteBuffer.allocate(CountersReader.COUNTER_LENGTH));
     final AtomicCounter errorCount = new AtomicCounter(counter, 0);
     return new ClusteredServiceContainer.Context()
         .clusteredService(service)
+        .clusterDir(new MissingDirectory("clusterDir()", output))
+        .markFileDir(new MissingDirectory("markFileDir()", output))
         .serviceName(ClusteredServiceContainer.Configuration.SERVICE_NAME_DEFAULT)
         .appVersionValidator(AppVersionValidator.SEMANTIC_VERSIONING_VALIDATOR)
         .idleStrategySupplier(() -> YieldingIdleStrategy.INSTANCE)

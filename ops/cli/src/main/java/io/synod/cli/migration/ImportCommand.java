@@ -10,6 +10,7 @@ import io.synod.archive.LogWriter;
 import io.synod.archive.StoreOptions;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
+import io.synod.cli.Arguments;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
 import io.synod.cli.journal.Moment;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
     name = "import",
     description = {
       "Converts the snapshot and the log of a stopped Aeron Cluster member into a source for synod restore. The member's files are only read, and may be a copy.",
-      "It starts from the newest snapshot in which the service has saved something, or else from the beginning, and applies the log with its original times, sessions and timers. It takes no snapshot of the service.",
+      "It starts from the beginning, or from the newest snapshot in which the service has saved something. If both are possible, you must choose. It applies the log with its original times, sessions and timers. It takes no snapshot of the service.",
       "Run synod trial first. Then stop the cluster with ClusterTool abort, and import the files of its leader."
     })
 public final class ImportCommand implements Callable<Integer> {
@@ -58,6 +59,11 @@ public final class ImportCommand implements Callable<Integer> {
   private boolean isFromBeginning;
 
   @Option(
+      names = "--from-snapshot",
+      description = "Trust that the newest snapshot is complete, and import only the log after it.")
+  private boolean isFromSnapshot;
+
+  @Option(
       names = "--as-leader",
       description =
           "Tell the service that it leads. This keeps the timers and own messages that only a leader requests.")
@@ -71,6 +77,10 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    Arguments.check(
+        spec,
+        !(isFromBeginning && isFromSnapshot),
+        "--from-beginning and --from-snapshot exclude each other");
     if (Files.exists(destination)) {
       throw new UserException("--to=" + destination + " already exists: name a new directory");
     }
@@ -100,6 +110,11 @@ public final class ImportCommand implements Callable<Integer> {
     source.requireOutside("--to", destination);
     start = isFromBeginning ? member.beginning() : source.newestStart(member);
     extent = source.check(member, start);
+    if (!isFromSnapshot && MemberOptions.needsChoice(member, start)) {
+      throw new UserException(
+          "nothing was imported, because there are two possible starts: "
+              + MemberOptions.describeChoice(start));
+    }
   }
 
   /** The result appears under its name only if it is complete and the service has applied it. */
@@ -107,6 +122,8 @@ public final class ImportCommand implements Callable<Integer> {
     final Path parent = Files.createDirectories(destination.toAbsolutePath().getParent());
     final Path scratch = Files.createTempDirectory(parent, ".import-");
     final Path result = scratch.resolve("backup");
+    final Thread onExit = new Thread(() -> abort(scratch), "synod-import-exit");
+    Runtime.getRuntime().addShutdownHook(onExit);
     try (Backup backup = new Backup(result.toString(), StoreOptions.DEFAULT, scratch)) {
       final Path first =
           RecordedReplay.saveStart(start, extent, application.name(), scratch.resolve("start"));
@@ -124,7 +141,16 @@ public final class ImportCommand implements Callable<Integer> {
       return recorded;
     } finally {
       IoUtil.delete(scratch.toFile(), true);
+      Runtime.getRuntime().removeShutdownHook(onExit);
     }
+  }
+
+  /** A service may exit with code 0, which must not look like a successful import. */
+  private static void abort(final Path scratch) {
+    System.err.println(
+        "synod: the import did not finish, because a signal or the service has ended the process: delete "
+            + scratch);
+    Runtime.getRuntime().halt(1);
   }
 
   private void copyLog(final RecordedReplay recorded, final LogWriter values) throws IOException {

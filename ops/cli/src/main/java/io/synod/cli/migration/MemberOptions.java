@@ -92,13 +92,24 @@ final class MemberOptions {
             extent.uncertainEvents(), member.committedPosition());
   }
 
+  /** Neither start is always right, and only the team knows the history of its code. */
+  static boolean needsChoice(final MemberRecording member, final MemberSnapshot newest) {
+    return member.hasBeginning() && newest.logPosition() > 0;
+  }
+
+  static String describeChoice(final MemberSnapshot newest) {
+    return "add --from-beginning if this code applies the whole log as the old cluster did, or --from-snapshot if the code that wrote "
+        + newest
+        + " saved the whole state";
+  }
+
   /** Describes the newest snapshot if a start precedes it, and otherwise returns null. */
   static String describeSkipped(final MemberRecording member, final MemberSnapshot start) {
     return start.logPosition() >= member.newestSnapshotPosition()
         ? null
         : "Aeron's snapshot at position "
             + member.newestSnapshotPosition()
-            + ". If the old cluster has lost state by a restart from a snapshot, the import brings that state back";
+            + ", which is empty or was not chosen. If the old cluster has lost state by a restart from a snapshot, the import brings that state back";
   }
 
   private static void requireFile(final String option, final Path directory, final String name) {

@@ -110,7 +110,11 @@ public final class ServiceTrialCommand implements Callable<Integer> {
         "log",
         String.format("%,d events from %s to position %d", extent.events(), start, extent.end()));
     report.row("tail", MemberOptions.describeTail(member, extent));
-    report.row("an import starts", "from " + newest);
+    report.row(
+        "an import starts",
+        MemberOptions.needsChoice(member, newest)
+            ? "where you choose: " + MemberOptions.describeChoice(newest)
+            : "from " + newest);
     final String skipped = MemberOptions.describeSkipped(member, newest);
     if (skipped != null) {
       report.row("it does not use", skipped);
@@ -187,7 +191,7 @@ public final class ServiceTrialCommand implements Callable<Integer> {
         last,
         "Restart "
             + done
-            + " precedes this, so the snapshot is incomplete or does not load.\nCorrect it, or import with --from-beginning and take no snapshot.");
+            + " precedes this, so the snapshot is incomplete or does not load.\nImport with --from-beginning, and take no snapshot until you have corrected it.");
     return true;
   }
 
@@ -215,7 +219,12 @@ public final class ServiceTrialCommand implements Callable<Integer> {
     final Findings findings = processes.run(snapshot, saves);
     report.collect(findings);
     if (findings.saveFailure != null) {
-      report.row("a snapshot failed", findings.saveFailure);
+      report.row(
+          "a snapshot failed",
+          findings.saveFailure
+              + (findings.savedSnapshot == null
+                  ? ""
+                  : "\nA later snapshot has succeeded, so the state may only have been empty."));
     }
     return findings;
   }

@@ -162,7 +162,8 @@ public final class StatusCommand implements Callable<Integer> {
     if (watch && Terminal.columns() > 0) {
       out.print(CLEAR_SCREEN);
     }
-    out.println(verdict);
+    final boolean hasWarnings = nodes.stream().anyMatch(node -> !node.warnings().isEmpty());
+    out.println(verdict + (hasWarnings ? "; see the warnings below" : ""));
     print(nodes, out);
     printRecovering(nodes, out);
     printHistory(nodes, out);

@@ -70,6 +70,8 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
                   "SnapshotLoader.onLoaded",
                   "SnapshotSaver.serve",
                   "SnapshotSaver.saveToFreeSpace"),
+          with(Fault.CHANGED_CODE, Fault.CRASH, Fault.PARTITION, Fault.FULL_DISK)
+              .reach("SnapshotSaver.wayToConfirm", "SnapshotManager.watchGrowth"),
           with(Fault.RECONFIGURATION, Fault.SLOW_SNAPSHOT, Fault.SNAPSHOT_ERROR).reach("Snapshot"),
           with(Fault.CHANGED_CODE, Fault.SHUTDOWN, Fault.CRASH, Fault.PARTITION)
               .reach("ReplayGuard", "HashRecorder"),

@@ -89,6 +89,12 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "SnapshotSaver",
                   "SnapshotLoader"),
               Map.of(
+                  "SnapshotManager.warnings:",
+                  "only the host calls it",
+                  "SnapshotManager.stopSaving:",
+                  "only the host calls it",
+                  "SnapshotSaver.warning:",
+                  "only the host calls it",
                   "SnapshotManager.saveTo:",
                   "only the host calls it, after a divergence",
                   "SnapshotManager.hashFully: result.completeExceptionally",

@@ -222,7 +222,13 @@ class RareBranchesTest {
     missed =
         rareBranches().values().stream().flatMap(List::stream).filter(Branch::isMissed).toList();
     System.out.println(
-        seedsDone + "/" + SEEDS + " seeds, " + missed.size() + " branches not reached");
+        seedsDone
+            + "/"
+            + SEEDS
+            + " seeds, "
+            + missed.size()
+            + " branches not reached"
+            + (missed.isEmpty() ? "" : ", such as " + missed.get(0).text()));
     isComplete =
         missed.isEmpty()
             && seedsDone.get() >= SEEDS

@@ -25,15 +25,21 @@ final class BacklogPool {
   private final List<Backlog> holders = new ArrayList<>();
 
   private final UnsafeBuffer prefix = new UnsafeBuffer(new byte[FrameChannel.PREFIX_LENGTH]);
+  private final long maxChunks;
   private long unallocatedChunks;
 
   /** Creates a pool that allocates up to this many bytes on demand, and keeps them. */
   BacklogPool(final long maxBytes) {
-    unallocatedChunks = maxBytes / CHUNK_LENGTH;
+    maxChunks = maxBytes / CHUNK_LENGTH;
+    unallocatedChunks = maxChunks;
   }
 
   Backlog newBacklog() {
     return new Backlog();
+  }
+
+  boolean isHalfFull() {
+    return unallocatedChunks + free.size() < maxChunks / 2;
   }
 
   private void ensureFreeChunk() {

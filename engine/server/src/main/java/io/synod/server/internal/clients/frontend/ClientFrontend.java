@@ -264,6 +264,23 @@ public final class ClientFrontend implements AutoCloseable {
     }
   }
 
+  /** Returns true if the clients' backlogs have used more than half of their memory. */
+  public boolean isBacklogged() {
+    return connections.backlogs().isHalfFull();
+  }
+
+  /** Writes to the clients that are behind, and returns how many of them have taken some bytes. */
+  public int flushBlocked(final long nowNs) {
+    int work = 0;
+    for (int i = 0; i < connections.all().size(); i++) {
+      final ReplyChannel replies = connections.all().get(i).replies;
+      if (replies.isBlocked() && !replies.hasEnded()) {
+        work += replies.flush(nowNs);
+      }
+    }
+    return work;
+  }
+
   /**
    * Adopts the settings of the effective configuration. A change ends the leadership, so clients
    * with a session are admitted again and learn the new settings.

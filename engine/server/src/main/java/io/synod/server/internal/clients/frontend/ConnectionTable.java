@@ -57,6 +57,10 @@ final class ConnectionTable {
     backlogs = new BacklogPool(ConnectionLimits.backlogBudget(settings.replyBufferLength()));
   }
 
+  BacklogPool backlogs() {
+    return backlogs;
+  }
+
   /** Returns all connections. Closing one moves the last into its place. */
   List<ClientConnection> all() {
     return all;

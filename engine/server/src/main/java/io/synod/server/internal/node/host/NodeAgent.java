@@ -231,6 +231,7 @@ public final class NodeAgent implements Agent {
       progressNs = nowNs;
       // The watchdog may need this thread's core to give the engine back.
       group.applier().gate().idleStrategy(YieldingIdleStrategy.INSTANCE);
+      group.paceBursts(new BackoffIdleStrategy());
       latency.start(group, journal, new Watch());
       logRecovery(startNs);
       metrics.publish();

@@ -241,6 +241,7 @@ public enum Metric {
   SNAPSHOTS_INSTALLED(COUNTER, "Snapshots that replaced a part of the log which this node lacked."),
   SNAPSHOTS_FAILED(COUNTER, "Attempts to write or fetch a snapshot that failed."),
   SNAPSHOT_SAVE_FAILING(GAUGE, "1 from a failed save until the node has a newer snapshot."),
+  SNAPSHOT_NEEDED(GAUGE, "1 if the journal is half full and the node takes no snapshot unasked."),
   SNAPSHOT_FETCH_BYTES(GAUGE, "Received part of the snapshot that is being fetched."),
   SNAPSHOT_SAVE_MAX_NANOSECONDS(
       GAUGE, "Longest time that the state machine took to save a snapshot."),

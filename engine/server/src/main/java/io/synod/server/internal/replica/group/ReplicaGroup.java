@@ -51,6 +51,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -119,6 +120,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final ReplicaMetrics replicaMetrics;
   private final PeerMetrics peerMetrics;
   private final CallbackWatchdog watchdog;
+  private final BurstPacer pacer;
   private final NanoClock clock;
   private boolean isIsolated;
   private long applyStartNs;
@@ -156,6 +158,7 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, logger::onWarning);
     applier = createApplier(stateMachine, env);
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
+    pacer = new BurstPacer(config, applier.gate(), frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
 
     clusterClock =
@@ -317,6 +320,11 @@ public final class ReplicaGroup implements AutoCloseable {
    */
   public CompletableFuture<StateHash> fullStateHash() {
     return fullHashRequests.submit();
+  }
+
+  /** Lets a long burst wait for its readers. The host's clock must advance during a callback. */
+  public void paceBursts(final IdleStrategy idleStrategy) {
+    applier.gate().backPressure(() -> pacer.awaitReaders(idleStrategy));
   }
 
   /** The watchdog, which the host must run on another thread. */

@@ -32,6 +32,7 @@ public final class CallbackGate {
   private final InputView input = new InputView();
   private FailureListener failures = (callback, call, thrown) -> {};
   private IdleStrategy idleStrategy = NoOpIdleStrategy.INSTANCE;
+  private Runnable backPressure = () -> {};
   private Callback callback;
   private String principal;
   private long calls;
@@ -44,6 +45,13 @@ public final class CallbackGate {
   /** Sets how the node's thread waits for a borrower. By default it spins. */
   public void idleStrategy(final IdleStrategy strategy) {
     idleStrategy = strategy;
+  }
+
+  /**
+   * Sets how a callback that sends megabytes waits for its readers. By default it does not wait.
+   */
+  public void backPressure(final Runnable wait) {
+    backPressure = wait;
   }
 
   /** Returns a view of the next callback's input, which is valid until {@link #exit}. */
@@ -104,6 +112,10 @@ public final class CallbackGate {
   /** Returns the number of callbacks that have started. */
   public long calls() {
     return calls;
+  }
+
+  void awaitReaders() {
+    backPressure.run();
   }
 
   String describe(final String position) {

@@ -306,6 +306,7 @@ final class StateMachineInvoker implements CommandContext {
     pending.add(kind, sessionId, buffer, offset, length);
     if (pending.isFull()) {
       drainDuringCallback();
+      gate.awaitReaders();
     }
   }
 

@@ -42,7 +42,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   public static final String STATE_WORKER = "synod-state-";
 
   private static final String GROWTH_WARNING =
-      "has used half of the space for its journal, takes no snapshot by itself, and stops voting if"
+      "has used at least half of the space for its journal, takes no snapshot by itself, and stops voting if"
           + " the space runs out: run synod snapshot take from time to time, which releases the log"
           + " before the previous snapshot, or enlarge the disk, journal.max.bytes or the heap, which"
           + " holds the journal's index";
@@ -307,6 +307,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   public void registerMetrics(final Metrics metrics) {
     metrics.register(Metric.JOURNAL_SIZE_BYTES, store::maxBytes);
+    metrics.register(Metric.SNAPSHOT_NEEDED, () -> isOutgrowingSpace ? 1 : 0);
     saver.registerMetrics(metrics);
     compactor.registerMetrics(metrics);
     metrics.register(Metric.SNAPSHOT_INSTANCE, () -> newest);
