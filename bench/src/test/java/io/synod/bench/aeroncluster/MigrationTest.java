@@ -235,7 +235,12 @@ class MigrationTest {
         FileChannel.open(member.resolve("archive/0-0.rec"), StandardOpenOption.WRITE)) {
       log.write(ByteBuffer.allocate(Integer.BYTES), secondFrame);
     }
-    assertImportFails(HabitualService.class, "damaged at position " + secondFrame);
+    assertImportFails(HabitualService.class, "a hole after position " + secondFrame);
+    assertImportFails(
+        HabitualService.class,
+        "no usable snapshot",
+        "--from-snapshot",
+        "--to-position=" + secondFrame);
   }
 
   @Test

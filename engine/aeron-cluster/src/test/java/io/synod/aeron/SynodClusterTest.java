@@ -258,6 +258,26 @@ class SynodClusterTest {
     }
   }
 
+  @Test
+  void shouldEvictAReaderThatIsTooSlowForTheCreditOfABurst() {
+    try (LocalCluster cluster =
+            LocalCluster.start(
+                1,
+                () -> ClusteredServiceMachine.of(new HabitualService()),
+                node ->
+                    node.set("reply.buffer.length", "256KiB").set("callback.timeout.ms", "500"));
+        SynodCluster connected = connect(cluster)) {
+      send("list 300 1000000");
+
+      await(
+          () -> {
+            connected.pollEgress();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            return cluster.node(1).metrics().get("synod_slow_clients_evicted_total") == 1;
+          });
+    }
+  }
+
   private static LocalCluster startWithSmallJournals(final List<HabitualService> services) {
     return LocalCluster.start(
         3,

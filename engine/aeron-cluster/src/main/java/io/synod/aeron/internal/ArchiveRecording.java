@@ -7,10 +7,12 @@ import io.aeron.archive.client.AeronArchive;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.agrona.BitUtil;
@@ -25,6 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * running archive would write to the directory.
  *
  * @param stop the position after the last frame, or -1 if the archive was killed while it recorded.
+ * @param startTimeMs the wall-clock time at which the recording started.
  * @param stopTimeMs the wall-clock time at which the recording stopped, or -1.
  */
 record ArchiveRecording(
@@ -32,6 +35,7 @@ record ArchiveRecording(
     long id,
     long start,
     long stop,
+    long startTimeMs,
     long stopTimeMs,
     int segmentLength,
     int termLength,
@@ -87,7 +91,15 @@ record ArchiveRecording(
             source) ->
             found.set(
                 new ArchiveRecording(
-                    directory, id, start, stop, stopTime, segmentLength, termLength, mtu)));
+                    directory,
+                    id,
+                    start,
+                    stop,
+                    startTime,
+                    stopTime,
+                    segmentLength,
+                    termLength,
+                    mtu)));
     return found.get();
   }
 
@@ -115,6 +127,23 @@ record ArchiveRecording(
       }
     }
     return position;
+  }
+
+  /** Whether the segment in which a read has ended has more data, so that the end is a hole. */
+  boolean hasDataAfter(final long position) throws IOException {
+    final long base =
+        AeronArchive.segmentFileBasePosition(start, position, termLength, segmentLength);
+    final byte[] blank = new byte[1 << 16];
+    final byte[] block = new byte[blank.length];
+    try (InputStream input = Files.newInputStream(segment(base))) {
+      input.skipNBytes(position - base);
+      for (int length = input.read(block); length > 0; length = input.read(block)) {
+        if (!Arrays.equals(block, 0, length, blank, 0, length)) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 
   private Path segment(final long base) {
@@ -161,7 +190,6 @@ record ArchiveRecording(
       frame.wrap(segment, offset, HEADER_LENGTH);
       final int length = frame.frameLength();
       if (length == 0 && stop < 0) {
-        requireIntact(isBlankFrom(segment, offset), file, position);
         break;
       }
       requireIntact(
@@ -176,16 +204,6 @@ record ArchiveRecording(
       }
     }
     return position;
-  }
-
-  /** Tells the end of a recording from a hole in it. */
-  private static boolean isBlankFrom(final UnsafeBuffer segment, final int offset) {
-    for (int at = offset; at <= segment.capacity() - Long.BYTES; at += Long.BYTES) {
-      if (segment.getLong(at) != 0) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private static void requireIntact(final boolean holds, final Path file, final long position)

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -31,8 +32,10 @@ public final class MemberRecording {
    * @param events how many of its events call the service.
    * @param uncertainEvents how many of those follow the {@link #committedPosition}.
    * @param nextSessionId a positive number above the id of every session so far.
+   * @param endsAtHole whether the files have data after the end that cannot be reached.
    */
-  public record Extent(long end, long events, long uncertainEvents, long nextSessionId) {}
+  public record Extent(
+      long end, long events, long uncertainEvents, long nextSessionId, boolean endsAtHole) {}
 
   private static final int ENTRY_ALIGNMENT = 64;
   private static final long MAX_CLOCK_OFFSET_MS = 60_000;
@@ -162,7 +165,8 @@ public final class MemberRecording {
             + ", but recording.log says that it is committed through "
             + committedPosition()
             + ": the archive is truncated, or belongs to another member");
-    return new Extent(scan.end, scan.events, scan.uncertainEvents, scan.nextSessionId);
+    final boolean endsAtHole = !isClosed() && read < limit && log.hasDataAfter(read);
+    return new Extent(scan.end, scan.events, scan.uncertainEvents, scan.nextSessionId, endsAtHole);
   }
 
   ArchiveRecording log() {
@@ -176,9 +180,12 @@ public final class MemberRecording {
   private boolean hasJoinedDuringLog(final TimeUnit unit, final long firstTime) {
     final long firstMs = unit.toMillis(firstTime);
     final long lastMs = log.stopTimeMs() < firstMs ? Long.MAX_VALUE : log.stopTimeMs();
-    final long joinedMs =
-        unit.toMillis(entries(RecordingLog.ENTRY_TYPE_TERM).findFirst().orElseThrow().timestamp);
-    return joinedMs + MAX_CLOCK_OFFSET_MS >= firstMs && joinedMs - MAX_CLOCK_OFFSET_MS <= lastMs;
+    final LongSummaryStatistics joinedMs =
+        entries(RecordingLog.ENTRY_TYPE_TERM)
+            .mapToLong(each -> unit.toMillis(each.timestamp))
+            .summaryStatistics();
+    return joinedMs.getMax() + MAX_CLOCK_OFFSET_MS >= Math.min(firstMs, log.startTimeMs())
+        && joinedMs.getMin() - MAX_CLOCK_OFFSET_MS <= lastMs;
   }
 
   private MemberSnapshot snapshotAt(final long position) throws IOException {

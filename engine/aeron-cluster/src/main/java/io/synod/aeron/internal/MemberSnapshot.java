@@ -101,7 +101,7 @@ public final class MemberSnapshot {
   }
 
   /** Whether the service has saved anything. */
-  boolean hasContent() {
+  public boolean hasContent() {
     return hasContent;
   }
 

@@ -8,13 +8,16 @@ import java.nio.file.Path;
  * would not do, because {@code new File(null, name)} silently means the working directory. No file
  * can exist below this path.
  */
-final class MissingDirectory extends File {
+public final class MissingDirectory extends File {
+  /** Every error about a file below such a directory has this text in its message. */
+  public static final String MARKER = "Cluster.context() has no ";
+
   private static final long serialVersionUID = 1L;
 
   private final transient ServiceOutput output;
 
   MissingDirectory(final String getter, final ServiceOutput output) {
-    super("/dev/null", "Cluster.context() has no " + getter + " on Synod");
+    super("/dev/null", MARKER + getter + " on Synod");
     this.output = output;
   }
 
@@ -41,6 +44,51 @@ final class MissingDirectory extends File {
   @Override
   public boolean exists() {
     throw refusal();
+  }
+
+  @Override
+  public String getPath() {
+    throw refusal();
+  }
+
+  @Override
+  public String getCanonicalPath() {
+    throw refusal();
+  }
+
+  @Override
+  public boolean isDirectory() {
+    throw refusal();
+  }
+
+  @Override
+  public boolean canRead() {
+    throw refusal();
+  }
+
+  @Override
+  public boolean canWrite() {
+    throw refusal();
+  }
+
+  @Override
+  public boolean mkdir() {
+    throw refusal();
+  }
+
+  @Override
+  public String[] list() {
+    throw refusal();
+  }
+
+  @Override
+  public File[] listFiles() {
+    throw refusal();
+  }
+
+  @Override
+  public String toString() {
+    return super.getPath();
   }
 
   private RuntimeException refusal() {

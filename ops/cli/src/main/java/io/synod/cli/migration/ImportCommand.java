@@ -110,6 +110,16 @@ public final class ImportCommand implements Callable<Integer> {
     source.requireOutside("--to", destination);
     start = isFromBeginning ? member.beginning() : source.newestStart(member);
     extent = source.check(member, start);
+    if (extent.endsAtHole()) {
+      throw new UserException(
+          MemberOptions.describeTail(member, extent)
+              + ": copy it again, use another member, or drop the rest with --to-position="
+              + extent.end());
+    }
+    if (isFromSnapshot && start.logPosition() == 0 && !start.hasContent()) {
+      throw new UserException(
+          "the member has no usable snapshot: omit --from-snapshot to import the whole log");
+    }
     if (!isFromSnapshot && MemberOptions.needsChoice(member, start)) {
       throw new UserException(
           "nothing was imported, because there are two possible starts: "
@@ -122,8 +132,8 @@ public final class ImportCommand implements Callable<Integer> {
     final Path parent = Files.createDirectories(destination.toAbsolutePath().getParent());
     final Path scratch = Files.createTempDirectory(parent, ".import-");
     final Path result = scratch.resolve("backup");
-    final Thread onExit = new Thread(() -> abort(scratch), "synod-import-exit");
-    Runtime.getRuntime().addShutdownHook(onExit);
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(() -> failIfUnfinished(scratch), "synod-import-exit"));
     try (Backup backup = new Backup(result.toString(), StoreOptions.DEFAULT, scratch)) {
       final Path first =
           RecordedReplay.saveStart(start, extent, application.name(), scratch.resolve("start"));
@@ -141,16 +151,17 @@ public final class ImportCommand implements Callable<Integer> {
       return recorded;
     } finally {
       IoUtil.delete(scratch.toFile(), true);
-      Runtime.getRuntime().removeShutdownHook(onExit);
     }
   }
 
   /** A service may exit with code 0, which must not look like a successful import. */
-  private static void abort(final Path scratch) {
-    System.err.println(
-        "synod: the import did not finish, because a signal or the service has ended the process: delete "
-            + scratch);
-    Runtime.getRuntime().halt(1);
+  private static void failIfUnfinished(final Path scratch) {
+    if (Files.exists(scratch)) {
+      System.err.println(
+          "synod: the import did not finish, because a signal or the service has ended the process: delete "
+              + scratch);
+      Runtime.getRuntime().halt(1);
+    }
   }
 
   private void copyLog(final RecordedReplay recorded, final LogWriter values) throws IOException {

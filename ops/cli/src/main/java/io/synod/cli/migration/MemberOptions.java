@@ -78,6 +78,11 @@ final class MemberOptions {
 
   /** Says what happens to the events that the files do not show to be committed. */
   static String describeTail(final MemberRecording member, final Extent extent) {
+    if (extent.endsAtHole()) {
+      return "the log has a hole after position "
+          + extent.end()
+          + ", because it is damaged or was read while it grew";
+    }
     final String origin =
         member.isClosed()
             ? ""

@@ -3,6 +3,7 @@ package io.synod.cli.migration;
 import com.google.gson.Gson;
 import io.synod.aeron.internal.CallListener;
 import io.synod.aeron.internal.MemberRecording;
+import io.synod.aeron.internal.MissingDirectory;
 import io.synod.aeron.internal.RecordedEvent;
 import io.synod.aeron.internal.RequestList;
 import io.synod.api.Application;
@@ -193,6 +194,9 @@ final class TrialPass implements CallListener {
   }
 
   private void onFailure(final String callback, final RuntimeException failure) {
+    if (failure.toString().contains("/" + MissingDirectory.MARKER)) {
+      onUnsupported(failure.getMessage());
+    }
     if (findings.failures++ == 0) {
       findings.firstFailure =
           callback

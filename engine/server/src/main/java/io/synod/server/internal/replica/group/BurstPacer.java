@@ -8,54 +8,66 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Slows a callback that sends megabytes down to the pace of its readers, so that a burst may exceed
- * the memory for backlogs. The wait is part of the callback, and the {@link CallbackWatchdog} keeps
- * the node alive meanwhile. It ends if nobody reads, and long before the callback counts as hung.
+ * the memory for backlogs. The {@link CallbackWatchdog} keeps the node alive meanwhile. A token
+ * bucket bounds the waits of all callbacks together, so a client that is always too slow is evicted
+ * and does not hold up the cluster.
  */
 final class BurstPacer {
   private static final long MAX_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The node earns this fraction of the time between its waits as credit for later waits. */
+  private static final int CREDIT_DIVISOR = 10;
+
   private final CallbackGate gate;
+  private final CallbackWatchdog watchdog;
   private final ClientFrontend frontend;
   private final NanoClock clock;
-  private final long maxWaitNs;
-  private long call;
-  private long startNs;
-  private long progressNs;
+  private final long maxCreditNs;
+  private long creditNs;
+  private long lastNs;
+  private long silenceNs;
 
   BurstPacer(
       final GroupConfig config,
       final CallbackGate gate,
+      final CallbackWatchdog watchdog,
       final ClientFrontend frontend,
       final NanoClock clock) {
     this.gate = gate;
+    this.watchdog = watchdog;
     this.frontend = frontend;
     this.clock = clock;
-    maxWaitNs = config.callbackTimeoutNs() / 2;
+    maxCreditNs = config.callbackTimeoutNs();
+    creditNs = maxCreditNs;
+    lastNs = clock.nanoTime();
   }
 
   /** Waits on the node's thread, within a callback, until the backlogs have room again. */
   void awaitReaders(final IdleStrategy idleStrategy) {
-    if (call != gate.calls()) {
-      call = gate.calls();
-      startNs = clock.nanoTime();
-      progressNs = startNs;
-    }
-    while (!gate.tryBorrow() || flushAndRelease(clock.nanoTime())) {
+    creditNs = Math.min(maxCreditNs, creditNs + takeElapsedNs() / CREDIT_DIVISOR);
+    idleStrategy.reset();
+    while (creditNs > 0 && (!gate.tryBorrow() || flushAndRelease())) {
       idleStrategy.idle();
     }
   }
 
-  /** Returns true if the callback should wait longer. */
-  private boolean flushAndRelease(final long nowNs) {
+  /** Returns true if the backlogs are still long, and a client reads. */
+  private boolean flushAndRelease() {
     try {
-      if (!frontend.isBacklogged() || frontend.flushBlocked(nowNs) > 0) {
-        progressNs = nowNs;
-      }
-      return frontend.isBacklogged()
-          && nowNs - progressNs < MAX_SILENCE_NS
-          && nowNs - startNs < maxWaitNs;
+      final long waitedNs = takeElapsedNs();
+      creditNs -= waitedNs;
+      watchdog.excuse(waitedNs);
+      final boolean isStuck = frontend.isBacklogged() && frontend.flushBlocked(lastNs) == 0;
+      silenceNs = isStuck ? silenceNs + waitedNs : 0;
+      return frontend.isBacklogged() && silenceNs < MAX_SILENCE_NS;
     } finally {
       gate.release();
     }
+  }
+
+  private long takeElapsedNs() {
+    final long previousNs = lastNs;
+    lastNs = clock.nanoTime();
+    return lastNs - previousNs;
   }
 }

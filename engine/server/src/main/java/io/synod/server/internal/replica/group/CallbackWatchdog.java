@@ -80,6 +80,13 @@ public final class CallbackWatchdog {
     }
   }
 
+  /**
+   * Does not count a wait against the current callback. The caller must have borrowed the engine.
+   */
+  void excuse(final long waitedNs) {
+    callStartNs += waitedNs;
+  }
+
   private void measure(final long nowNs, final Host host) {
     final long previousAgeNs = ageNs;
     callStartNs = call == gate.calls() ? callStartNs : nowNs;

@@ -158,7 +158,7 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, logger::onWarning);
     applier = createApplier(stateMachine, env);
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
-    pacer = new BurstPacer(config, applier.gate(), frontend, env.clock());
+    pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
 
     clusterClock =
