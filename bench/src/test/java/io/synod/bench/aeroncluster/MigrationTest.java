@@ -259,6 +259,9 @@ class MigrationTest {
     assertMatches(
         "unsupported calls +Cluster.context.. has no clusterDir",
         trial(1, HabitualService.Curious.class));
+    assertMatches(
+        "unsupported calls +\\S*Cluster.context.. has no",
+        trial(1, HabitualService.Auditing.class));
     assertImportFails(
         HabitualService.Archiving.class, "null from archiveContext()", "--from-beginning");
     assertImportFails(HabitualService.Curious.class, "has no clusterDir()", "--from-beginning");

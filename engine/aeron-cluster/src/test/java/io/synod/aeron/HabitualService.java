@@ -9,6 +9,10 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
 import java.util.Queue;
 import java.util.Set;
@@ -77,6 +81,18 @@ public class HabitualService implements ClusteredService {
     @Override
     public void onSessionOpen(final ClientSession session, final long timestamp) {
       System.exit(0);
+    }
+  }
+
+  /** Keeps a file in a directory that Synod lacks, and hides the cause of the failure. */
+  public static class Auditing extends HabitualService {
+    @Override
+    public void onSessionOpen(final ClientSession session, final long timestamp) {
+      try {
+        new FileOutputStream(new File(cluster.context().clusterDir(), "audit")).close();
+      } catch (final IOException e) {
+        throw new UncheckedIOException("the audit has failed", e);
+      }
     }
   }
 

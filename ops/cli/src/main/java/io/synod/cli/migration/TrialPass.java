@@ -194,8 +194,11 @@ final class TrialPass implements CallListener {
   }
 
   private void onFailure(final String callback, final RuntimeException failure) {
-    if (failure.toString().contains("/" + MissingDirectory.MARKER)) {
-      onUnsupported(failure.getMessage());
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause.toString().contains("/" + MissingDirectory.MARKER)) {
+        onUnsupported(cause.getMessage());
+        break;
+      }
     }
     if (findings.failures++ == 0) {
       findings.firstFailure =

@@ -12,8 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The direct memory for the messages that do not fit into their clients' queues. One client may use
- * all of it for a burst. If it runs out, the longest backlog is discarded, so a client that does
- * not read cannot take the memory from one that does.
+ * all of it for a burst. If it runs out, the backlog with the largest product of length and
+ * idleness is discarded, so clients that do not read cannot take the memory from one that does.
  */
 final class BacklogPool {
   /** A chunk fills one TLS record. */
@@ -27,6 +27,9 @@ final class BacklogPool {
   private final UnsafeBuffer prefix = new UnsafeBuffer(new byte[FrameChannel.PREFIX_LENGTH]);
   private final long maxChunks;
   private long unallocatedChunks;
+
+  /** The number of chunks that backlogs have taken so far, which serves as a clock. */
+  private long takenChunks;
 
   /** Creates a pool that allocates up to this many bytes on demand, and keeps them. */
   BacklogPool(final long maxBytes) {
@@ -51,19 +54,20 @@ final class BacklogPool {
       free.push(ByteBuffer.allocateDirect(CHUNK_LENGTH));
       return;
     }
-    Backlog longest = holders.get(0);
+    Backlog worst = holders.get(0);
     for (int i = 1; i < holders.size(); i++) {
-      if (holders.get(i).chunks.size() > longest.chunks.size()) {
-        longest = holders.get(i);
+      if (holders.get(i).waste() > worst.waste()) {
+        worst = holders.get(i);
       }
     }
-    longest.discard();
+    worst.discard();
   }
 
   /** The frames that wait for one client. A chunk has its bytes between position and limit. */
   final class Backlog {
     private final ArrayDeque<ByteBuffer> chunks = new ArrayDeque<>(0);
     private boolean isDiscarded;
+    private long idleSince;
 
     /** Returns true if every frame has been written, which never holds after {@link #discard}. */
     boolean isDrained() {
@@ -95,6 +99,7 @@ final class BacklogPool {
           return written == ByteStream.END ? written : total;
         }
         total += written;
+        idleSince = takenChunks;
         if (!first.hasRemaining()) {
           releaseFirst();
         }
@@ -108,6 +113,10 @@ final class BacklogPool {
       while (!chunks.isEmpty()) {
         releaseFirst();
       }
+    }
+
+    private long waste() {
+      return chunks.size() * (takenChunks - idleSince + 1);
     }
 
     private void append(final DirectBuffer source, final int length) {
@@ -133,7 +142,9 @@ final class BacklogPool {
       }
       if (chunks.isEmpty()) {
         holders.add(this);
+        idleSince = takenChunks;
       }
+      takenChunks++;
       chunks.add(free.pop().limit(0));
       return true;
     }

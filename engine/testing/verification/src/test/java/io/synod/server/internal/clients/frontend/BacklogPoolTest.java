@@ -33,6 +33,17 @@ class BacklogPoolTest {
   }
 
   @Test
+  void shouldSpareALongerBacklogWhoseClientReads() {
+    add(deaf, 3);
+    add(reader, 5);
+    reader.writeTo(stream, CHUNK);
+    add(reader, 2);
+
+    assertTrue(deaf.isDiscarded());
+    assertFalse(reader.isDiscarded());
+  }
+
+  @Test
   void shouldDiscardABacklogThatAloneExceedsThePool() {
     add(deaf, 9);
     add(reader, 8);
