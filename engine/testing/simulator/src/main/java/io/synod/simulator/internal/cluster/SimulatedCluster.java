@@ -7,9 +7,11 @@ import io.synod.paxos.ReplicaSettings;
 import io.synod.simulator.internal.plan.SeededRandom;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -37,6 +39,8 @@ public final class SimulatedCluster {
     void step();
   }
 
+  private record Restart(int nodeId, long dueNs) {}
+
   private static final int CYCLES_PER_STEP = 16;
 
   private final SeededRandom random;
@@ -52,6 +56,8 @@ public final class SimulatedCluster {
   /** A copy of {@link #nodes}, so that a node can be added while a caller iterates. */
   private List<SimulatedNode> listed = List.of();
 
+  private final PriorityQueue<Restart> restarts =
+      new PriorityQueue<>(Comparator.comparingLong(Restart::dueNs));
   private Consumer<SimulatedNode> onCreated = node -> {};
   private final long tickNs;
   private long nowNs;
@@ -64,8 +70,6 @@ public final class SimulatedCluster {
   private int boundariesToCrash;
   private CrashSignal atBoundary;
   private CrashSignal inAnswer;
-  private long restartDueNs = Long.MAX_VALUE;
-  private int restarted;
   private long events;
   private long length = Long.MAX_VALUE;
   private volatile boolean isStopped;
@@ -233,11 +237,11 @@ public final class SimulatedCluster {
     inAnswer = signal;
   }
 
-  /** Cancels all pending crashes and the pending automatic restart. */
+  /** Cancels all pending crashes and automatic restarts. */
   public void crashNoMore() {
     boundariesToCrash = 0;
     inAnswer = null;
-    restartDueNs = Long.MAX_VALUE;
+    restarts.clear();
   }
 
   /** Sets the listener that receives a description of each start and crash. */
@@ -344,8 +348,8 @@ public final class SimulatedCluster {
     }
     final long clientsDueNs = clients == null ? Long.MAX_VALUE : clients.nextDueNs();
     final long arrivalNs = network.nextDueNs();
-    if (restartDueNs <= Math.min(nextTickNs, Math.min(clientsDueNs, arrivalNs))) {
-      nowNs = Math.max(nowNs, restartDueNs);
+    if (restartDueNs() <= Math.min(nextTickNs, Math.min(clientsDueNs, arrivalNs))) {
+      nowNs = Math.max(nowNs, restartDueNs());
       restart();
     } else if (arrivalNs <= nextTickNs && arrivalNs <= clientsDueNs) {
       nowNs = Math.max(nowNs, arrivalNs);
@@ -470,7 +474,7 @@ public final class SimulatedCluster {
    * still arrive.
    */
   private void restart() {
-    restartDueNs = Long.MAX_VALUE;
+    final int restarted = restarts.remove().nodeId();
     if (!nodes.get(restarted).isUp()) {
       events++;
       start(restarted);
@@ -478,9 +482,13 @@ public final class SimulatedCluster {
     }
   }
 
+  private long restartDueNs() {
+    return restarts.isEmpty() ? Long.MAX_VALUE : restarts.element().dueNs();
+  }
+
   private long nextDueNs() {
     return Math.min(
-        Math.min(Math.min(network.nextDueNs(), nextTickNs), restartDueNs),
+        Math.min(Math.min(network.nextDueNs(), nextTickNs), restartDueNs()),
         clients == null ? Long.MAX_VALUE : clients.nextDueNs());
   }
 
@@ -490,17 +498,14 @@ public final class SimulatedCluster {
     } catch (final CrashSignal signal) {
       crash(node.id());
       if (signal.restartDelayNs() != CrashSignal.NEVER) {
-        restarted = node.id();
-        restartDueNs = nowNs + signal.restartDelayNs();
+        restarts.add(new Restart(node.id(), nowNs + signal.restartDelayNs()));
       }
     }
   }
 
   /** Cancels the restart that a supervisor has scheduled for a node, if there is one. */
   public void forgetRestart(final int id) {
-    if (restarted == id) {
-      restartDueNs = Long.MAX_VALUE;
-    }
+    restarts.removeIf(restart -> restart.nodeId() == id);
   }
 
   private void halfAnswered() {

@@ -312,10 +312,13 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     }
     // A node stops if its state machine cannot load a snapshot.
     if (failure instanceof InjectedException
-        || failure instanceof RestartRequiredException
         || (failure instanceof SnapshotException
             && failure.getCause() instanceof InjectedException)) {
       return new CrashSignal();
+    }
+    if (failure instanceof RestartRequiredException) {
+      // The shipped supervisors start such a node again.
+      return new CrashSignal(SimulationPlan.MILLISECOND);
     }
     // A node must stop if its code is too old for the log. The operator then upgrades it.
 
