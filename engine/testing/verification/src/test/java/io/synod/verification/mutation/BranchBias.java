@@ -72,6 +72,7 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
                   "SnapshotSaver.saveToFreeSpace"),
           with(Fault.CHANGED_CODE, Fault.CRASH, Fault.PARTITION, Fault.FULL_DISK)
               .reach("SnapshotSaver.wayToConfirm", "SnapshotManager.watchGrowth"),
+          with(Fault.SLOW_SNAPSHOT, Fault.PARTITION).reach("SnapshotSaver.takeIfDue"),
           with(Fault.RECONFIGURATION, Fault.SLOW_SNAPSHOT, Fault.SNAPSHOT_ERROR).reach("Snapshot"),
           with(Fault.CHANGED_CODE, Fault.SHUTDOWN, Fault.CRASH, Fault.PARTITION)
               .reach("ReplayGuard", "HashRecorder"),

@@ -140,7 +140,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
           new ProtocolArea(
               "slow and throwing callbacks",
               List.of("CallbackWatchdog", "CallbackFailures"),
-              Map.of()),
+              Map.of("CallbackWatchdog.excuse:", "only the host paces bursts")),
           new ProtocolArea(
               "reads",
               List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),

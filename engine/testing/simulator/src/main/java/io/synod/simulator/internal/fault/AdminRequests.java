@@ -145,7 +145,7 @@ public final class AdminRequests {
         leader -> leader != node.id() && node.replica().status().leaderId() == leader);
   }
 
-  private void requestSnapshot(final SimulatedNode node) {
+  void requestSnapshot(final SimulatedNode node) {
     final long applied = node.appliedThrough();
     watch(
         node,

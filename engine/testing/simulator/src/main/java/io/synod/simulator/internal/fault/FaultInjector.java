@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
 import io.synod.server.internal.replica.group.TransferCoordinator;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
@@ -273,6 +274,9 @@ public final class FaultInjector {
     if (plan.has(Fault.DISK_CORRUPTION) && plan.fragile() > 0 && random.nextInt(16) == 0) {
       withLeader(this::leaveFragileBehind);
     }
+    if (plan.has(Fault.SLOW_SNAPSHOT) && plan.has(Fault.PARTITION) && random.nextInt(8) == 0) {
+      withLeader(this::overtakeSave);
+    }
     if (plan.has(Fault.PARTITIONED_LEADER) && random.nextInt(3) == 0) {
       partitionedLeader.attempt();
       changeNetwork();
@@ -375,15 +379,37 @@ public final class FaultInjector {
   private void leaveFragileBehind(final SimulatedNode leader) {
     final SimulatedNode fragile = cluster.node(plan.fragile());
     if (fragile != leader && fragile.runs()) {
-      cluster.network().filter((from, to, message) -> from != fragile.id() && to != fragile.id());
-      operator.fillUntil(
-          leader,
-          () -> leader.replica().prefix().compactedThrough() > fragile.replica().status().tail());
-      cluster.network().calm();
+      leaveBehind(leader, fragile);
       fragile.disk().losesInstalled(true);
       cluster.runFor(2 * plan.electionNs());
       fragile.disk().losesInstalled(false);
     }
+  }
+
+  /** Makes a node fetch a peer's snapshot while it saves an older one. The later log is late. */
+  private void overtakeSave(final SimulatedNode leader) {
+    final SimulatedNode saver =
+        cluster.node(SimulationPlan.draw(cluster.configuration(), Member::isLearner, random));
+    if (saver != leader && saver.runs()) {
+      cluster.nodes().forEach(node -> node.disk().stallsState(node == saver));
+      admin.requestSnapshot(saver);
+      leaveBehind(leader, saver);
+      cluster
+          .network()
+          .filter((from, to, message) -> to != saver.id() || !(message instanceof Message.Learn));
+      cluster.runFor(2 * plan.electionNs());
+      saver.disk().stallsState(false);
+      cluster.runFor(plan.electionNs());
+    }
+  }
+
+  /** Cuts a node off until the leader has compacted the log that it needs. */
+  private void leaveBehind(final SimulatedNode leader, final SimulatedNode node) {
+    cluster.network().filter((from, to, message) -> from != node.id() && to != node.id());
+    operator.fillUntil(
+        leader,
+        () -> leader.replica().prefix().compactedThrough() > node.replica().status().tail());
+    cluster.network().calm();
   }
 
   /** A failed node that is not killed cannot receive, cannot send, or both. */
