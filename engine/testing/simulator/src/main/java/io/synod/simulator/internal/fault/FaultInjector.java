@@ -386,7 +386,7 @@ public final class FaultInjector {
     }
   }
 
-  /** Makes a node fetch a peer's snapshot while it saves an older one. The later log is late. */
+  /** Makes a node fetch a peer's snapshot while it is still saving an older one. */
   private void overtakeSave(final SimulatedNode leader) {
     final SimulatedNode saver =
         cluster.node(SimulationPlan.draw(cluster.configuration(), Member::isLearner, random));
