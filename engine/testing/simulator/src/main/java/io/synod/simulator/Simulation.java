@@ -65,7 +65,7 @@ public final class Simulation<M extends StateMachine> {
   private final List<Invariant<M>> invariants = new ArrayList<>();
   private final Map<String, Supplier<? extends OutputInvariant>> outputInvariants =
       new LinkedHashMap<>();
-  private final List<Class<? extends Exception>> allowed = new ArrayList<>();
+  private final List<Class<? extends Throwable>> allowed = new ArrayList<>();
   private Supplier<? extends CommandSource> commands;
   private CommandSource queries;
   private Function<byte[], String> formatter = Operation::show;
@@ -184,7 +184,7 @@ public final class Simulation<M extends StateMachine> {
    * <p>By default an exception fails the run, because it is usually a bug. One at which the state
    * machine {@linkplain StateMachine#stopsOn stops} always does.
    */
-  public Simulation<M> allowException(final Class<? extends Exception> exception) {
+  public Simulation<M> allowException(final Class<? extends Throwable> exception) {
     allowed.add(Objects.requireNonNull(exception, "exception"));
     return this;
   }

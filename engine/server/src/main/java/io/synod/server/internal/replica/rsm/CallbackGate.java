@@ -123,7 +123,7 @@ public final class CallbackGate {
   }
 
   /** Takes the engine back for the node's thread. */
-  void reclaim() {
+  public void reclaim() {
     while (state.compareAndExchange(IN_CALLBACK, IN_ENGINE) == BORROWED) {
       idleStrategy.idle();
     }

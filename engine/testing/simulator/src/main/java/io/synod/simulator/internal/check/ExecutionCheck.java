@@ -74,7 +74,7 @@ public final class ExecutionCheck {
 
   private final Set<Long> stateHashes = new HashSet<>();
   private final Set<Long> snapshots = new HashSet<>();
-  private Predicate<Exception> isExpected = InjectedException.class::isInstance;
+  private Predicate<Throwable> isExpected = InjectedException::explains;
   private long appliedThrough;
   private long clusterTimeNs;
   private List<byte[]> diverged = List.of();
@@ -86,11 +86,11 @@ public final class ExecutionCheck {
   }
 
   /** Lets the state machines throw further exceptions without failing the run. */
-  public void expect(final Predicate<Exception> exceptions) {
+  public void expect(final Predicate<Throwable> exceptions) {
     isExpected = isExpected.or(exceptions);
   }
 
-  boolean isExpected(final Exception exception) {
+  boolean isExpected(final Throwable exception) {
     return isExpected.test(exception);
   }
 

@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.check;
 
+import java.util.function.LongConsumer;
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
 import io.synod.api.Lifecycle;
@@ -47,10 +48,11 @@ public final class SimulatedMachine implements StateMachine {
   private final Watched watched = new Watched();
   private Runnable duringCallback = () -> {};
   private Consumer<SnapshotInput> afterLoad = input -> {};
+  private LongConsumer time = durationNs -> {};
   private StateMachine current;
 
   /** The exception of the last callback, or null. */
-  private Exception thrown;
+  private Throwable thrown;
 
   /** The report of an unexpected exception, which waits until its command has been recorded. */
   private SimulationFailure unexpected;
@@ -115,8 +117,13 @@ public final class SimulatedMachine implements StateMachine {
     this.afterLoad = afterLoad;
   }
 
+  /** Sets the receiver of the nanoseconds that each {@link Scan} takes. */
+  public void spendTimeWith(final LongConsumer receiver) {
+    time = receiver;
+  }
+
   /** Returns the exception of the last callback, or null if it has returned. */
-  public Exception thrown() {
+  public Throwable thrown() {
     return thrown;
   }
 
@@ -282,6 +289,11 @@ public final class SimulatedMachine implements StateMachine {
   public void onQuery(
       final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
     final byte[] query = Bytes.copy(buffer, offset, length);
+    final Scan scan = Scan.decode(query);
+    if (scan != null) {
+      call(() -> scan.run(time), context.instance(), scan::toString);
+      return;
+    }
     // A flood repeats one query, and hashing the state is slow.
     final boolean isChecked =
         context.instance() != queriedInstance || !Arrays.equals(query, lastQuery);
@@ -420,7 +432,9 @@ public final class SimulatedMachine implements StateMachine {
     thrown = null;
     try {
       callback.run();
-    } catch (final Exception ex) {
+    } catch (final SimulationFailure ex) {
+      throw ex;
+    } catch (final Throwable ex) {
       thrown = ex;
       if (!check.isExpected(ex)) {
         unexpected =

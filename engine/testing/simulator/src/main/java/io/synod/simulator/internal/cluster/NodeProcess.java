@@ -23,4 +23,7 @@ public interface NodeProcess {
 
   /** Called when the node crashes, before its disk does. */
   default void onCrash() {}
+
+  /** Runs in place of a duty cycle while slow callbacks occupy the node's thread. */
+  default void whileBusy() {}
 }

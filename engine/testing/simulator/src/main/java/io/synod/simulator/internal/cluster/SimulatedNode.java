@@ -50,6 +50,11 @@ public final class SimulatedNode {
   private boolean paused;
   private boolean isInCycle;
   private long cycleStartNs;
+
+  /** The simulated time until which slow callbacks occupy the node's thread. */
+  private long busyUntilNs;
+
+  private LongSupplier callbackNs = () -> 0;
   private boolean failsToLoad;
   private boolean startsChangedCode;
   private int servedBuild;
@@ -312,6 +317,10 @@ public final class SimulatedNode {
     if (isInCycle) {
       return 0;
     }
+    if (owedNs() > 0) {
+      process.whileBusy();
+      return 0;
+    }
     isInCycle = true;
     cycleStartNs = monotonicNs();
     try {
@@ -319,6 +328,28 @@ public final class SimulatedNode {
     } finally {
       isInCycle = false;
     }
+  }
+
+  /** Sets the source of each callback's duration in nanoseconds. It outlasts a restart. */
+  public void callbackNs(final LongSupplier durations) {
+    callbackNs = durations;
+  }
+
+  public void onCallback() {
+    spend(callbackNs.getAsLong());
+  }
+
+  /**
+   * Makes the current callback take time. The duty cycle is completed at once, and the next one
+   * waits for that time, so any other fault can strike meanwhile.
+   */
+  public void spend(final long durationNs) {
+    busyUntilNs = trueClock.getAsLong() + owedNs() + durationNs;
+  }
+
+  /** Returns the time that callbacks have {@linkplain #spend spent} and that has yet to pass. */
+  public long owedNs() {
+    return Math.max(0, busyUntilNs - trueClock.getAsLong());
   }
 
   /** Returns the monotonic time at which the last duty cycle began. */
@@ -384,6 +415,7 @@ public final class SimulatedNode {
 
   private void stop() {
     up = false;
+    busyUntilNs = 0;
     if (process != null) {
       process.onCrash();
       process = null;

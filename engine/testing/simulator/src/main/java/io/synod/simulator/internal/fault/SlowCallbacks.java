@@ -27,7 +27,6 @@ import java.util.function.LongPredicate;
  */
 public final class SlowCallbacks {
   private static final int COMMANDS = 4;
-  private static final long WATCHDOG_INTERVAL_NS = 4 * SimulationPlan.MILLISECOND;
 
   /** These callbacks follow a node's slow one, while it applies its backlog. */
   private static final int BACKLOG_CALLBACKS = 32;
@@ -117,14 +116,14 @@ public final class SlowCallbacks {
   private void watch(final List<SimulatedWatchdog> watchdogs) {
     if (isWatching) {
       watchdogs.forEach(SimulatedWatchdog::check);
-      clients.schedule(WATCHDOG_INTERVAL_NS, () -> watch(watchdogs));
+      clients.schedule(SimulatedWatchdog.INTERVAL_NS, () -> watch(watchdogs));
     }
   }
 
   /** Nested callbacks can only return in reverse order, so those of several nodes end together. */
   private void delay(final boolean isOneNode) {
     if (++callback == 0) {
-      final long maxNs = plan.callbackTimeoutNs() - WATCHDOG_INTERVAL_NS;
+      final long maxNs = plan.callbackTimeoutNs() - SimulatedWatchdog.INTERVAL_NS;
       endNs = cluster.nowNs() + (random.nextBoolean() ? maxNs : random.nextLong(maxNs));
       cluster.note("a slow callback begins");
       clients.all().stream()

@@ -55,7 +55,7 @@ public final class Replay implements CommandContext, QueryContext {
     reply = null;
     try {
       callback.run();
-    } catch (final Exception ex) {
+    } catch (final Throwable ex) {
       reply = Operation.failure();
     }
     onOutput("reply", Arrays.hashCode(reply));

@@ -155,7 +155,7 @@ public final class EventfulMachine implements StateMachine {
 
   private void maybeThrow(final int salt) {
     if (throwsAt(salt)) {
-      throw new InjectedException();
+      InjectedException.throwAny(callHash >> 32);
     }
   }
 

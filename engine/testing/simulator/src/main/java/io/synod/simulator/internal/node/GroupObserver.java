@@ -82,6 +82,7 @@ final class GroupObserver implements Interceptor, EventSink {
 
   void attach(final ReplicaGroup group, final SimulatedWatchdog watchdog) {
     machine.hooks(watchdog::onCallback, this::onLoaded);
+    machine.spendTimeWith(node::spend);
     this.group = group;
     changedCode = new ChangedCode(node, group, machine, checker);
     state = new ServiceState(machine, group.applier());

@@ -219,6 +219,11 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
   }
 
   @Override
+  public void whileBusy() {
+    watchdog.checkDuring(group.applier().gate());
+  }
+
+  @Override
   public void onCrash() {
     clients.onCrash(node.id());
     if (isStarted) {

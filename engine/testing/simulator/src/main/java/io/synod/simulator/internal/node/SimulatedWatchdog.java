@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.node;
 
+import io.synod.server.internal.replica.rsm.CallbackGate;
 import io.synod.server.internal.replica.group.CallbackWatchdog;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.Message;
@@ -27,6 +28,9 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     }
   }
 
+  /** The interval between two runs of the watchdog. */
+  public static final long INTERVAL_NS = 4 * SimulationPlan.MILLISECOND;
+
   private static final double CHECKED_CALLBACKS = 0.1;
 
   private final SimulatedNode node;
@@ -35,6 +39,7 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   private final boolean isEnabled;
   private Runnable delay = () -> {};
   private Message.Accepted lastAccepted;
+  private long checkedNs;
   private boolean isChecking;
   private boolean hasLoggedHang;
 
@@ -56,6 +61,16 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     check(node.monotonicNs() - node.cycleStartNs());
   }
 
+  /** Runs the watchdog if that is due, as if the last callback had not returned yet. */
+  void checkDuring(final CallbackGate gate) {
+    if (node.monotonicNs() - checkedNs >= INTERVAL_NS) {
+      checkedNs = node.monotonicNs();
+      gate.release();
+      check();
+      gate.reclaim();
+    }
+  }
+
   public boolean hasLoggedHang() {
     return hasLoggedHang;
   }
@@ -66,6 +81,7 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
       if (isEnabled && random.chance(CHECKED_CALLBACKS)) {
         check(Long.MAX_VALUE);
       }
+      node.onCallback();
       delay.run();
     } catch (final RuntimeException e) {
       throw new Escape(e);

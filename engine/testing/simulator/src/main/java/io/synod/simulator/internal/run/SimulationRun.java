@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.run;
 
+import io.synod.simulator.internal.fault.SlowSeries;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.paxos.Ballot;
@@ -84,6 +85,7 @@ public final class SimulationRun {
   private final FaultInjector faults;
   private final UnreachableLeader unreachableLeader;
   private final CrashHints crashHints;
+  private final SlowSeries slowSeries;
   private final LogOrderCheck logOrder;
   private final SnapshotDiagnosis diagnosis;
   private final Principals principals;
@@ -197,6 +199,7 @@ public final class SimulationRun {
     faults = new FaultInjector(plan, cluster, clients, checker, random.split());
     unreachableLeader = new UnreachableLeader(plan, cluster, clients);
     crashHints = new CrashHints(plan, cluster, faults);
+    slowSeries = new SlowSeries(plan, cluster, clients);
     logOrder =
         new LogOrderCheck(machines, principals::name, plan.origin().agreed().applicationVersion());
     diagnosis =
@@ -221,7 +224,7 @@ public final class SimulationRun {
   }
 
   /** Lets the state machine throw these exceptions. Call this method before {@link #run}. */
-  public void allow(final Class<? extends Exception> type) {
+  public void allow(final Class<? extends Throwable> type) {
     checker.executions().expect(type::isInstance);
   }
 
@@ -403,6 +406,7 @@ public final class SimulationRun {
     for (int round = 0; round < plan.rounds(); round++) {
       faults.change();
       unreachableLeader.change();
+      slowSeries.change();
       if (plan.has(Fault.TAIL_LOSS)) {
         cluster.datagramLoss().loseAtRandom(random, clients::schedule);
       }
@@ -426,6 +430,7 @@ public final class SimulationRun {
     dead.addAll(away.isEmpty() ? drawDead() : away);
     faults.stop(dead);
     clients.extend(LAST_COMMANDS);
+    slowSeries.checkRecovery(checker::chosenCount);
     if (plan.has(Fault.RECONFIGURATION)) {
       awaitLastChange();
     }
