@@ -251,6 +251,8 @@
     <field name="foreignDisk" id="16" type="Flag" description="YES if the sender may vote or lead only with another data directory"/>
     <field name="canLead" id="17" type="Flag" description="YES if the sender has a state machine that is not being saved or loaded"/>
     <field name="disconnectedSlots" id="18" type="int32" description="Bit mask of the slots of the other members to which the sender cannot send"/>
+    <field name="slownessPercent" id="19" type="uint16" description="Share of the last seconds in which the sender's thread was held up"/>
+    <field name="backoffSeconds" id="20" type="uint16" description="Delay that the sender's last hand-over adds to the next one"/>
   </sbe:message>
 
   <sbe:message name="PortUnreachable" id="42" description="The sender had a client to forward to the receiver, and cannot open a TCP connection to it. It is repeated while that lasts">

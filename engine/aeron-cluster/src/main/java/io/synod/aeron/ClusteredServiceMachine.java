@@ -14,6 +14,7 @@ import io.synod.aeron.internal.RequestList;
 import io.synod.aeron.internal.ServiceContainer;
 import io.synod.aeron.internal.ServiceRequests;
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.Lifecycle;
 import io.synod.api.LocalNode;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.AgentTerminationException;
 import org.slf4j.LoggerFactory;
 
@@ -162,17 +164,20 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   public void onLeaderMessage(
       final EventContext context, final DirectBuffer buffer, final int offset, final int length) {
     final RequestList group = requests.accept(buffer, offset, length);
-    RuntimeException failure = null;
+    Throwable failure = null;
     for (; group != null && !group.isEmpty(); group.removeFirst()) {
       try {
         apply(context, group);
-      } catch (final RuntimeException e) {
-        // One failure must not lose the other requests.
-        failure = failure == null || stopsOn(e) ? e : failure;
+      } catch (final Throwable e) {
+        // One failure must not lose the other requests. The node also judges the suppressed ones.
+        if (failure == null) {
+          failure = new IllegalStateException("the service has thrown " + e, e);
+        }
+        failure.addSuppressed(e);
       }
     }
     if (failure != null) {
-      throw failure;
+      LangUtil.rethrowUnchecked(failure.getSuppressed().length == 1 ? failure.getCause() : failure);
     }
   }
 
@@ -187,24 +192,12 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   }
 
   @Override
-  public SnapshotPolicy snapshotPolicy() {
-    return SnapshotPolicy.ON_REQUEST;
-  }
-
-  @Override
-  public boolean hasEqualOutput() {
-    return hasEqualOutput;
-  }
-
-  /** Returns true for the exception with which a service stops its container. */
-  @Override
-  public boolean stopsOn(final Exception exception) {
-    return exception instanceof AgentTerminationException;
-  }
-
-  @Override
-  public int maxTimers() {
-    return EventContext.MAX_TIMERS;
+  public Declaration declaration() {
+    return Declaration.DEFAULT
+        .withSnapshotPolicy(SnapshotPolicy.ON_REQUEST)
+        .withEqualOutput(hasEqualOutput)
+        .withMaxTimers(EventContext.MAX_TIMERS)
+        .stoppingOn(AgentTerminationException.class);
   }
 
   @Override
@@ -310,7 +303,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     } else if (!context.schedule(id, state.timeUnit().toNanos(deadline))) {
       throw new IllegalStateException(
           "scheduleTimer has had no effect, because "
-              + maxTimers()
+              + EventContext.MAX_TIMERS
               + " timers are set: share one timer between many deadlines; correlationId="
               + id);
     }

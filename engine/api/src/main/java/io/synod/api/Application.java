@@ -8,8 +8,8 @@ import java.util.Optional;
  *
  * <p>An implementation needs a public constructor without arguments. If it is listed in {@code
  * META-INF/services/io.synod.api.Application}, the command finds it by name. A program that embeds
- * a node does not need this interface. To add an authoriser, implement {@code
- * io.synod.server.NodeApplication}.
+ * a node does not need this interface. To add an authoriser, a throttle or an event filter,
+ * implement {@code io.synod.server.NodeApplication}.
  */
 public interface Application {
   /**

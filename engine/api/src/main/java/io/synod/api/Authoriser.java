@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
  * resends the command gets the same rejection from any later leader.
  *
  * <p>The node's thread makes the call for every request, so it must not block and should not
- * allocate.
+ * allocate. It must not read the replicated state, which another thread may be loading.
  */
 @FunctionalInterface
 public interface Authoriser {

@@ -13,7 +13,7 @@ public interface EventContext {
   /** The session id with which {@link #push} addresses every open session. */
   long ALL_SESSIONS = 0;
 
-  /** The largest value of {@link StateMachine#maxTimers()}. */
+  /** The largest value of {@link Declaration#maxTimers()}. */
   int MAX_TIMERS = 1 << 20;
 
   /** The maximum length of a reply, push, query result or event, in bytes. */
@@ -37,8 +37,8 @@ public interface EventContext {
 
   /**
    * Returns the application version that is active at this instance, from {@link
-   * StateMachine#minVersion()} to {@link StateMachine#maxVersion()}. The log records each
-   * activation, so a command that is replayed sees the same version as when it was first applied.
+   * Declaration#minVersion()} to {@link Declaration#maxVersion()}. The log records each activation,
+   * so a command that is replayed sees the same version as when it was first applied.
    */
   int applicationVersion();
 
@@ -64,8 +64,8 @@ public interface EventContext {
    * @param intervalNs the period in nanoseconds, counted from {@code deadlineNs}, up to {@link
    *     #MAX_INTERVAL_NS}, or 0 to fire once. Periods that are missed while the cluster is down are
    *     skipped.
-   * @return false if the timer was not set because {@link StateMachine#maxTimers()} other timers
-   *     are set.
+   * @return false if the timer was not set because {@link Declaration#maxTimers()} other timers are
+   *     set.
    * @throws IllegalArgumentException if the interval is out of range.
    */
   boolean schedule(long timerId, long deadlineNs, long intervalNs);

@@ -9,8 +9,6 @@ import org.agrona.DirectBuffer;
  *
  * <p>The feed's thread calls the filter for each subscriber and each event, including old ones. The
  * result must depend only on the arguments, so a private event must name its recipient.
- *
- * @see StateMachine#eventFilter()
  */
 @FunctionalInterface
 public interface EventFilter {
@@ -19,7 +17,7 @@ public interface EventFilter {
    * subscriber's connection.
    *
    * @param principal as in {@link CommandContext#principal()}.
-   * @param buffer the event, which is valid only during the call.
+   * @param buffer holds only the event, and is valid only during the call.
    */
   boolean isVisible(String principal, DirectBuffer buffer, int offset, int length);
 }

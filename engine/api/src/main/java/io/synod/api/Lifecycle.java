@@ -6,9 +6,9 @@ package io.synod.api;
  * LocalNode#append append} a message to the log.
  *
  * <p>No call overlaps a call of the state machine, so the two may share fields without locks. There
- * is no call while a snapshot is saved or loaded. If a method other than {@link #onStart} throws an
- * exception, the node logs it and continues, unless {@link StateMachine#stopsOn} returns true. A
- * witness and tools such as {@code synod journal replay} make none of these calls.
+ * is no call while a snapshot is saved or loaded. If a method other than {@link #onStart} throws,
+ * the node logs it and continues, subject to {@link Declaration#stoppingOn}. A witness and tools
+ * such as {@code synod journal replay} make none of these calls.
  */
 public interface Lifecycle {
   /**
@@ -29,6 +29,7 @@ public interface Lifecycle {
 
   /**
    * Called in the node's duty cycle, about once a millisecond or more often. It must not block.
+   * After a series of slow calls, the node waits for as long as they took.
    *
    * @param nowNs the node's monotonic clock, in nanoseconds.
    * @return the amount of work done; 0 lets the node idle.

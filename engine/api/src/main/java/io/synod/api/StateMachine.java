@@ -17,9 +17,9 @@ import org.agrona.DirectBuffer;
  * callback.timeout.ms}. Snapshots may be saved and loaded on another thread; meanwhile the node
  * continues to vote but applies nothing.
  *
- * <p>If a callback throws an exception, the node logs it and continues, and the sender of a command
- * is told that it failed. Nothing is rolled back: the changes, pushes, events and timers of the
- * callback remain. See {@link #stopsOn}.
+ * <p>If a callback throws, the node logs it and continues, and the sender of a command is told that
+ * it failed. Nothing is rolled back: the changes, pushes, events and timers of the callback remain.
+ * See {@link Declaration#stoppingOn}.
  *
  * <p>Contexts and buffers are valid only during the call that receives them. A buffer holds only
  * the input of its call, and reading beyond it throws {@link IndexOutOfBoundsException}.
@@ -72,8 +72,20 @@ public interface StateMachine {
   }
 
   /**
+   * Called at the instance that activates an application version, so that the state machine can
+   * migrate its state. The call is part of the log: it happens on every node and again during
+   * replay, and must be deterministic. If an operator skips versions, it happens once for each of
+   * them, in ascending order. It does not happen for the version at which a cluster starts.
+   *
+   * <p>The cluster changes its leader at this instance, so clients may miss pushes made here.
+   *
+   * @param version the new version, which {@link EventContext#applicationVersion()} also returns.
+   */
+  default void onVersionActivated(final EventContext context, final int version) {}
+
+  /**
    * Answers a query on a single node, between two instances of the log. This method must not change
-   * the state, or the replicas diverge. If it throws an exception, the client is told and the node
+   * the state, or the replicas diverge. Whatever it throws, the client is told and the node
    * continues. The default rejects every query.
    *
    * @param length the query's length in bytes, from 0 to {@code max.command.length}.
@@ -109,22 +121,14 @@ public interface StateMachine {
   void loadSnapshot(SnapshotInput input);
 
   /**
-   * Declares when a node may call {@link #saveSnapshot} and {@link #loadSnapshot}.
-   *
-   * @return a constant. The default is {@link SnapshotPolicy#AUTOMATIC}.
-   */
-  default SnapshotPolicy snapshotPolicy() {
-    return SnapshotPolicy.AUTOMATIC;
-  }
-
-  /**
    * Returns a hash of the state that the nodes compare in addition to their own. They already hash
    * every reply, push, event, timer and failure, which reveals a divergence as soon as it affects
    * an output. Override this method to reveal it earlier.
    *
    * <p>Every node calls this method on its thread once per {@code state.hash.interval.ms}, while
    * clients wait. Maintain the hash incrementally, for example as the sum of a hash of each entry.
-   * Two hashes are compared only if they were computed by code with the same {@link #maxVersion()}.
+   * Two hashes are compared only if they were computed by code with the same {@link
+   * Declaration#maxVersion()}.
    *
    * <p>The hash is also stored with each snapshot, and verified after the snapshot is loaded. A
    * node does not compare the bytes of snapshots, so without this hash an incomplete snapshot shows
@@ -137,86 +141,10 @@ public interface StateMachine {
     return 0;
   }
 
-  /**
-   * Declares whether all nodes give the same replies and pushes, and throw the same exceptions. If
-   * not, the nodes do not compare them, and only {@link #stateHash()} can reveal a divergence. A
-   * reply that is resent after a failover is then the new leader's, and the number of missed pushes
-   * is an estimate. Timers, events and closed sessions must still be the same on every node.
-   *
-   * @return a value that is constant for the life of the cluster. The default is true.
-   */
-  default boolean hasEqualOutput() {
-    return true;
+  /** Returns the limits and versions of this code. Every call must return an equal value. */
+  default Declaration declaration() {
+    return Declaration.DEFAULT;
   }
-
-  /**
-   * Decides whether an exception from a command, timer, session event or version activation stops
-   * the node with a {@link StateMachineException}. Choose that if a partly applied command is worse
-   * than an outage: every node stops at the same call, also after a restart, until the code is
-   * corrected. An {@link Error} in these callbacks always stops the node.
-   *
-   * @return false by default, so that the node continues.
-   */
-  default boolean stopsOn(final Exception exception) {
-    return false;
-  }
-
-  /**
-   * Declares the maximum heap that this state machine can occupy, including while it grows or loads
-   * a snapshot. A node refuses to start if this does not fit beside its own needs. The node does
-   * not enforce the value: a state machine must reject commands that would exceed its own limits.
-   *
-   * @return a number of bytes. The default, 0, leaves the state machine out of the check.
-   */
-  default long maxHeapBytes() {
-    return 0;
-  }
-
-  /**
-   * Declares how many timers may be set at once. Beyond that, {@link EventContext#schedule} returns
-   * false, so the number must be constant and the same on every replica.
-   *
-   * @return a number from 0 to {@link EventContext#MAX_TIMERS}. The default is 65,536.
-   */
-  default int maxTimers() {
-    return 1 << 16;
-  }
-
-  /**
-   * Declares the oldest application version that this code supports. The code must behave exactly
-   * as that version did while it is active, and must read and write its snapshot format. A node
-   * stops rather than apply a command or load a snapshot of an older version.
-   *
-   * @return a constant from 1 to {@link #maxVersion()}. The default is 1.
-   */
-  default int minVersion() {
-    return 1;
-  }
-
-  /**
-   * Declares the newest application version that this code supports. Raise it in every release that
-   * changes the outcome of a command, the snapshot format or {@link #stateHash()}. The new
-   * behaviour must wait until {@link EventContext#applicationVersion()} reports the new version,
-   * which an operator activates after all nodes run the new code. A node stops if its log activates
-   * a newer version than this one.
-   *
-   * @return a constant. The default is 1.
-   */
-  default int maxVersion() {
-    return 1;
-  }
-
-  /**
-   * Called at the instance that activates an application version, so that the state machine can
-   * migrate its state. The call is part of the log: it happens on every node and again during
-   * replay, and must be deterministic. If an operator skips versions, it happens once for each of
-   * them, in ascending order. It does not happen for the version at which a cluster starts.
-   *
-   * <p>The cluster changes its leader at this instance, so clients may miss pushes made here.
-   *
-   * @param version the new version, which {@link EventContext#applicationVersion()} also returns.
-   */
-  default void onVersionActivated(final EventContext context, final int version) {}
 
   /**
    * Creates this state machine's counters and gauges, which the node publishes beside its own
@@ -232,22 +160,6 @@ public interface StateMachine {
    * once, when it starts. By default there is none.
    */
   default Optional<Lifecycle> lifecycle() {
-    return Optional.empty();
-  }
-
-  /**
-   * Returns the throttle for clients' requests. A node calls this method once, when it starts. By
-   * default only the node's settings limit the rate.
-   */
-  default Optional<Throttle> throttle() {
-    return Optional.empty();
-  }
-
-  /**
-   * Returns the filter for the event feed. A node calls this method once, when it starts. By
-   * default every subscriber reads every event.
-   */
-  default Optional<EventFilter> eventFilter() {
     return Optional.empty();
   }
 }

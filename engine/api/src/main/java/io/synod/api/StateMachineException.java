@@ -1,9 +1,9 @@
 package io.synod.api;
 
 /**
- * The failure with which a node stops if its state machine throws an {@link Error}, or an exception
- * that {@link StateMachine#stopsOn} selects. The cause is the original exception. The test kit's
- * harness reports every exception in this way.
+ * The failure with which a node stops if its state machine throws something {@linkplain
+ * Declaration#stoppingOn fatal}. The cause is the original exception. The test kit's harness
+ * reports every exception in this way.
  */
 public final class StateMachineException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -12,10 +12,9 @@ import org.agrona.DirectBuffer;
  * clients instead, use the setting {@code request.rate.limit.per.principal}.
  *
  * <p>A throttle need not be deterministic. It may read the replicated state, but must not change
- * it. It runs on the node's thread, also while another thread saves or loads a snapshot. It must
- * not block and should not allocate.
- *
- * @see StateMachine#throttle()
+ * it. It runs on the node's thread, and never overlaps a call of the state machine. While a
+ * snapshot is saved or loaded, commands and queries therefore wait, and connections pass without a
+ * call. A throttle must not block and should not allocate.
  */
 @FunctionalInterface
 public interface Throttle {
@@ -31,7 +30,7 @@ public interface Throttle {
 
   /**
    * Decides whether one request passes. A request passes once on each connection on which it is
-   * sent. If this method throws, the request passes.
+   * sent. If this method throws, the request is rejected.
    *
    * @param principal as in {@link CommandContext#principal()}.
    * @param nowNs the node's monotonic time in nanoseconds, as in {@link System#nanoTime()}.

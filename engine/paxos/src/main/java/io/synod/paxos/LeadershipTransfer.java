@@ -7,7 +7,8 @@ package io.synod.paxos;
  * <p>The leader stops taking new values. It waits until all its proposals are chosen and applied
  * locally, and the successor has stored all of them and applied nearly all. It then sends Resign,
  * and the successor campaigns at once. If this takes longer than an election timeout, the transfer
- * is aborted and the leader continues.
+ * is aborted and the leader continues, unless only its own state machine is late. The successor
+ * then sends the missing replies.
  */
 final class LeadershipTransfer {
   private final ReplicaSettings settings;
@@ -53,13 +54,19 @@ final class LeadershipTransfer {
     if (!isActive()) {
       return false;
     }
-    if (nowNs - startedNs > settings.electionTimeoutNs()) {
-      stop();
-      return false;
+    final boolean isLastAttempt = nowNs - startedNs > settings.electionTimeoutNs();
+    if ((isLastAttempt || learner.appliedThrough() >= leader.chosenThrough()) && tryResign()) {
+      return true;
     }
+    if (isLastAttempt) {
+      stop();
+    }
+    return false;
+  }
+
+  private boolean tryResign() {
     final int index = settings.configuration().indexOf(successor);
     if (leader.inFlightInstances() > 0
-        || learner.appliedThrough() < leader.chosenThrough()
         || leader.heldThrough(index) < leader.tail()
         || !leader.isCaughtUp(index)) {
       return false;

@@ -364,7 +364,7 @@ final class Learner {
   }
 
   private boolean mayApplyAfter(final int count) {
-    return count == 0 || (count < settings.applyLimit() && listener.hasTimeAfter(count));
+    return count < settings.applyLimit() && listener.hasTimeAfter(count);
   }
 
   private int apply() {

@@ -12,10 +12,10 @@ public interface ReplicaListener {
   void onChosen(long instance, long ballot, ValueView value);
 
   /**
-   * Returns false if further chosen values must wait for the next duty cycle, because applying has
+   * Returns false if further chosen values must wait for a later duty cycle, because applying has
    * taken too long.
    *
-   * @param delivered the number of values that this cycle has delivered, at least 1.
+   * @param delivered the number of values that this cycle has delivered.
    */
   default boolean hasTimeAfter(final int delivered) {
     return true;

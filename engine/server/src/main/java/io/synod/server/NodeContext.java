@@ -2,6 +2,8 @@ package io.synod.server;
 
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
+import io.synod.api.EventFilter;
+import io.synod.api.Throttle;
 import io.synod.api.WarmUpWorkload;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.common.DriverMode;
@@ -272,6 +274,18 @@ public final class NodeContext {
   /** Sets the authoriser. By default every admitted client may send every command and query. */
   public NodeContext authoriser(final Authoriser value) {
     builder().authoriser(value);
+    return this;
+  }
+
+  /** Sets the throttle. By default only the node's settings limit the rate of requests. */
+  public NodeContext throttle(final Throttle value) {
+    builder().throttle(value);
+    return this;
+  }
+
+  /** Sets the filter for the event feed. By default every subscriber reads every event. */
+  public NodeContext eventFilter(final EventFilter value) {
+    builder().eventFilter(value);
     return this;
   }
 

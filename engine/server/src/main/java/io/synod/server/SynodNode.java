@@ -62,8 +62,9 @@ public final class SynodNode implements AutoCloseable {
 
   /**
    * Starts a node whose duty cycle the caller runs with {@link #doWork}. This method, {@code
-   * doWork} and {@link #close} must be called from the same thread. The parameters and exceptions
-   * are those of {@link #launch(NodeContext, StateMachine)}.
+   * doWork} and {@link #close} must be called from the same thread. Give it a stack of 64 MiB, as a
+   * node's own thread has, so that a deep recursion ends alike on all replicas. The parameters and
+   * exceptions are those of {@link #launch(NodeContext, StateMachine)}.
    */
   public static SynodNode launchOnCallerThread(
       final NodeContext context, final StateMachine stateMachine) {

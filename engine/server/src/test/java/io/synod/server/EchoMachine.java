@@ -1,6 +1,7 @@
 package io.synod.server;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.QueryContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
@@ -131,8 +132,8 @@ public final class EchoMachine implements StateMachine {
   }
 
   @Override
-  public boolean stopsOn(final Exception exception) {
-    return true;
+  public Declaration declaration() {
+    return Declaration.DEFAULT.stoppingOn(Exception.class);
   }
 
   private void mix(final long value) {

@@ -114,7 +114,7 @@ public final class ApplicationLoader implements AutoCloseable {
     if (application instanceof Bare && provider(application.name()) instanceof NodeApplication) {
       throw new UserException(
           "--application names only a state machine, which would run without its application's"
-              + " authoriser: use --application="
+              + " authoriser, throttle and event filter: use --application="
               + application.name());
     }
     return application;

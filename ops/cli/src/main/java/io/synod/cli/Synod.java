@@ -24,12 +24,15 @@ import io.synod.cli.snapshot.SnapshotCommand;
 import io.synod.cli.status.StatusCommand;
 import io.synod.client.ClientContext;
 import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.replica.rsm.UserCode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -123,7 +126,11 @@ public final class Synod implements Runnable {
     Locale.setDefault(Locale.ROOT);
     final PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     final PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    final int exitCode = run(out, err, arguments);
+    // A replay needs the stack of a node.
+    final Executor deepStack =
+        task -> new Thread(null, task, "synod", UserCode.STACK_LENGTH).start();
+    final int exitCode =
+        CompletableFuture.supplyAsync(() -> run(out, err, arguments), deepStack).join();
     out.flush();
     System.exit(exitCode);
   }

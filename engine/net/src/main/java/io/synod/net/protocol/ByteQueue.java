@@ -21,7 +21,7 @@ public final class ByteQueue {
   private int head;
   private int tail;
 
-  ByteQueue(final BufferBudget budget) {
+  public ByteQueue(final BufferBudget budget) {
     this.budget = budget;
   }
 
@@ -65,11 +65,11 @@ public final class ByteQueue {
   }
 
   /** Returns the buffer in which the queued bytes start at {@link #head}. */
-  UnsafeBuffer buffer() {
+  public UnsafeBuffer buffer() {
     return buffer;
   }
 
-  int head() {
+  public int head() {
     return head;
   }
 
@@ -95,7 +95,7 @@ public final class ByteQueue {
   }
 
   /** Appends bytes that the caller must write, and returns their offset in {@link #buffer}. */
-  int claim(final int length) {
+  public int claim(final int length) {
     reserve(length);
     tail += length;
     return tail - length;
@@ -106,7 +106,7 @@ public final class ByteQueue {
   }
 
   /** Removes the first bytes. They stay readable until the next call that appends or trims. */
-  void remove(final int length) {
+  public void remove(final int length) {
     head += length;
     if (head == tail) {
       head = 0;

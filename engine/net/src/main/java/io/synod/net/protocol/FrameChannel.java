@@ -128,6 +128,20 @@ public final class FrameChannel {
     return isTooLong ? TOO_LONG : work;
   }
 
+  /**
+   * Moves the available bytes from the stream to the input queue, while that is shorter than the
+   * given length and its budget is ample. They then survive a reset of the stream.
+   */
+  public void readAhead(final int maxLength) {
+    int length = 1;
+    while (length > 0
+        && input.size() < maxLength
+        && input.budget().isAmpleFor(input.growthFor(scratch.bytes.capacity()))) {
+      length = stream.read(scratch.bytes.clear());
+      input.append(scratch.buffer, 0, Math.max(0, length));
+    }
+  }
+
   /** Queues a frame that starts at offset 0 of a buffer. {@link #flush} sends it. */
   public void send(final DirectBuffer frame, final int length) {
     send(frame, length, frame, 0, 0);

@@ -6,7 +6,7 @@ package io.synod.server.common;
  *
  * @param appliedThrough the last instance that was applied.
  * @param hash the hash of the state after that instance.
- * @param hashVersion the {@link io.synod.api.StateMachine#maxVersion()} of the code that computed
+ * @param hashVersion the {@link io.synod.api.Declaration#maxVersion()} of the code that computed
  *     the hash.
  */
 public record StateHash(long appliedThrough, long hash, int hashVersion) {}

@@ -1,6 +1,8 @@
 package io.synod.simulator;
 
+import io.synod.api.Declaration;
 import io.synod.api.StateMachine;
+import io.synod.api.Throttle;
 import io.synod.client.internal.ClientJvmFlags;
 import io.synod.simulator.internal.cluster.SimulatedClock;
 import io.synod.simulator.internal.history.Operation;
@@ -33,7 +35,7 @@ import java.util.stream.Collectors;
  * Runs a state machine in simulated clusters with injected faults, such as crashes, partitions,
  * lost messages and corrupt disks. The nodes and clients run the production code on a simulated
  * network, disk and clock, so a seed always reproduces the same run. Some runs change the members,
- * and some of those start at {@link StateMachine#minVersion()} and activate the later versions.
+ * and some of those start at {@link Declaration#minVersion()} and activate the later versions.
  *
  * <p>A run fails if the state machine is not deterministic, if a snapshot does not restore the
  * state that was saved, if a callback throws an exception that is not {@linkplain #allowException
@@ -68,6 +70,7 @@ public final class Simulation<M extends StateMachine> {
   private final List<Class<? extends Throwable>> allowed = new ArrayList<>();
   private Supplier<? extends CommandSource> commands;
   private CommandSource queries;
+  private Function<StateMachine, Throttle> throttles;
   private Function<byte[], String> formatter = Operation::show;
 
   /** Maps each shrunk plan to the seed of its original run. */
@@ -88,9 +91,9 @@ public final class Simulation<M extends StateMachine> {
   public static <M extends StateMachine> Simulation<M> of(final Supplier<M> machines) {
     ClientJvmFlags.check();
     final M first = Objects.requireNonNull(machines.get(), "the supplier returned null");
-    if (!first.hasEqualOutput()) {
+    if (!first.declaration().hasEqualOutput()) {
       throw new IllegalArgumentException(
-          "a simulation compares the nodes' replies, but hasEqualOutput() is false: supply a state"
+          "a simulation compares the nodes' replies, but hasEqualOutput is false: supply a state"
               + " machine that answers alike in every role, such as ClusteredServiceMachine.forSimulation");
     }
     return new Simulation<>(machines, (Class<M>) first.getClass());
@@ -177,12 +180,23 @@ public final class Simulation<M extends StateMachine> {
   }
 
   /**
+   * Gives the nodes a throttle.
+   *
+   * @param ofMachine returns the throttle that belongs to a state machine. It is called for every
+   *     request, because a simulated node replaces its state machine from time to time.
+   */
+  public Simulation<M> throttle(final Function<M, Throttle> ofMachine) {
+    throttles = ofMachine.compose(type::cast);
+    return this;
+  }
+
+  /**
    * Allows callbacks to throw exceptions of a class or its subclasses. The nodes then continue as
    * in production, and must all reach the same outcome. A failed command has no reply, so neither
    * its source nor an output invariant sees one.
    *
    * <p>By default an exception fails the run, because it is usually a bug. One at which the state
-   * machine {@linkplain StateMachine#stopsOn stops} always does.
+   * machine {@linkplain Declaration#stoppingOn stops} always does.
    */
   public Simulation<M> allowException(final Class<? extends Throwable> exception) {
     allowed.add(Objects.requireNonNull(exception, "exception"));
@@ -266,7 +280,10 @@ public final class Simulation<M extends StateMachine> {
       throw new IllegalStateException("the clients have nothing to send: call commands(…) first");
     }
     final M machine = machines.get();
-    final int version = plan.has(Fault.UPGRADE) ? machine.minVersion() : machine.maxVersion();
+    final int version =
+        plan.has(Fault.UPGRADE)
+            ? machine.declaration().minVersion()
+            : machine.declaration().maxVersion();
     final CommandSource source =
         checked(commands.get(), "commands", SimulationPlan.MAX_COMMAND_LENGTH);
     final SimulationRun run =
@@ -278,6 +295,7 @@ public final class Simulation<M extends StateMachine> {
             this::violatedInvariant);
     outputInvariants.forEach((name, invariant) -> run.check(name, invariant.get()));
     allowed.forEach(run::allow);
+    run.throttle(throttles);
     return run;
   }
 

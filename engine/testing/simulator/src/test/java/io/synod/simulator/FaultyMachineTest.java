@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
@@ -160,8 +161,8 @@ class FaultyMachineTest {
             () ->
                 new Throwing() {
                   @Override
-                  public boolean stopsOn(final Exception exception) {
-                    return true;
+                  public Declaration declaration() {
+                    return Declaration.DEFAULT.stoppingOn(Exception.class);
                   }
                 });
 

@@ -1,5 +1,6 @@
 package io.synod.testkit;
 
+import io.synod.api.Declaration;
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.net.protocol.Endpoint;
@@ -104,8 +105,9 @@ public final class LocalCluster implements AutoCloseable {
    *
    * @param size the number of servers, from 1 to {@link #MAX_SIZE}.
    * @param machines returns a new state machine in its initial state for every start of a node.
-   * @param settings adjusts the context before every start of a node. It can read {@link
-   *     NodeContext#nodeId()}, and must not change the ids or {@code members}.
+   * @param settings adjusts the context before every start of a node, right after its state machine
+   *     has been created. It can read {@link NodeContext#nodeId()}, and must not change the ids or
+   *     {@code members}.
    * @throws IllegalArgumentException if the size or a setting is invalid.
    * @throws IllegalStateException if the supplier does not return a new instance.
    * @throws RuntimeException if the JVM lacks a flag, or a node cannot start.
@@ -222,7 +224,7 @@ public final class LocalCluster implements AutoCloseable {
   /**
    * Waits until all nodes that are neither stopped nor isolated have applied the same instance, and
    * compares their full hashes. Clients must pause meanwhile, or the nodes may never be level. Only
-   * nodes whose state machines have the same {@link StateMachine#maxVersion()} are compared.
+   * nodes whose state machines have the same {@link Declaration#maxVersion()} are compared.
    *
    * @return the instance and the leader's {@linkplain SynodNode#fullStateHash() full hash}.
    * @throws AssertionError if the states differ, the wait takes more than 60 seconds, or a node has
@@ -389,12 +391,13 @@ public final class LocalCluster implements AutoCloseable {
     } else {
       cluster.settings(nodeId).forEach(context::set);
     }
+    final StateMachine machine = newMachine(nodeId);
     settings.accept(context);
     final PartitionProxy proxy =
         new PartitionProxy(Endpoint.parse(cluster.endpoint(MAX_SIZE + places.get(nodeId))));
     // A start that has failed leaves its proxy behind.
     CloseHelper.close(proxies.put(nodeId, proxy));
-    cluster.launch(nodeId, NodeInternals.config(context).withNetworkTap(proxy), newMachine(nodeId));
+    cluster.launch(nodeId, NodeInternals.config(context).withNetworkTap(proxy), machine);
   }
 
   /** Adds an observer on unused ports, and starts it. */

@@ -4,11 +4,13 @@ import io.synod.api.StateMachine;
 import io.synod.codec.frame.Bytes;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.observe.metrics.ApplicationMetrics;
+import io.synod.server.internal.replica.rsm.Callback;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.QueryInvoker;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
 import io.synod.server.internal.replica.rsm.SnapshotDigest;
+import io.synod.server.internal.replica.rsm.TimeShare;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -113,14 +115,15 @@ final class ReplayCheck {
       applier.restore(configuration);
       SnapshotBytes.load(applier.systemState()::load, firstSystemState);
       applier.restore(0, firstTimeNs, 0);
-      queries = new QueryInvoker(forwarder, applier);
+      queries = new QueryInvoker(applier);
       if (firstSnapshot != null) {
         SnapshotBytes.load(current, applier.applicationVersion(), firstSnapshot);
       }
     }
 
     void ask(final long instance, final String principal, final DirectBuffer query) {
-      queries.invoke(principal, instance, query, 0, query.capacity());
+      queries.invoke(
+          new TimeShare.Party(Callback.QUERY), principal, instance, query, 0, query.capacity());
       result = queries.isRejected() ? null : Bytes.copy(queries.buffer(), 0, queries.length());
     }
 

@@ -1,5 +1,6 @@
 package io.synod.testkit;
 
+import io.synod.api.Declaration;
 import io.synod.api.Lifecycle;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.StateMachine;
@@ -30,6 +31,7 @@ import io.synod.server.internal.replica.rsm.SnapshotBytes;
 import io.synod.server.internal.replica.rsm.SnapshotDigest;
 import io.synod.server.internal.replica.rsm.SnapshotHash;
 import io.synod.server.internal.replica.rsm.SupportedVersions;
+import io.synod.server.internal.replica.rsm.TimeShare;
 import io.synod.server.internal.replica.rsm.Timers;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +64,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>If the state machine throws from a command, timer or session event, the method that caused the
  * call completes its action and then throws {@link StateMachineException}. As on a node, the
  * effects before the exception remain, and the harness stays usable. If a node would {@linkplain
- * StateMachine#stopsOn stop}, or a message is too long, every later action throws {@link
+ * Declaration#stoppingOn stop}, or a message is too long, every later action throws {@link
  * IllegalStateException}.
  *
  * <p>The state machine's {@link Lifecycle} is told that node 1 has started and leads. After each
@@ -113,7 +115,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     batch = new BatchBuilder(0, maxCommandLength);
     final M initial = newMachine(machines);
     final int stated = Math.toIntExact(number(settings, NodeSettings.APPLICATION_VERSION));
-    final int version = stated == 0 ? initial.maxVersion() : stated;
+    final int version = stated == 0 ? initial.declaration().maxVersion() : stated;
     checkSupported(initial, version);
     attach(start(initial), version);
     replay = new ReplayCheck(configuration(version), applier, null);
@@ -248,7 +250,8 @@ public final class StateMachineHarness<M extends StateMachine> {
     final String principal = session(sessionId).principal();
     checkLength(length);
     final long hash = SnapshotHash.of(machine, applicationVersion());
-    queries.invoke(principal, instance, buffer, offset, length);
+    queries.invoke(
+        new TimeShare.Party(Callback.QUERY), principal, instance, buffer, offset, length);
     replay.onQuery(instance, principal, copy(buffer, offset, length));
     if (SnapshotHash.of(machine, applicationVersion()) != hash) {
       throw new AssertionError(
@@ -339,7 +342,7 @@ public final class StateMachineHarness<M extends StateMachine> {
    * Replaces the code of the state machine, as an upgrade or a rollback of a node does. This is a
    * {@link #snapshotRoundTrip} that loads the snapshot into another release. The active version
    * stays the same, so both releases must save the same entries. Their hashes are compared only if
-   * they have the same {@link StateMachine#maxVersion()}.
+   * they have the same {@link Declaration#maxVersion()}.
    *
    * @param release returns a new state machine on every call. It replaces the harness's supplier.
    * @return the bytes that the previous release wrote.
@@ -357,7 +360,8 @@ public final class StateMachineHarness<M extends StateMachine> {
           "the restored state machine saves a different snapshot, and not only in another order;"
               + " loadSnapshot must restore everything that saveSnapshot writes");
     }
-    if (restored.stateHash() != hash && restored.maxVersion() == machine.maxVersion()) {
+    if (restored.stateHash() != hash
+        && restored.declaration().maxVersion() == machine.declaration().maxVersion()) {
       throw new AssertionError(
           "the restored state machine has a different state hash; the snapshot must contain"
               + " everything that stateHash covers: saved="
@@ -365,7 +369,7 @@ public final class StateMachineHarness<M extends StateMachine> {
               + " restored="
               + restored.stateHash());
     }
-    if (restored.minVersion() > machine.minVersion()) {
+    if (restored.declaration().minVersion() > machine.declaration().minVersion()) {
       // This release may be unable to apply the earlier actions.
       replay = new ReplayCheck(configuration(version), applier, snapshot.clone());
     }
@@ -399,7 +403,7 @@ public final class StateMachineHarness<M extends StateMachine> {
    * state, if they affect an output, the result of a query, the state hash or a later snapshot.
    *
    * <p>The actions begin at the last {@link #loadSnapshot}, or restart with a higher {@link
-   * StateMachine#minVersion()}, if there was one. Each costs a new state machine and several
+   * Declaration#minVersion()}, if there was one. Each costs a new state machine and several
    * snapshots. No {@link Lifecycle} is called, and {@link #stateMachine()} is not affected.
    *
    * @throws AssertionError if the state machines differ. The message names the instance and the
@@ -530,17 +534,12 @@ public final class StateMachineHarness<M extends StateMachine> {
             capture,
             (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)));
     applier.restore(configuration(version));
-    applier.gate().failureListener(this::onFailure);
+    applier.code().failureListener(this::onFailure);
     applier.warnings(this::onTooLong);
-    queries = new QueryInvoker(machine, applier);
+    queries = new QueryInvoker(applier);
     lifecycle =
         new LifecycleInvoker(
-            machine,
-            NODE_ID,
-            true,
-            applier.gate(),
-            () -> maxCommandLength,
-            batch::appendLeaderMessage);
+            applier.code(), NODE_ID, true, () -> maxCommandLength, batch::appendLeaderMessage);
     lifecycle.onLeading(instance + 1, instance);
   }
 

@@ -2,6 +2,7 @@ package io.synod.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
@@ -38,6 +39,16 @@ class FaultyServiceClientTest {
     }
   }
 
+  /** On an ordinary stack, the outcome would depend on what each JVM has compiled so far. */
+  @Test
+  void shouldGiveARecursionOverTheLongestCommandEnoughStack() {
+    final UnsafeBuffer longest = new UnsafeBuffer(new byte[64 << 10]);
+    try (LocalCluster cluster = LocalCluster.start(1, FirstByteEcho::new);
+        AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
+      assertEquals(1, client.call(longest, 0, longest.capacity(), TIMEOUT).capacity());
+    }
+  }
+
   private static void assertFails(final long sequence, final Runnable call) {
     assertEquals(sequence, assertThrows(CommandFailedException.class, call::run).sequence());
   }
@@ -49,7 +60,7 @@ class FaultyServiceClientTest {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      buffer.boundsCheck(offset, 1);
+      assertTrue(buffer.getStringWithoutLengthAscii(offset, length).matches("(\\w|\\W)+"));
       context.reply(buffer, offset, 1);
     }
 

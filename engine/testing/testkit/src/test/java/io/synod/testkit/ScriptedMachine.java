@@ -1,6 +1,7 @@
 package io.synod.testkit;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
@@ -101,8 +102,8 @@ class ScriptedMachine implements StateMachine {
   }
 
   @Override
-  public int maxTimers() {
-    return 2;
+  public Declaration declaration() {
+    return Declaration.DEFAULT.withMaxTimers(2);
   }
 
   @Override

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
@@ -299,8 +300,8 @@ class StateMachineHarnessTest {
         () ->
             new ScriptedMachine() {
               @Override
-              public boolean stopsOn(final Exception exception) {
-                return true;
+              public Declaration declaration() {
+                return Declaration.DEFAULT.stoppingOn(Exception.class);
               }
             },
         new NodeContext());

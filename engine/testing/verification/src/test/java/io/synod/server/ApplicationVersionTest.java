@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
@@ -48,8 +49,8 @@ class ApplicationVersionTest {
   /** A later release, which has dropped the code of version 1. */
   private static final class WithoutVersion1 extends AccountV2 {
     @Override
-    public int minVersion() {
-      return 2;
+    public Declaration declaration() {
+      return Declaration.DEFAULT.withVersions(2, 2);
     }
   }
 
@@ -86,8 +87,8 @@ class ApplicationVersionTest {
         () ->
             new AccountV2() {
               @Override
-              public int maxVersion() {
-                return 4;
+              public Declaration declaration() {
+                return Declaration.DEFAULT.withVersions(1, 4);
               }
 
               @Override

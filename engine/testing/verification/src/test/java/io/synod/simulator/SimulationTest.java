@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.examples.upgrade.AccountV2;
 import io.synod.simulator.internal.plan.Fault;
@@ -57,8 +58,8 @@ class SimulationTest {
         () ->
             new AccountV2() {
               @Override
-              public int minVersion() {
-                return 2;
+              public Declaration declaration() {
+                return Declaration.DEFAULT.withVersions(2, 2);
               }
             };
     final Simulation<AccountV2> simulation =
@@ -350,13 +351,8 @@ class SimulationTest {
     }
 
     @Override
-    public int minVersion() {
-      return 4;
-    }
-
-    @Override
-    public int maxVersion() {
-      return 6;
+    public Declaration declaration() {
+      return Declaration.DEFAULT.withVersions(4, 6);
     }
   }
 }

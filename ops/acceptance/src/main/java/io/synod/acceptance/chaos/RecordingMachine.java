@@ -1,6 +1,7 @@
 package io.synod.acceptance.chaos;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SnapshotInput;
@@ -33,8 +34,8 @@ final class RecordingMachine implements StateMachine {
   }
 
   @Override
-  public int maxVersion() {
-    return release;
+  public Declaration declaration() {
+    return Declaration.DEFAULT.withVersions(1, release);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.synod.acceptance.faulty;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.QueryContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
@@ -151,8 +152,8 @@ public final class FaultyLedger implements StateMachine {
   }
 
   @Override
-  public boolean hasEqualOutput() {
-    return hashed != Hashed.NOTHING;
+  public Declaration declaration() {
+    return Declaration.DEFAULT.withEqualOutput(hashed != Hashed.NOTHING);
   }
 
   private boolean savesFees() {

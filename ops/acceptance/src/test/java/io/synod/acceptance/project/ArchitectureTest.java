@@ -1,5 +1,6 @@
 package io.synod.acceptance.project;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -14,9 +15,15 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import io.synod.api.Authoriser;
+import io.synod.api.EventFilter;
+import io.synod.api.Lifecycle;
+import io.synod.api.StateMachine;
+import io.synod.api.Throttle;
 import io.synod.cli.ApplicationLoader;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.verification.MainCode;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -180,6 +187,32 @@ class ArchitectureTest {
           .check(CLASSES);
       above.addAll(List.of(packages));
     }
+  }
+
+  /** A declaration is a constant, so any class may read it. */
+  @Test
+  void shouldCallTheUsersCodeFromOneClass() {
+    final DescribedPredicate<JavaClass> isUsers =
+        belongToAnyOf(
+                StateMachine.class,
+                Lifecycle.class,
+                Authoriser.class,
+                Throttle.class,
+                EventFilter.class)
+            .and(JavaClass.Predicates.INTERFACES);
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.synod.server..", "io.synod.admin..", "io.synod.archive..")
+        .and()
+        .doNotBelongToAnyOf(UserCode.class)
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "the target is the user's code",
+                access ->
+                    isUsers.test(access.getTargetOwner())
+                        && !access.getName().matches("declaration|getClass")))
+        .check(CLASSES);
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.synod.server.internal.replica.rsm.MalformedBatchException;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.replica.rsm.UnsupportedVersionException;
+import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;
@@ -92,7 +93,7 @@ public final class LogReplay implements ValueVisitor {
     origin = new StateOrigin(start.instance(), ServiceBuild.of(machine));
     applier = new CommandApplier(machine, replies, pushes, events);
     applier
-        .gate()
+        .code()
         .failureListener(
             (callback, call, thrown) -> {
               failures++;
@@ -109,7 +110,7 @@ public final class LogReplay implements ValueVisitor {
       appliedThrough = head.instance();
     } else if (history.origin() != null) {
       applier.restore(history.origin());
-    } else if (machine.maxVersion() > 1) {
+    } else if (machine.declaration().maxVersion() > 1) {
       throw new UserException(
           "the manifest is unreadable, so the first application version is unknown: replay from a snapshot");
     }
@@ -176,7 +177,7 @@ public final class LogReplay implements ValueVisitor {
    */
   public long confirmedCommands() {
     final Checkpoints checkpoints = applier.checkpoints();
-    return machine.hasEqualOutput()
+    return machine.declaration().hasEqualOutput()
         ? checkpoints.matchedCommands()
         : checkpoints.machineMatchedCommands();
   }
@@ -184,9 +185,9 @@ public final class LogReplay implements ValueVisitor {
   /** Says what the recorded hashes could not show, or returns an empty string. */
   String caveat() {
     if (applier.checkpoints().hasSkippedMachineHash()) {
-      return "stateHash() was not compared, because the log has it for another maxVersion()";
+      return "stateHash() was not compared, because the log has it for another maxVersion";
     }
-    return machine.hasEqualOutput() || machine.stateHash() != 0
+    return machine.declaration().hasEqualOutput() || UserCode.hashOf(machine) != 0
         ? ""
         : "the hashes cover neither the answers nor the state of this service";
   }

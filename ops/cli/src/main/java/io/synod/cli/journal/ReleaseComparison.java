@@ -74,7 +74,8 @@ final class ReleaseComparison {
     final Transcript one = new Transcript(history, start, first);
     final Transcript other = new Transcript(history, start, second);
     final boolean isSameHash =
-        one.replay().machine().maxVersion() == other.replay().machine().maxVersion();
+        one.replay().machine().declaration().maxVersion()
+            == other.replay().machine().declaration().maxVersion();
     for (final Transcript each : List.of(one, other)) {
       each.afterCall(
           step -> {

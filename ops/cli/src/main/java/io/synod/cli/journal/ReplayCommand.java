@@ -89,7 +89,7 @@ final class ReplayCommand implements Callable<Integer> {
     try (ApplicationLoader loader = applications.open(otherClassPath)) {
       final Application second = period.application(loader, history);
       final StateMachine machine = first.createStateMachine();
-      if (machine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
+      if (machine.declaration().snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
         throw new UserException(
             "--compare-with needs several instances in one process, which an Aeron Cluster service does not allow:"
                 + " run synod journal print with each release, and compare the output");

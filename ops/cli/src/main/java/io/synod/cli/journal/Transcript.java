@@ -16,7 +16,6 @@ import io.synod.server.internal.replica.rsm.ReplySink;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -168,17 +167,13 @@ final class Transcript implements ReplySink, PushSink, EventSink {
     steps.add(current);
     try {
       return call(method, arguments);
-    } catch (final Exception e) {
+    } catch (final Throwable e) {
       current.failure = MessageText.oneLine(e.toString());
       throw e;
     }
   }
 
   private Object call(final Method method, final Object[] arguments) throws Throwable {
-    // The proxy wraps a checked exception, but stopsOn must see what it sees on a node.
-    if (arguments != null && arguments[0] instanceof UndeclaredThrowableException wrapper) {
-      arguments[0] = wrapper.getCause();
-    }
     try {
       return method.invoke(machine, arguments);
     } catch (final InvocationTargetException e) {

@@ -139,8 +139,11 @@ public class NodeCommand implements Callable<Integer> {
           application(loader, builder.get(NodeSettings.APPLICATION_NAME.name()));
       builder.set(NodeSettings.APPLICATION_NAME, application.name());
       application.warmUpWorkload().ifPresent(builder::warmUpWorkload);
+      final StateMachine machine = createStateMachine(application);
       final Optional<NodeApplication> part = ApplicationLoader.nodePartOf(application);
       part.flatMap(NodeApplication::authoriser).ifPresent(builder::authoriser);
+      part.flatMap(each -> each.throttle(machine)).ifPresent(builder::throttle);
+      part.flatMap(NodeApplication::eventFilter).ifPresent(builder::eventFilter);
       final SupervisedSettings supervised = isSupervised ? new SupervisedSettings(builder) : null;
       final NodeConfig config =
           isSupervised ? supervised.preliminary() : SettingsOptions.build(builder);
@@ -153,7 +156,6 @@ public class NodeCommand implements Callable<Integer> {
       if (config.tls() != null) {
         SynodNode.installKeyUpdateLimit();
       }
-      final StateMachine machine = createStateMachine(application);
       return run(isSupervised ? supervised.await(machine) : config, machine);
     }
   }

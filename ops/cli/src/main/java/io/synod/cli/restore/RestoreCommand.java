@@ -294,7 +294,7 @@ public final class RestoreCommand implements Callable<Integer> {
   /** If nobody has asked the state machine for a snapshot, the new cluster inherits its log. */
   private RestoreSource replayedState(
       final ClusterHistory history, final ReplayStart start, final Path scratch) {
-    if (replay.machine().snapshotPolicy() == SnapshotPolicy.AUTOMATIC) {
+    if (replay.machine().declaration().snapshotPolicy() == SnapshotPolicy.AUTOMATIC) {
       return RestoreSource.of(replay.save(scratch.resolve("result")));
     }
     if (!replay.isRepeatable()) {

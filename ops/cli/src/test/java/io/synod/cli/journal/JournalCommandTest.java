@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
@@ -325,8 +326,8 @@ class JournalCommandTest {
     public void loadSnapshot(final SnapshotInput input) {}
 
     @Override
-    public int maxVersion() {
-      return 2;
+    public Declaration declaration() {
+      return Declaration.DEFAULT.withVersions(1, 2);
     }
   }
 

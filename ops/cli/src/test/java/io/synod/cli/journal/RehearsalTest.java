@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Application;
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
@@ -121,13 +122,8 @@ class RehearsalTest {
     }
 
     @Override
-    public boolean hasEqualOutput() {
-      return false;
-    }
-
-    @Override
-    public int maxVersion() {
-      return version;
+    public Declaration declaration() {
+      return Declaration.DEFAULT.withVersions(1, version).withEqualOutput(false);
     }
 
     @Override

@@ -72,7 +72,7 @@ class RestoreCommandTest {
         }
         public void saveSnapshot(SnapshotOutput output) { output.write(sum, 0, 16); }
         public void loadSnapshot(SnapshotInput input) { input.read(sum, 0, 16); }
-        public int maxVersion() { return VERSION; }
+        public Declaration declaration() { return Declaration.DEFAULT.withVersions(1, VERSION); }
       }
       """;
   private static final String ANSWER = "context.publish(sum, 0, 1); context.reply(sum, 0, 2);";

@@ -1,6 +1,7 @@
 package io.synod.examples.upgrade;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SnapshotInput;
@@ -22,8 +23,8 @@ public class AccountV2 implements StateMachine {
   private long fees; // always 0 in version 1
 
   @Override
-  public int maxVersion() {
-    return 2;
+  public Declaration declaration() {
+    return Declaration.DEFAULT.withVersions(1, 2);
   }
 
   @Override

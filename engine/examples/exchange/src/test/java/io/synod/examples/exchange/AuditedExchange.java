@@ -1,6 +1,7 @@
 package io.synod.examples.exchange;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
@@ -21,7 +22,6 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -96,18 +96,12 @@ public final class AuditedExchange implements StateMachine {
   }
 
   @Override
-  public boolean stopsOn(final Exception exception) {
-    return machine.stopsOn(exception);
+  public Declaration declaration() {
+    return machine.declaration();
   }
 
-  @Override
-  public Optional<Throttle> throttle() {
+  Throttle throttle() {
     return machine.throttle();
-  }
-
-  @Override
-  public int maxTimers() {
-    return machine.maxTimers();
   }
 
   private CommandContext observed(final CommandContext context, final String principal) {

@@ -20,7 +20,6 @@ import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.codec.Side;
-import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.Messages;
 import io.synod.testkit.LocalCluster;
@@ -214,12 +213,15 @@ class ExchangeClientTest {
   }
 
   private void start(final int nodes) throws IOException {
+    final ExchangeNodes exchanges = new ExchangeNodes();
     cluster =
         LocalCluster.startWithTls(
             nodes,
-            () -> new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES),
+            exchanges::newMachine,
             node ->
-                node.set("session.timeout.ms", 600_000)
+                exchanges
+                    .configure(node)
+                    .set("session.timeout.ms", 600_000)
                     .set("session.limit.per.principal", sessionsPerPrincipal)
                     .set("reply.buffer.length", 256 * 1024)
                     .feedMaxBytes(feedBytes));

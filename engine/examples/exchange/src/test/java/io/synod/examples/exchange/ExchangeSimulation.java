@@ -49,6 +49,7 @@ public final class ExchangeSimulation implements Supplier<Simulation<AuditedExch
         Simulation.of(this::newMachine)
             .commands(this::newTraders)
             .queries(this::query)
+            .throttle(AuditedExchange::throttle)
             .formatter(new ExchangeFormatter()::format)
             .invariant("the book is not crossed", m -> Invariants.isUncrossed(m.exchange()))
             .outputInvariant("the reports, the market data and the positions agree", Ledger::new);

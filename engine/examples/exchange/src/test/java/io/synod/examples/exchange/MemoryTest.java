@@ -46,7 +46,7 @@ class MemoryTest {
   private static final int ROUNDS = 200;
 
   private final ExchangeMachine machine = new ExchangeMachine(HEAP_BYTES);
-  private final Throttle throttle = machine.throttle().orElseThrow();
+  private final Throttle throttle = machine.throttle();
   private final ExchangeCommands commands = new ExchangeCommands();
   private final ClientOrderId id = new ClientOrderId();
   private final ClientOrderId origId = new ClientOrderId();
@@ -104,8 +104,8 @@ class MemoryTest {
     final long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
 
     assertEquals(Reason.NO_CAPACITY, context.reason);
-    assertTrue(allocated <= machine.maxHeapBytes(), "allocated=" + allocated);
-    assertTrue(allocated > machine.maxHeapBytes() / 3, "allocated=" + allocated);
+    assertTrue(allocated <= machine.declaration().maxHeapBytes(), "allocated=" + allocated);
+    assertTrue(allocated > machine.declaration().maxHeapBytes() / 3, "allocated=" + allocated);
   }
 
   private void fill(final String name, final long[] symbols) {

@@ -74,7 +74,7 @@ class ThrottleTest {
 
   /** Returns how many of 10,000 messages pass at one moment. */
   private long flood(final String principal, final Consumer<ExchangeCommands> message) {
-    final Throttle throttle = venue.harness.stateMachine().throttle().orElseThrow();
+    final Throttle throttle = venue.harness.stateMachine().throttle();
     final ExchangeCommands commands = new ExchangeCommands();
     message.accept(commands);
     return LongStream.range(0, 10_000)

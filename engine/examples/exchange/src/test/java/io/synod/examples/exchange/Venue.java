@@ -68,7 +68,7 @@ public final class Venue {
 
   /** Returns the execution reports that a principal can read in the event feed. */
   public List<ExecutionReportDecoder> feed(final String principal) {
-    final EventFilter filter = harness.stateMachine().eventFilter().orElseThrow();
+    final EventFilter filter = ExchangeMachine.eventFilter();
     return harness.events().stream()
         .filter(event -> event.capacity() == Messages.REPORT_LENGTH)
         .filter(event -> filter.isVisible(principal, event, 0, event.capacity()))

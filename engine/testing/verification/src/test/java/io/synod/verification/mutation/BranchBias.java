@@ -49,10 +49,7 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
           with(Fault.ABSENT_MEMBER, Fault.MIGRATION)
               .reach("MembershipWatch", "REMOVED_NODE", "UNKNOWN_MEMBER"),
           with(Fault.MIGRATION, Fault.PREFERRED_LEADER)
-              .reach(
-                  "PREFERRED_LEADER",
-                  "TransferCoordinator.betterPreferred",
-                  "TransferCoordinator.bestPeer"),
+              .reach("PREFERRED_LEADER", "TransferCoordinator.bestPeer"),
           with(Fault.MIGRATION, Fault.WIPED_DISK).reach("VOTER_WIPED", "WITNESS", "GROWN"),
           with(Fault.VOTE_GAP, Fault.REORDERING).reach("Promises.addPage", "Promises.isOlder"),
           with(Fault.DISK_CORRUPTION, Fault.CORRUPT_VOTE, Fault.CRASH)
@@ -62,6 +59,7 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
           with(Fault.LEADERSHIP_TRANSFER, Fault.CRASH)
               .reach("LeadershipTransfer", "TransferCoordinator"),
           with(Fault.PROTOCOL_CUT, Fault.PREFERRED_LEADER).reach("PortCheck"),
+          with(Fault.SLOW_SERIES).reach("TimeShare", "SlownessMeter"),
           with(Fault.SLOW_CALLBACK).reach("CallbackWatchdog"),
           with(Fault.THROWING_CALLBACK, Fault.CLIENT_CUT)
               .reach("CallbackFailures", "FAILURE_RESENT"),

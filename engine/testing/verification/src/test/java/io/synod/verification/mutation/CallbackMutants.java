@@ -7,6 +7,8 @@ import java.util.List;
 /** Breaks the rules for callbacks that are slow or throw, and for those of the lifecycle. */
 final class CallbackMutants {
   private static final String TEST = "server.internal.replica.rsm.FaultyCallbackTest";
+  private static final String SERVICE_TEST = "simulator.internal.run.SlowServiceTest";
+  private static final String REQUESTS_TEST = "server.internal.clients.frontend.SlowRequestsTest";
   private static final String UNEQUAL_TEST = "server.internal.replica.rsm.UnequalOutputTest";
 
   static final List<Mutant> SLOW =
@@ -39,15 +41,67 @@ final class CallbackMutants {
               .edit("CallbackWatchdog", "call == gate.calls()", "call != 0")
               .caughtBy("a slow callback"),
           mutant("applying without a time slice", "a duty cycle is bounded by time")
-              .edit("ReplicaGroup", "nowNs - applyStartNs < APPLY_SLICE_NS", "true")
+              .edit("TimeShare", "!isSliceOver()", "true")
               .caughtBy("time slice"));
+
+  static final List<Mutant> SERIES =
+      List.of(
+          mutant("no rest after slow queries", "the cluster recovers during slow queries")
+              .edit("TimeShare", "callDebtNs = Math.max(0, callDebtNs + elapsedNs);", "")
+              .caughtBy("series of slow queries"),
+          mutant("short rests in an election", "the rests of a quorum overlap")
+              .edit("TimeShare", "ELECTION_REST_FACTOR = 4", "ELECTION_REST_FACTOR = 1")
+              .failsTest(SERVICE_TEST, "shouldFailOverDuringSlowQueriesOnBothFollowers"),
+          mutant("no rest after slow instances", "a node with a backlog takes part in elections")
+              .edit("TimeShare", "logDebtNs <= 0 &&", "")
+              .failsTest(SERVICE_TEST, "shouldFailOverWhileAFollowerHasABacklogOfSlowCommands"),
+          mutant("new clients need no rest", "slow calls rest whoever asks for them")
+              .edit("TimeShare", "restingKinds.add(party.kind);", "")
+              .failsTest(REQUESTS_TEST, "shouldRestAlthoughEachSlowQueryHasANewClient"),
+          mutant("window ignores the cost", "a light client waits for no backlog")
+              .edit("CommandWindow", "MAX_WORK_NS / costNs", "MAX_WORK_NS")
+              .failsTest(REQUESTS_TEST, "shouldCommitForALightClientAfterAFewSlowCommands"),
+          mutant("paced commands dropped", "a client may leave right after its commands")
+              .edit("ClientFrontend", "&& !connection.isPaced", "")
+              .failsTest(REQUESTS_TEST, "shouldApplyTheLastCommandsOfAClientThatLeavesAtOnce"),
+          mutant("pause restarts the timeouts", "a dead session expires despite pauses")
+              .edit("SessionExpiry", "Math.min(nowNs, timeoutStartNs + lengthNs)", "nowNs")
+              .failsTest(REQUESTS_TEST, "shouldExpireOnlyADeadSessionDuringRepeatedPauses"),
+          mutant("pause expires sessions", "a client can reconnect after a pause")
+              .edit("SessionExpiry", "- stalledNsWithin(inactiveNs)", "")
+              .failsTest(REQUESTS_TEST, "shouldLetAClientReconnectAfterLongPauses"),
+          mutant("slow leader stays", "a leader whose host alone is slow hands over")
+              .edit("HandOverRule", "SLOW_PERCENT = 40", "SLOW_PERCENT = 101")
+              .failsTest(SERVICE_TEST, "shouldHandOverFromEachSlowHostInTurn"),
+          mutant("successor as slow as the leader", "a successor must be clearly better")
+              .edit("HandOverRule", "SLOWNESS_RATIO = 4", "SLOWNESS_RATIO = 0")
+              .failsTest(SERVICE_TEST, "shouldKeepTheLeaderIfAllNodesAreSlow"),
+          mutant("hand-over without a backoff", "the leadership does not go round")
+              .edit("HandOverRule", "+ Math.min(cause.maxBackoff, clusterBackoff)", "")
+              .failsTest(SERVICE_TEST, "shouldBackOffIfTheSlownessFollowsTheLeadership"),
+          mutant("hand-over for a brief fault", "a fault must last")
+              .edit("HandOverRule", "FAULT(2, 5)", "FAULT(1, 5)")
+              .failsTest(SERVICE_TEST, "shouldKeepTheLeaderIfItsFaultComesAndGoes"),
+          mutant("cut-off member blames the leader", "a report needs working datagrams")
+              .edit("PortCheck", "&& !isDown.test(id)", "")
+              .failsTest(SERVICE_TEST, "shouldKeepTheLeaderIfAFollowerIsCutOff"),
+          mutant("throttle runs during a snapshot", "one thread at a time reads the state")
+              .edit("RequestChecks", "!isSnapshotInProgress.getAsBoolean()", "true")
+              .failsTest(
+                  "server.internal.clients.frontend.RequestThrottleTest",
+                  "shouldNotAskWhileAnotherThreadOwnsTheState"));
 
   static final List<Mutant> THROWING =
       List.of(
           mutant("exception stops the node", "the cluster continues after an exception")
-              .edit("CallbackGate", "machine.stopsOn(exception)", "true"),
+              .edit("UserCode", "isFatal(thrown, declaration)", "true"),
+          mutant("every error stops the node", "the cluster continues after a failed assertion")
+              .edit("LocalFaults", "instanceof IOError", "instanceof Error"),
+          mutant("local fault fails the command", "a replay repeats every outcome")
+              .edit("UserCode", "LocalFaults.isLocal(each)", "false")
+              .failsTest(TEST, "shouldStopOnALocalFaultOrIfTheStateMachineChoosesTo"),
           mutant("failure reported as a reply", "a client is told that its command threw")
-              .edit("StateMachineInvoker", "failure = thrown;", "")
+              .edit("StateMachineInvoker", "failure = code.onCommand(", "code.onCommand(")
               .caughtBy("whether it threw"),
           mutant("failure cached as a reply", "a retry gets the first outcome")
               .edit("StateMachineInvoker", "Outcome.FAILED", "Outcome.APPLIED")
@@ -58,10 +112,7 @@ final class CallbackMutants {
                   "decoder.outcome()",
                   "decoder.outcome() == Outcome.REJECTED ? Outcome.REJECTED : Outcome.APPLIED"),
           mutant("query answered although it threw", "an exception rejects a query")
-              .edit(
-                  "QueryInvoker",
-                  "reject(e.getMessage() == null ? e.getClass().getName() : e.getMessage());",
-                  "")
+              .edit("QueryInvoker", "reject(failure);", "")
               .caughtBy("although it threw"),
           mutant("failure left out of the running hash", "a node that fails alone has diverged")
               .edit(
@@ -70,13 +121,13 @@ final class CallbackMutants {
                   "")
               .failsTest(TEST, "shouldKeepEveryKindOfOutputInTheRunningHash"),
           mutant("choice to stop ignored", "a state machine may stop at an exception")
-              .edit("CallbackGate", "machine.stopsOn(exception)", "false")
-              .failsTest(TEST, "shouldStopOnAnErrorOrIfTheStateMachineChoosesTo"),
+              .edit("UserCode", "type.isInstance(each)", "false")
+              .failsTest(TEST, "shouldStopOnALocalFaultOrIfTheStateMachineChoosesTo"),
           mutant("command sees the whole batch", "a callback reads only its own input")
               .edit(
-                  "StateMachineInvoker",
-                  "machine.onCommand(this, command, 0, length);",
-                  "machine.onCommand(this, buffer, offset, length);")
+                  "UserCode",
+                  "machine.onCommand(context, bytes, 0, length);",
+                  "machine.onCommand(context, buffer, offset, length);")
               .failsTest(TEST, "shouldShowACallbackOnlyItsOwnInput"));
 
   static final List<Mutant> LIFECYCLE =
@@ -94,12 +145,12 @@ final class CallbackMutants {
                   "advance(batchTimeNs); invoker.onLeaderMessage",
                   "invoker.onLeaderMessage"),
           mutant("engine failure in an append ignored", "the first storage error ends voting")
-              .edit("LifecycleInvoker", "logFailure = e;", "")
+              .edit("LifecycleInvoker", "code.onEngineFailure(e);", "")
               .failsTest(
                   "server.internal.replica.rsm.LifecycleInvokerTest",
                   "shouldStopTheNodeIfTheEngineFailsInAnAppend"),
           mutant("unequal output hashed", "output that depends on the node is no divergence")
-              .edit("CommandApplier", "stateMachine.hasEqualOutput()", "true")
+              .edit("CommandApplier", "code.declaration().hasEqualOutput()", "true")
               .failsTest(UNEQUAL_TEST, "shouldHashOutputOnlyIfItMustBeEqual"));
 
   private CallbackMutants() {}

@@ -38,10 +38,10 @@ final class ClientMutants {
               .edit("ReplyBatcher", "connection.penalise(clock.nanoTime());", "")
               .failsTest(FAILING, "shouldServeAnotherClientAtFullSpeedDuringAFlood"),
           mutant("throttle ignored", "a throttled command stays out of the log")
-              .edit("IngressAdapter", "throttle.allowance(connection, run)", "Quota.UNLIMITED")
+              .edit("RequestChecks", "if (delayNs != 0) {", "if (false) {")
               .failsTest(THROTTLE, "shouldProposeOnlyTheCommandsThatPassAndServeOthersMeanwhile"),
           mutant("throttle charges twice", "a throttle is asked once for each command")
-              .edit("RequestThrottle", "count == connection.passedCommands", "true")
+              .edit("RequestChecks", "verdict.isPending()", "false")
               .failsTest(THROTTLE, "shouldAskOnceForACommandThatIsBackPressuredAfterwards"),
           mutant("backlog behind a throttle", "a client that stays behind loses its session")
               .edit("ConnectionLimiter", "heldBackSinceNs > MAX_BEHIND_NS", "heldBackSinceNs < 0")

@@ -45,7 +45,7 @@ final class EventMutants {
           mutant("session end not reported", "the state machine is told of every session's end")
               .edit(
                   "StateMachineInvoker",
-                  "machine.onSessionClosed(this, session.id(), reason);",
+                  "failure = code.onSessionClosed(this, session, reason);",
                   ""),
           mutant("closed session outlives the command", "no command of a closed session is applied")
               .edit(

@@ -100,12 +100,11 @@ final class GroupMutants {
               .edit(
                   "TransferCoordinator",
                   "id -> candidates.contains(id) && !probe.isHandicapped(id)",
-                  "id -> true")
-              .edit("TransferCoordinator", "filter(probe::isHandicapped)", "filter(id -> false)"),
+                  "id -> true"),
           mutant("preferred leader ignored", "a healthy preferred node gets the leadership")
-              .edit("TransferCoordinator", "&& betterPreferred(id -> true) != ANY", "&& false"),
+              .edit("HandOverRule", "|| isPreferred(id)", ""),
           mutant("leader stays with a hung disk", "a leader that cannot store hands over")
-              .edit("TransferCoordinator", "&& !handicap.get().isEmpty()", "&& false")
+              .edit("HandOverRule", "case FAULT -> true;", "case FAULT -> false;")
               .needs(Fault.HUNG_DISK)
               .caughtBy("has not transferred leadership"),
           mutant("failed forwarding not reported", "a leader that has lost TCP hands over")

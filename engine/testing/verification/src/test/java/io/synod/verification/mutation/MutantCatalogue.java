@@ -32,6 +32,7 @@ final class MutantCatalogue {
             PrincipalMutants.ALL,
             ScriptedMutants.ALL,
             needing(Fault.SLOW_CALLBACK, CallbackMutants.SLOW),
+            needing(Fault.SLOW_SERIES, CallbackMutants.SERIES),
             needing(Fault.THROWING_CALLBACK, CallbackMutants.THROWING),
             CallbackMutants.LIFECYCLE,
             needing(Fault.UNREACHABLE_LEADER, RelayMutants.ALL),

@@ -29,9 +29,9 @@ final class PrincipalMutants {
               .edit("SessionTable", "if (principal.length > 0) {", "if (false) {"),
           mutant("authorisation skipped on retry", "every attempt at a command is authorised")
               .edit(
-                  "RequestAuthoriser",
-                  "if (authoriser == null) {",
-                  "if (authoriser == null || run.sequence() > 1) {"),
+                  "RequestChecks",
+                  "authoriser == null ? null",
+                  "authoriser == null || (kind == Request.COMMAND && run.sequence() > 1) ? null"),
           mutant("principal without a session limit", "one principal cannot use up the sessions")
               .edit(
                   "SessionAdmission",
@@ -40,7 +40,10 @@ final class PrincipalMutants {
               .needs(Fault.GREEDY_CLIENT)
               .caughtBy("more sessions than its limit"),
           mutant("query not authorised", "a query is authorised before it runs")
-              .edit("RequestAuthoriser", "authoriser == null ? null", "authoriser != null ? null"),
+              .edit(
+                  "RequestChecks",
+                  "authoriser == null ? null",
+                  "authoriser == null || kind == Request.QUERY ? null"),
           mutant("rejected command applied", "a rejected command is not applied")
               .edit(
                   "CommandApplier",

@@ -139,7 +139,12 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "JaCoCo does not count a call that throws")),
           new ProtocolArea(
               "slow and throwing callbacks",
-              List.of("CallbackWatchdog", "CallbackFailures"),
+              List.of(
+                  "CallbackWatchdog",
+                  "CallbackFailures",
+                  "TimeShare",
+                  "SlownessMeter",
+                  "CommandWindow"),
               Map.of("CallbackWatchdog.excuse:", "only the host paces bursts")),
           new ProtocolArea(
               "reads",

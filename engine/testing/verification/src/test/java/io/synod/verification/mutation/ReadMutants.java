@@ -103,16 +103,10 @@ final class ReadMutants {
           mutant("long query executed", "a query is at most as long as a command")
               .edit("QueryApplier", "if (length > maxQueryLength) {", "if (false) {")
               .needs(Fault.GREEDY_CLIENT),
-          mutant("postponed query loses its principal", "a query runs as the client that sent it")
-              .edit("QueryApplier", "ringPrincipals.addLast(principal);", "")
-              .failsTest(
-                  "server.internal.replica.rsm.QueryApplierTest",
-                  "shouldKeepEachPrincipalWhenQueriesWaitAndOvertakeEachOther"),
           mutant("lease grant shorter than the lease", "a lease grant lasts as long as the lease")
               .edit("LeaseGrant", ">= settings.durationNs()", ">= settings.durationNs() / 4"),
           mutant("lease checked at a stale time", "a lease is checked just before the query")
-              .edit(
-                  "QueryApplier", "isReadByLease(clock.nanoTime())", "isReadByLease(sliceStartNs)")
+              .edit("QueryApplier", "isReadByLease(clock.nanoTime())", "isReadByLease(0)")
               .failsTest(
                   "server.internal.replica.rsm.QueryApplierTest",
                   "shouldConfirmTheReadIfTheLeaseHasExpiredSinceTheDutyCycleBegan"));

@@ -6,6 +6,7 @@ import io.synod.examples.exchange.protocol.MessageThrottle;
 import io.synod.examples.exchange.protocol.Messages;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /**
@@ -20,11 +21,10 @@ final class AccountThrottles implements Throttle {
 
   private final Map<String, MessageThrottle> throttles = new HashMap<>();
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-  private volatile Exchange exchange;
+  private final Supplier<Exchange> state;
 
-  /** Follows another state, which must be complete. Any thread may call this method. */
-  void follow(final Exchange state) {
-    exchange = state;
+  AccountThrottles(final Supplier<Exchange> state) {
+    this.state = state;
   }
 
   @Override
@@ -35,6 +35,7 @@ final class AccountThrottles implements Throttle {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
+    final Exchange exchange = state.get();
     final Account account = exchange.account(principal);
     if (ExchangeMachine.isOperator(principal)
         && (account == null

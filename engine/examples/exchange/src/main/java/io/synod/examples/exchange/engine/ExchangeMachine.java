@@ -3,6 +3,7 @@ package io.synod.examples.exchange.engine;
 import static io.synod.examples.exchange.protocol.Messages.decode;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.EventFilter;
 import io.synod.api.MetricRegistry;
@@ -24,7 +25,6 @@ import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
 import io.synod.examples.exchange.codec.SupersedeDecoder;
 import io.synod.examples.exchange.protocol.Messages;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -52,7 +52,7 @@ public final class ExchangeMachine implements StateMachine {
   private final SetDayEndDecoder setDayEnd = new SetDayEndDecoder();
   private final ResultEncoder result = new ResultEncoder();
   private final ExchangeMetrics metrics = new ExchangeMetrics();
-  private final AccountThrottles throttles = new AccountThrottles();
+  private final AccountThrottles throttles = new AccountThrottles(this::exchange);
   private final long maxHeapBytes;
   private Exchange exchange;
   private Matcher matcher;
@@ -77,7 +77,6 @@ public final class ExchangeMachine implements StateMachine {
     result.wrapAndApplyHeader(
         new UnsafeBuffer(new byte[resultLength]), 0, new MessageHeaderEncoder());
     reset();
-    throttles.follow(exchange);
   }
 
   /** Returns the state. Loading a snapshot replaces the object. */
@@ -137,32 +136,23 @@ public final class ExchangeMachine implements StateMachine {
   @Override
   public void loadSnapshot(final SnapshotInput input) {
     // The old state goes first, so that the heap need not hold both.
-    throttles.follow(new Exchange(new OrderStore(0, 0)));
     reset();
     new StateReader(input, exchange).read(maxHeapBytes);
-    throttles.follow(exchange);
     metrics.update(exchange.orders);
   }
 
-  /** Only a bug throws, and an outage is better than trading on after half a match. */
   @Override
-  public boolean stopsOn(final Exception exception) {
-    return true;
-  }
-
-  @Override
-  public long maxHeapBytes() {
+  public Declaration declaration() {
     // ZGC and heaps from 32 GiB on do not compress references. The capacity must not depend on
     // that.
     final boolean isCompressed = System.getProperty("java.vm.compressedOopsMode") != null;
     final long bytes = maxHeapBytes + (long) Exchange.MAX_CLOSED_ACCOUNTS * Account.HEAP_BYTES;
-    return isCompressed ? bytes : bytes + bytes / 3;
-  }
-
-  /** Every open order can be good-till-date, so the accounts do not compete for timers. */
-  @Override
-  public int maxTimers() {
-    return Administration.maxTimers(maxHeapBytes);
+    return Declaration.DEFAULT
+        .withMaxHeapBytes(isCompressed ? bytes : bytes + bytes / 3)
+        // Every open order can be good-till-date, so the accounts do not compete for timers.
+        .withMaxTimers(Administration.maxTimers(maxHeapBytes))
+        // Only a bug throws, and an outage is better than trading on after half a match.
+        .stoppingOn(Throwable.class);
   }
 
   @Override
@@ -170,19 +160,20 @@ public final class ExchangeMachine implements StateMachine {
     metrics.register(registry);
   }
 
-  @Override
-  public Optional<Throttle> throttle() {
-    return Optional.of(throttles);
+  /** Returns the throttle that applies each account's rate, which its node must be given. */
+  public Throttle throttle() {
+    return throttles;
   }
 
-  /** Everybody may read the market data. An account reads its own reports, and the operator all. */
-  @Override
-  public Optional<EventFilter> eventFilter() {
-    return Optional.of(
-        (principal, event, offset, length) ->
-            Messages.marketDataSequence(event, offset, length) > 0
-                || Messages.isReportOf(principal, event, offset, length)
-                || isOperator(principal));
+  /**
+   * Returns the filter that every node must be given. Everybody may read the market data. An
+   * account reads its own reports, and the operator all.
+   */
+  public static EventFilter eventFilter() {
+    return (principal, event, offset, length) ->
+        Messages.marketDataSequence(event, offset, length) > 0
+            || Messages.isReportOf(principal, event, offset, length)
+            || isOperator(principal);
   }
 
   static boolean isOperator(final String principal) {
@@ -231,7 +222,10 @@ public final class ExchangeMachine implements StateMachine {
   private void reset() {
     // One timer belongs to the canceller.
     exchange =
-        new Exchange(new OrderStore(Administration.maxPoolEntries(maxHeapBytes), maxTimers() - 1));
+        new Exchange(
+            new OrderStore(
+                Administration.maxPoolEntries(maxHeapBytes),
+                Administration.maxTimers(maxHeapBytes) - 1));
     final Reporter reporter = new Reporter(exchange);
     final MarketData marketData = new MarketData(exchange);
     matcher = new Matcher(exchange, reporter, marketData, metrics);

@@ -15,7 +15,7 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
 public final class Order extends IntrusiveList.Node<Order> {
   /**
    * An upper bound of an order's heap with its id and index entries. All such bounds assume
-   * compressed references. {@link ExchangeMachine#maxHeapBytes} allows for longer ones.
+   * compressed references. {@link ExchangeMachine#declaration} allows for longer ones.
    */
   static final int HEAP_BYTES = 248;
 

@@ -6,13 +6,13 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
+import io.synod.examples.exchange.ExchangeNodes;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.codec.Side;
-import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
@@ -41,11 +41,10 @@ final class Venue implements AutoCloseable {
 
   Venue(final int size, final Path directory) {
     this.directory = directory;
+    final ExchangeNodes exchanges = new ExchangeNodes();
     cluster =
         LocalCluster.startWithTls(
-            size,
-            () -> new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES),
-            node -> node.feedMaxBytes(16 << 20));
+            size, exchanges::newMachine, node -> exchanges.configure(node).feedMaxBytes(16 << 20));
     operator = AsyncClient.launch(cluster.clientContext("operator"));
     list("ACME");
   }

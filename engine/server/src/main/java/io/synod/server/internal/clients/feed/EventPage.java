@@ -4,6 +4,7 @@ import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.agrona.ExpandableDirectByteBuffer;
 
@@ -12,6 +13,8 @@ import org.agrona.ExpandableDirectByteBuffer;
  * from the same page, so none needs a buffer of its own.
  */
 final class EventPage implements AutoCloseable {
+  private static final long FILTER_SLICE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
   private final EventQueue.Cursor cursor;
   private final EventMessage event = new EventMessage();
   private final ExpandableDirectByteBuffer frames = new ExpandableDirectByteBuffer();
@@ -40,11 +43,13 @@ final class EventPage implements AutoCloseable {
 
   /**
    * Copies another page from an event that it covers, without the payloads that are not visible.
+   * The copy ends early if the filter is slow, so that the other subscribers get their turns.
    */
   EventPage redact(
       final EventPage source, final long wanted, final Predicate<EventMessage> visibility) {
     from = first = Math.max(wanted, source.first);
     end = source.end;
+    final long startNs = System.nanoTime();
     length = 0;
     for (int offset = source.offsetOf(first); offset < source.length; ) {
       offset += event.wrap(source.frames, offset, source.length - offset);
@@ -58,6 +63,10 @@ final class EventPage implements AutoCloseable {
           event.payloadOffset(),
           kept);
       length += EventMessage.lengthOf(kept);
+      if (System.nanoTime() - startNs > FILTER_SLICE_NS) {
+        end = event.number() + 1;
+        break;
+      }
     }
     return this;
   }

@@ -5,12 +5,17 @@ import io.synod.api.EventFilter;
 import io.synod.codec.frame.EventMessage;
 import io.synod.net.protocol.ClientName;
 import io.synod.net.tls.Identity;
-import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.replica.rsm.Callback;
+import io.synod.server.internal.replica.rsm.InputView;
+import io.synod.server.internal.replica.rsm.TimeShare;
+import io.synod.server.internal.replica.rsm.UserCode;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -22,9 +27,10 @@ public final class FeedAdmission {
 
   private final Authoriser authoriser;
   private final EventFilter filter;
+  private final InputView input = new InputView();
   private final Predicate<Identity> isAccepted;
-  private final ErrorLogger logger;
-  private final Queue<Runnable> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
+  private final TimeShare.Party party = new TimeShare.Party(Callback.AUTHORISER);
+  private final Queue<Consumer<UserCode>> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
 
   /** Spares the node's thread the queue's lock. */
   private volatile boolean hasWaiting;
@@ -37,24 +43,20 @@ public final class FeedAdmission {
    * @param isAccepted false for a revoked certificate or a removed member. Any thread may call it.
    */
   public FeedAdmission(
-      final Authoriser authoriser,
-      final EventFilter filter,
-      final Predicate<Identity> isAccepted,
-      final ErrorLogger logger) {
+      final Authoriser authoriser, final EventFilter filter, final Predicate<Identity> isAccepted) {
     this.authoriser = authoriser;
     this.filter = filter;
     this.isAccepted = isAccepted;
-    this.logger = logger;
   }
 
   /** Makes at most one decision. Only the node's thread may call this. */
-  public void doWork() {
-    if (hasWaiting) {
+  public void doWork(final UserCode code) {
+    if (hasWaiting && code.time().mayCall(party)) {
       hasWaiting = false;
-      final Runnable decision = waiting.poll();
+      final Consumer<UserCode> decision = waiting.poll();
       if (decision != null) {
         hasWaiting = true;
-        decision.run();
+        decision.accept(code);
       }
     }
   }
@@ -84,7 +86,7 @@ public final class FeedAdmission {
     }
     final String principal = principal(peer, statedName);
     final CompletableFuture<Optional<String>> verdict = new CompletableFuture<>();
-    final boolean isQueued = waiting.offer(() -> verdict.complete(authorise(principal)));
+    final boolean isQueued = waiting.offer(code -> verdict.complete(authorise(code, principal)));
     hasWaiting = true;
     return isQueued ? verdict : null;
   }
@@ -97,7 +99,8 @@ public final class FeedAdmission {
     }
     final String principal = principal(peer, statedName);
     return event ->
-        filter.isVisible(principal, event.buffer(), event.payloadOffset(), event.payloadLength());
+        UserCode.isVisible(
+            filter, input, principal, event.buffer(), event.payloadOffset(), event.payloadLength());
   }
 
   private static boolean isMember(final Identity peer, final boolean claimsMembership) {
@@ -118,14 +121,9 @@ public final class FeedAdmission {
         refusal != null ? refusal : ClientName.refusal(statedName, certified));
   }
 
-  private Optional<String> authorise(final String principal) {
-    try {
-      return Optional.ofNullable(
-          authoriser.rejectionReason(
-              Authoriser.Operation.FEED, principal, new UnsafeBuffer(new byte[0]), 0, 0));
-    } catch (final Exception e) {
-      logger.onWarning("rejected a subscriber, because the authoriser threw " + e);
-      return Optional.of("the node's authoriser failed; see the node's log");
-    }
+  private Optional<String> authorise(final UserCode code, final String principal) {
+    final DirectBuffer empty = new UnsafeBuffer(new byte[0]);
+    return Optional.ofNullable(
+        code.rejectionReason(party, authoriser, Authoriser.Operation.FEED, principal, empty, 0, 0));
   }
 }

@@ -339,9 +339,12 @@ final class FeedServer extends SelectorLoop {
               ? page
               : redacted.redact(page, subscriber.next, subscriber.visibility);
     } catch (final RuntimeException e) {
-      refuse(subscriber, RefusalCode.UNAVAILABLE, "the node cannot read its events; see its log");
+      refuse(
+          subscriber,
+          RefusalCode.UNAVAILABLE,
+          "the node cannot read or filter its events; see its log");
       logger.onWarning(
-          e instanceof IllegalStateException ? e.getMessage() : "cannot filter events: " + e);
+          e instanceof IllegalStateException ? e.getMessage() : "cannot read events: " + e);
       return;
     }
     subscriber.pageEnd = subscriber.pageEnd == 0 ? page.end() : subscriber.pageEnd;

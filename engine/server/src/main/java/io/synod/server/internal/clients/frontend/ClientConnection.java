@@ -2,6 +2,7 @@ package io.synod.server.internal.clients.frontend;
 
 import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.replica.rsm.ClientSession;
+import io.synod.server.internal.replica.rsm.QueryApplier;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -60,6 +61,8 @@ public final class ClientConnection {
   final FrameChannel channel;
   final ReplyChannel replies;
   final String host;
+  final CommandWindow window = new CommandWindow();
+  final RequestVerdict verdict = new RequestVerdict();
 
   /** The name in the client's certificate, or null if it has none. */
   final String certifiedName;
@@ -72,6 +75,11 @@ public final class ClientConnection {
   /** True if the last read had so many frames that the next one must wait for its turn. */
   boolean isFlooding;
 
+  /**
+   * True if the input has had a backlog ever since commands had to wait for their share of time.
+   */
+  boolean isPaced;
+
   Quota quota;
 
   /** The bytes by which a long frame has exceeded the connection's turns so far. */
@@ -79,19 +87,14 @@ public final class ClientConnection {
 
   private long penaltyEndNs;
 
-  /** The commands that have passed the throttle and have not been accepted yet. */
-  long passedCommands;
-
-  /** The number of the latest query that has passed the throttle. */
-  long passedQuery;
-
   private long heldBackUntilNs;
 
   /** The start of the latest series of the throttle's delays. */
   long heldBackSinceNs;
 
-  /** Null until the client is authenticated. */
+  // These are null until the client is authenticated.
   String principal;
+  QueryApplier.Client queries;
 
   // Admission.
   Request request;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.api.Throttle;
 import io.synod.codec.client.Durability;
 import io.synod.codec.client.RejectCode;
 import io.synod.net.protocol.ByteStream;
@@ -16,6 +15,7 @@ import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.replica.rsm.SessionExpiry;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.EpochNanoClock;
@@ -31,6 +31,8 @@ public final class ClientFrontend implements AutoCloseable {
 
   /** Each write is a system call, and a message to all clients must not delay the heartbeats. */
   private static final int MAX_WRITES_PER_CYCLE = 32;
+
+  private static final int READ_AHEAD_LENGTH = 256 << 10;
 
   private final CachedNanoClock clock = new CachedNanoClock();
   private final FrontendCounts counts = new FrontendCounts();
@@ -76,7 +78,7 @@ public final class ClientFrontend implements AutoCloseable {
    * @param queries a query applier that sends its output to {@link #answers}.
    * @param room limits the commands that are passed to the proposer.
    * @param clusterClock the source of cluster time.
-   * @param throttle the state machine's throttle, or null.
+   * @param isSnapshotInProgress tells whether another thread owns the state machine.
    */
   public void start(
       final CommandApplier applier,
@@ -84,7 +86,7 @@ public final class ClientFrontend implements AutoCloseable {
       final ProposalRoom room,
       final QueryApplier queries,
       final EpochNanoClock clusterClock,
-      final Throttle throttle) {
+      final BooleanSupplier isSnapshotInProgress) {
     admission =
         new SessionAdmission(settings, connections, control, batcher, diversion, applier, proposer);
     applier.sessionListener(admission);
@@ -103,8 +105,8 @@ public final class ClientFrontend implements AutoCloseable {
             queries,
             clock,
             counts,
-            applier.gate(),
-            throttle);
+            new RequestChecks(settings, applier.code(), isSnapshotInProgress, clock, counts),
+            applier.code().time());
   }
 
   /** Returns the sink for the replies to commands. */
@@ -235,8 +237,10 @@ public final class ClientFrontend implements AutoCloseable {
     }
     final long nowNs = clock.nanoTime();
     if (nowNs - lastSweepNs >= SWEEP_INTERVAL_NS) {
-      // The time for which this node was paused does not count against its clients.
-      final long stallNs = Math.max(0, nowNs - lastSweepNs - 2 * SWEEP_INTERVAL_NS);
+      // A pause counts against the clients only in part, so that they are read before they time
+      // out.
+      final long countedNs = Math.max(2 * SWEEP_INTERVAL_NS, expiry.intervalNs());
+      final long stallNs = Math.max(0, nowNs - lastSweepNs - countedNs);
       lastSweepNs = nowNs;
       expiry.onStall(nowNs, stallNs);
       limiter.sweep(nowNs, stallNs, hasLeader);
@@ -338,8 +342,12 @@ public final class ClientFrontend implements AutoCloseable {
     if (!connection.replies.isBlocked()) {
       control.sendDue(connection);
     }
+    if (connection.isPaced) {
+      // The client may have sent its last commands and left, and a write would then lose them.
+      connection.channel.readAhead(READ_AHEAD_LENGTH);
+    }
     work += connection.replies.flush(clock.nanoTime());
-    if (connection.replies.hasEnded()) {
+    if (connection.replies.hasEnded() && !connection.isPaced) {
       connections.close(connection);
     } else if (connection.replies.hasOverflowed()) {
       limiter.evict(connection, "is further behind than reply.buffer.length allows");

@@ -169,8 +169,10 @@ final class ConnectionLimiter {
     if (!input.isEmpty()) {
       connection.isKeepAliveAckDue = true;
       connections.schedule(connection);
-    } else if (isScarce) {
+    }
+    if (isScarce) {
       input.trim();
+      connection.queries.trim();
     }
   }
 

@@ -4,6 +4,7 @@ import io.synod.net.protocol.ByteStream;
 import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.clients.frontend.ClientConnection.ClientId;
 import io.synod.server.internal.clients.frontend.ClientConnection.State;
+import io.synod.server.internal.replica.rsm.QueryApplier;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -71,6 +72,10 @@ final class ConnectionTable {
     return pushRecipients;
   }
 
+  long nowNs() {
+    return clock.nanoTime();
+  }
+
   int admittedCount() {
     return bySession.size();
   }
@@ -134,6 +139,7 @@ final class ConnectionTable {
     connection.quota.connections--;
     connection.quota = quotaOf(principal);
     connection.quota.connections++;
+    connection.queries = new QueryApplier.Client(connection.id, principal, connection.quota.input);
     connection.channel.input().moveTo(connection.quota.input);
     connection.channel.output().moveTo(connection.quota.output);
     connection.channel.maxFrameLength(ConnectionLimits.maxFrameLength(settings.maxCommandLength()));
@@ -212,7 +218,9 @@ final class ConnectionTable {
         admitting.remove(connection.request.client());
       }
     }
-    connectedById.remove(connection.id);
+    if (connectedById.remove(connection.id) != null) {
+      connection.queries.clear();
+    }
     if (connection.isAdmitted()) {
       bySession.remove(connection.sessionId);
       if (connection.request.acceptsPushes()) {

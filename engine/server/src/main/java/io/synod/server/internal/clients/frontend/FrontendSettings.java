@@ -2,6 +2,7 @@ package io.synod.server.internal.clients.frontend;
 
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
+import io.synod.api.Throttle;
 import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.Member;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.function.Function;
  * @param members the members of the latest configuration at the start.
  * @param endpoints gives the endpoint at which clients reach a member.
  * @param authoriser null if every client may do everything.
+ * @param throttle null if every request passes.
  * @param maxConnections is less than the session limit calls for if descriptors are scarce.
  * @param sessionWindow the maximum number of commands that one client may have in flight.
  * @param rateLimit the requests per second of all clients together, or 0 for no limit.
@@ -25,6 +27,7 @@ public record FrontendSettings(
     Function<Member, Endpoint> endpoints,
     Durability durability,
     Authoriser authoriser,
+    Throttle throttle,
     int maxCommandLength,
     int replyBufferLength,
     long replyCacheBytes,

@@ -12,10 +12,11 @@ import io.synod.codec.client.RejectCode;
 import io.synod.codec.frame.ClientFrame;
 import io.synod.net.protocol.ClientName;
 import io.synod.net.protocol.FrameChannel;
-import io.synod.server.internal.replica.rsm.CallbackGate;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.CommandRun;
 import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.TimeShare;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -32,6 +33,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   private static final int MAX_READS_PER_CYCLE = 32;
 
   private static final int MAX_FRAMES_PER_CYCLE = 1024;
+  private static final long CHECKS_PER_CYCLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** The few connections that are read ahead of the others must leave frames for those. */
   private static final int MAX_FRAMES_AHEAD = MAX_FRAMES_PER_CYCLE / 8;
@@ -54,8 +56,8 @@ final class IngressAdapter implements FrameChannel.Handler {
   private final QueryApplier queryApplier;
   private final NanoClock clock;
   private final FrontendCounts counts;
-  private final RequestAuthoriser authoriser;
-  private final RequestThrottle throttle;
+  private final RequestChecks checks;
+  private final TimeShare time;
 
   /** The longest command that this node's buffers hold, and that any client was ever allowed. */
   private final int commandCapacity;
@@ -82,8 +84,8 @@ final class IngressAdapter implements FrameChannel.Handler {
       final QueryApplier queryApplier,
       final NanoClock clock,
       final FrontendCounts counts,
-      final CallbackGate gate,
-      final Throttle throttle) {
+      final RequestChecks checks,
+      final TimeShare time) {
     this.connections = connections;
     this.limiter = limiter;
     this.admission = admission;
@@ -93,8 +95,8 @@ final class IngressAdapter implements FrameChannel.Handler {
     this.queryApplier = queryApplier;
     this.clock = clock;
     this.counts = counts;
-    authoriser = new RequestAuthoriser(settings.authoriser(), proposer, counts, gate);
-    this.throttle = new RequestThrottle(throttle, gate, clock);
+    this.checks = checks;
+    this.time = time;
     commandCapacity = settings.maxCommandLength();
     maxCommandLength = commandCapacity;
   }
@@ -102,16 +104,16 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** Sets the agreed limit on commands and queries, in bytes. */
   void maxCommandLength(final int length) {
     maxCommandLength = length;
-    authoriser.maxCommandLength(length);
     queryApplier.maxQueryLength(length);
   }
 
   /** Reads the readable connections in turn, and returns the work count. */
   int poll() {
-    queryApplier.beginSlice();
+    time.beginSlice(CHECKS_PER_CYCLE_NS);
     int work = serveWaiting();
+    time.beginSlice(CHECKS_PER_CYCLE_NS);
     int reads = Math.min(MAX_READS_PER_CYCLE, connections.readable.size());
-    while (reads-- > 0 && work < MAX_FRAMES_PER_CYCLE) {
+    while (reads-- > 0 && work < MAX_FRAMES_PER_CYCLE && !time.isSliceOver()) {
       connection = connections.readable.remove();
       connection.isReadable = false;
       work += connection.isLive() ? read() : 0;
@@ -177,7 +179,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       case ConnectDecoder.TEMPLATE_ID ->
           !hasConnected
               && !isThrottled()
-              && throttle.admitsConnect(connection)
+              && checks.checkConnect(connection)
               && onConnect(buffer, offset);
       case KeepAliveDecoder.TEMPLATE_ID -> onKeepAlive();
       case DisconnectDecoder.TEMPLATE_ID -> onDisconnect();
@@ -189,6 +191,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     final FrameChannel channel = connection.channel;
     hasConnected = false;
     final int work = channel.receive(this);
+    connection.isPaced &= channel.isBackPressured() && !connection.isBehind(clock.nanoTime());
     connection.isFlooding = work > MAX_FRAMES_AHEAD;
     if (work == FrameChannel.END) {
       connections.close(connection);
@@ -196,7 +199,9 @@ final class IngressAdapter implements FrameChannel.Handler {
       rejectTooLong();
     } else if (work > 0 || channel.isBackPressured()) {
       // The client's keep-alives wait behind a frame that is back-pressured.
-      connection.lastHeardNs = clock.nanoTime();
+      if (!connection.replies.hasEnded()) {
+        connection.lastHeardNs = clock.nanoTime();
+      }
       counts.backPressuredPolls += channel.isBackPressured() ? 1 : 0;
     }
     if (channel.isBackPressured() || (connection.isLive() && channel.stream().hasBufferedInput())) {
@@ -256,6 +261,10 @@ final class IngressAdapter implements FrameChannel.Handler {
     if (turnBytes <= 0 && !(connections.waiting.isEmpty() && room.hasRoom())) {
       return awaitTurn();
     }
+    return acceptCommands(length);
+  }
+
+  private boolean acceptCommands(final int frameLength) {
     run.identify(
         connection.sessionId,
         connection.request.epoch(),
@@ -263,17 +272,50 @@ final class IngressAdapter implements FrameChannel.Handler {
         commands.confirmedThrough(),
         connection.acceptedThrough);
     final long first = run.sequence();
+    final long nowNs = clock.nanoTime();
     final long allowance =
-        Math.min(connection.quota.allowance(clock.nanoTime()), throttle.allowance(connection, run));
+        Math.min(connection.quota.allowance(nowNs), connection.window.allowance(first, nowNs));
     // A client resends its in-flight commands even if the limit has been lowered meanwhile.
-    final boolean isAccepted =
-        (run.maxLength() > maxCommandLength || allowance != Quota.UNLIMITED)
-            ? authoriser.offerEach(connection.principal, run, allowance)
-            : authoriser.offerCommands(connection.principal, run);
-    turnBytes -= turnBytes > 0 && isAccepted ? length : 0;
+    final boolean hasRoom =
+        checks.isEmpty() && run.maxLength() <= maxCommandLength && run.count() <= allowance
+            ? proposer.offer(run)
+            : offerEach(allowance);
+    connection.window.onAccepted(first, run.sequence() - 1);
+    connection.isPaced |= hasRoom && !run.isEmpty();
     counts.commands += run.sequence() - first;
-    counts.commandBytes += isAccepted ? run.payloadBytes() : 0;
-    return onAccepted(isAccepted, first) || (!isThrottled() && awaitTurn());
+    if (run.isEmpty()) {
+      turnBytes -= turnBytes > 0 ? frameLength : 0;
+      counts.commandBytes += run.payloadBytes();
+    }
+    return onAccepted(run.isEmpty(), first) || (!hasRoom && awaitTurn());
+  }
+
+  /**
+   * Checks and offers some commands, and returns false if the proposer is back-pressured. A
+   * rejection goes through the log, so that it uses up its command's sequence number.
+   */
+  private boolean offerEach(final long maxCount) {
+    for (long count = 0;
+        count < maxCount
+            && !run.isEmpty()
+            && checks.check(connection, Throttle.Request.COMMAND, run);
+        count++) {
+      final String reason =
+          run.length() > maxCommandLength ? tooLong() : connection.verdict.rejection();
+      if (!(reason == null ? proposer.offerNext(run) : proposer.rejectNext(run, reason))) {
+        return false;
+      }
+      connection.verdict.clear();
+    }
+    return true;
+  }
+
+  private String tooLong() {
+    return RejectCode.TOO_LONG
+        + ": length="
+        + run.length()
+        + " max.command.length="
+        + maxCommandLength;
   }
 
   /** Puts the connection at the end of the queue, and back-pressures its frame. */
@@ -316,32 +358,30 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** Accounts for the requests of the run from {@code first} to its cursor. */
   private boolean onAccepted(final boolean isComplete, final long first) {
     connection.quota.onRequests(run.sequence() - first, clock.nanoTime());
-    connection.passedCommands =
-        isComplete ? 0 : Math.max(0, connection.passedCommands - (run.sequence() - first));
+    if (isComplete) {
+      connection.verdict.clear();
+    }
     connection.acceptedThrough = isComplete ? 0 : run.sequence() - 1;
     return isComplete;
   }
 
   private boolean offerNextQuery(final QueryConsistency kind) {
-    if (queryApplier.isSliceOver() || !connection.isConnected() || connection.replies.isBlocked()) {
+    if (connection.replies.isBlocked() || !checks.check(connection, Throttle.Request.QUERY, run)) {
       return false;
     }
-    final String rejection =
-        throttle.admitsQuery(connection, run)
-            ? authoriser.checkQuery(connection.principal, run)
-            : RejectCode.LIMIT + ": the query exceeds the rate that the application allows";
-    if (rejection != null) {
-      queryApplier.reject(connection.id, run.sequence(), rejection);
-      return true;
-    }
-    return queryApplier.offer(
-        connection.id,
-        connection.principal,
+    if (connection.verdict.rejection() != null) {
+      queryApplier.reject(connection.id, run.sequence(), connection.verdict.rejection());
+    } else if (!queryApplier.offer(
+        connection.queries,
         run.sequence(),
         kind,
         run.buffer(),
         run.commandOffset(),
-        run.length());
+        run.length())) {
+      return false;
+    }
+    connection.verdict.clear();
+    return true;
   }
 
   private boolean onConnect(final DirectBuffer buffer, final int offset) {
@@ -351,6 +391,11 @@ final class IngressAdapter implements FrameChannel.Handler {
             connect.wrapAndApplyHeader(buffer, offset, frame.header()).epoch() > 0,
             "Connect.epoch must be positive")
         || rejectUnless(connect.window() >= 0, "Connect.window must not be negative")) {
+      return true;
+    }
+    connection.verdict.clear();
+    if (connection.verdict.rejection() != null) {
+      control.reject(connection, RejectCode.UNAVAILABLE, connection.verdict.rejection());
       return true;
     }
     hasConnected = true;

@@ -103,8 +103,8 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
 
   @Override
   public boolean hasCapacity(final long connectionId) {
-    final ClientConnection connection = connections.findConnected(connectionId);
-    return connection == null || !connection.replies.isBlocked();
+    final ReplyChannel replies = connections.findConnected(connectionId).replies;
+    return !replies.isBlocked();
   }
 
   /** Adds an answer to the batch. The caller must call {@link #send} eventually. */

@@ -178,6 +178,15 @@ final class SessionAdmission implements SessionListener {
   }
 
   @Override
+  public void onCommandsApplied(
+      final long sessionId, final long through, final int count, final long elapsedNs) {
+    final ClientConnection connection = connections.findAdmitted(sessionId);
+    if (connection != null) {
+      connection.window.onApplied(through, count, elapsedNs, connections.nowNs());
+    }
+  }
+
+  @Override
   public void onSessionEnded(final long sessionId) {
     final ClientConnection admitted = connections.findAdmitted(sessionId);
     if (admitted != null) {
@@ -280,6 +289,7 @@ final class SessionAdmission implements SessionListener {
           previous, RejectCode.UNAVAILABLE, "the session has moved to another connection");
     }
     connection.sessionId = session.id();
+    connection.window.reset(session.appliedThrough());
     connection.pushedThrough = sessions.pushedThrough(session);
     connections.transition(connection, State.ADMITTED);
     control.sendConnected(connection, session);

@@ -3,7 +3,9 @@ package io.synod.server.internal.node.config;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
+import io.synod.api.EventFilter;
 import io.synod.api.SnapshotPolicy;
+import io.synod.api.Throttle;
 import io.synod.api.WarmUpWorkload;
 import io.synod.codec.peer.AcceptEncoder;
 import io.synod.codec.peer.MessageHeaderEncoder;
@@ -57,6 +59,8 @@ public final class NodeConfig {
   private final String adminToken;
   private final String readToken;
   private final Authoriser authoriser;
+  private final Throttle throttle;
+  private final EventFilter eventFilter;
   private final EpochNanoClock wallClock;
   private NetworkTap networkTap = NetworkTap.NONE;
   private final WarmUpWorkload warmUpWorkload;
@@ -71,6 +75,8 @@ public final class NodeConfig {
     private final Map<String, String> texts = new LinkedHashMap<>();
     private final List<String> fileProblems = new ArrayList<>();
     private Authoriser authoriser;
+    private Throttle throttle;
+    private EventFilter eventFilter;
 
     private EpochNanoClock wallClock;
     private WarmUpWorkload warmUpWorkload;
@@ -159,6 +165,16 @@ public final class NodeConfig {
       return this;
     }
 
+    public Builder throttle(final Throttle value) {
+      throttle = value;
+      return this;
+    }
+
+    public Builder eventFilter(final EventFilter value) {
+      eventFilter = value;
+      return this;
+    }
+
     public Builder warmUpWorkload(final WarmUpWorkload value) {
       warmUpWorkload = value;
       return this;
@@ -195,6 +211,8 @@ public final class NodeConfig {
     adminToken = readFile(NodeSettings.ADMIN_TOKEN_FILE, PrivateFile::token, problems);
     readToken = readFile(NodeSettings.ADMIN_READ_TOKEN_FILE, PrivateFile::token, problems);
     authoriser = builder.authoriser;
+    throttle = builder.throttle;
+    eventFilter = builder.eventFilter;
     wallClock = builder.wallClock;
     warmUpWorkload = builder.warmUpWorkload;
     final List<String> firstStartProblems = new ArrayList<>();
@@ -242,6 +260,8 @@ public final class NodeConfig {
     adminToken = other.adminToken;
     readToken = other.readToken;
     authoriser = other.authoriser;
+    throttle = other.throttle;
+    eventFilter = other.eventFilter;
     wallClock = other.wallClock;
     networkTap = other.networkTap;
     warmUpWorkload = other.warmUpWorkload;
@@ -616,6 +636,16 @@ public final class NodeConfig {
   /** The authoriser, or null if every client may do everything. */
   public Authoriser authoriser() {
     return authoriser;
+  }
+
+  /** The throttle, or null if every request passes. */
+  public Throttle throttle() {
+    return throttle;
+  }
+
+  /** The filter, or null if every subscriber reads every event. */
+  public EventFilter eventFilter() {
+    return eventFilter;
   }
 
   /** Returns the wall clock. The default one has state, so each call creates another. */

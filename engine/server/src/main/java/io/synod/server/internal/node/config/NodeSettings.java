@@ -70,7 +70,7 @@ public final class NodeSettings {
       add(
           number("application.version", "", 0L, 0, Integer.MAX_VALUE),
           "The application version at which a new cluster starts, or 0 for the state"
-              + " machine's maxVersion(). It must be the same on every node, including witnesses."
+              + " machine's maxVersion. It must be the same on every node, including witnesses."
               + " Only the bootstrap uses this; later versions are activated through the log.");
 
   public static final Setting<Boolean> APPLICATION_STATELESS =

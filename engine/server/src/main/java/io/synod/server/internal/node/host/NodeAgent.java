@@ -43,6 +43,7 @@ import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.group.TransferCoordinator;
 import io.synod.server.internal.replica.membership.ConfigurationDiff;
 import io.synod.server.internal.replica.membership.MembershipWatch;
+import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.server.internal.storage.datadir.Ballast;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
@@ -188,13 +189,7 @@ public final class NodeAgent implements Agent {
       metrics = new Metrics(countersFile);
       // These three steps may take a long time. Aeron must be served once it is launched.
       warmUp.run();
-      feed =
-          new NodeFeed(
-              config,
-              listener,
-              stateMachine.eventFilter().orElse(null),
-              journal.history().orElseThrow(),
-              logger);
+      feed = new NodeFeed(config, listener, journal.history().orElseThrow(), logger);
       final SnapshotDirectory snapshots = openSnapshots();
       final TransportSettings transport = PackageSettings.transport(config);
       runtime = AeronRuntime.launch(transport, logger);
@@ -467,7 +462,8 @@ public final class NodeAgent implements Agent {
       journal.markRemoved();
     }
     feed.reconfigure(group.replica().status().confirmedConfiguration());
-    feed.doWork(group.publishedEvents(), group.replica().status().configuration());
+    feed.doWork(
+        group.publishedEvents(), group.replica().status().configuration(), group.applier().code());
     followConfigurations();
     latency.doSlowWork(nowNs);
   }
@@ -649,11 +645,11 @@ public final class NodeAgent implements Agent {
 
   private Worker createWorker(final String name) {
     if (name.startsWith(SnapshotManager.STATE_WORKER)
-        && stateMachine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
+        && stateMachine.declaration().snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
       stateWorker = new StandInWorker(name);
       return stateWorker;
     }
-    return ThreadWorker.startedForTasks(name);
+    return ThreadWorker.startedForTasks(name, UserCode.STACK_LENGTH);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.api.EventFilter;
 import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Configuration;
@@ -15,6 +14,7 @@ import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.startup.MemberService;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.server.internal.storage.journal.HistoryDirectory;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,16 +29,15 @@ public final class NodeFeed implements AutoCloseable {
   private int configuration;
   private volatile Configuration newest;
 
-  /** Opens the feed if it is enabled. The filter may be null. */
+  /** Opens the feed if it is enabled. */
   NodeFeed(
       final NodeConfig config,
       final Listener listener,
-      final EventFilter filter,
       final HistoryDirectory history,
       final NodeLogger logger) {
     this.config = config;
     newest = config.latestConfiguration();
-    admission = new FeedAdmission(config.authoriser(), filter, this::isAccepted, logger);
+    admission = new FeedAdmission(config.authoriser(), config.eventFilter(), this::isAccepted);
     feed =
         config.hasFeed()
             ? new EventFeed(
@@ -66,12 +65,12 @@ public final class NodeFeed implements AutoCloseable {
   }
 
   /** Passes on the number of the last published event, and decides about a new subscriber. */
-  void doWork(final long published, final Configuration current) {
+  void doWork(final long published, final Configuration current, final UserCode code) {
     // Sessions need the configuration even if there is no feed.
     newest = current;
     if (feed != null) {
       feed.onPublished(published);
-      admission.doWork();
+      admission.doWork(code);
     }
   }
 

@@ -40,6 +40,7 @@ import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.replica.membership.MembershipWatch;
 import io.synod.server.internal.replica.membership.Memberships;
 import io.synod.server.internal.replica.rsm.SupportedVersions;
+import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.server.internal.storage.datadir.StoredMembership;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
@@ -247,7 +248,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     final SupportedVersions versions = SupportedVersions.of(machine);
     final NodeConfig config =
         validated
-            .withDefaultsOf(machine.snapshotPolicy())
+            .withDefaultsOf(machine.declaration().snapshotPolicy())
             .withDefaultApplicationName(NodeConfig.applicationNameOf(machine.getClass()))
             .withDefaultApplicationVersion(versions.max());
     if (config.bootstrap() && config.hasIdentity() && config.self().member().isLearner()) {
@@ -266,7 +267,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   public static NodeRunner launch(final NodeConfig config, final StateMachine stateMachine) {
     final NodeRunner node = new NodeRunner(config, stateMachine, Journal::new, new NodeLogger());
-    node.thread = new ThreadWorker("synod-" + node.config.nodeId(), false);
+    node.thread = new ThreadWorker("synod-" + node.config.nodeId(), false, UserCode.STACK_LENGTH);
     node.thread.start(node::run);
     try {
       node.started.get();

@@ -2,6 +2,7 @@ package io.synod.server.internal.node.host;
 
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.replica.rsm.UserCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.agrona.LangUtil;
@@ -21,7 +22,7 @@ final class StandInWorker extends Worker {
   private boolean isStandingIn;
 
   StandInWorker(final String name) {
-    standIn = ThreadWorker.startedForTasks(name);
+    standIn = ThreadWorker.startedForTasks(name, UserCode.STACK_LENGTH);
   }
 
   boolean hasTask() {

@@ -18,12 +18,16 @@ public final class ThreadWorker extends Worker {
 
   /** Creates a worker with a daemon thread. */
   public ThreadWorker(final String name) {
-    this(name, true);
+    this(name, true, 0);
   }
 
-  /** Creates a worker. Unless it is a daemon, it keeps the JVM alive while it runs. */
-  public ThreadWorker(final String name, final boolean isDaemon) {
-    thread = new Thread(() -> loop.run(), name);
+  /**
+   * Creates a worker. Unless it is a daemon, it keeps the JVM alive while it runs.
+   *
+   * @param stackLength in bytes, or 0 for the default.
+   */
+  public ThreadWorker(final String name, final boolean isDaemon, final long stackLength) {
+    thread = new Thread(null, () -> loop.run(), name, stackLength);
     thread.setDaemon(isDaemon);
   }
 
@@ -31,8 +35,8 @@ public final class ThreadWorker extends Worker {
    * Creates a worker for tasks and starts it at once. A thread inherits the CPU affinity of the
    * thread that starts it, so a worker that started later would share a pinned node's core.
    */
-  public static ThreadWorker startedForTasks(final String name) {
-    final ThreadWorker worker = new ThreadWorker(name);
+  public static ThreadWorker startedForTasks(final String name, final long stackLength) {
+    final ThreadWorker worker = new ThreadWorker(name, true, stackLength);
     worker.execute(() -> {});
     return worker;
   }

@@ -66,10 +66,10 @@ public final class MemoryBudget {
     this.config = config;
     configured = config::get;
     final boolean hasState = config.self().member().isLearner();
-    machineBytes = hasState ? machine.maxHeapBytes() : 0;
+    machineBytes = hasState ? machine.declaration().maxHeapBytes() : 0;
     // An unused state machine has no old table.
-    final int tables = machine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST ? 1 : 2;
-    timerBytes = tables * Timers.maxHeapBytes(hasState ? machine.maxTimers() : 0);
+    final int tables = machine.declaration().snapshotPolicy() == SnapshotPolicy.ON_REQUEST ? 1 : 2;
+    timerBytes = tables * Timers.maxHeapBytes(hasState ? machine.declaration().maxTimers() : 0);
   }
 
   /**
@@ -116,8 +116,8 @@ public final class MemoryBudget {
     final long sessions = values.applyAsLong(NodeSettings.SESSION_LIMIT);
     return List.of(
         new Item("the engine", BASE_HEAP),
-        new Item("the state machine's maxHeapBytes()", machineBytes),
-        new Item("the state machine's maxTimers()", timerBytes),
+        new Item("the state machine's maxHeapBytes", machineBytes),
+        new Item("the state machine's maxTimers", timerBytes),
         item(
             NodeSettings.SESSION_LIMIT,
             2 * sessions * HEAP_PER_SESSION + connections(values) * HEAP_PER_CONNECTION),
@@ -127,8 +127,10 @@ public final class MemoryBudget {
         item(NodeSettings.REPLY_CACHE_BYTES, 2 * replyCache(values) / CACHE_BYTES_PER_HEAP_BYTE),
         item(
             NodeSettings.MAX_COMMAND_LENGTH,
-            ConnectionLimits.inputBudget(
-                (int) values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH))),
+            // A waiting query is a copy of its frame.
+            2
+                * ConnectionLimits.inputBudget(
+                    (int) values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH))),
         item(
             NodeSettings.WINDOW_INSTANCES,
             values.applyAsLong(NodeSettings.WINDOW_INSTANCES) * HEAP_PER_INSTANCE),
@@ -140,8 +142,8 @@ public final class MemoryBudget {
   }
 
   private List<Item> direct(final Values values) {
-    // Two rings of waiting queries, the batch, and the reassembly of peer messages.
-    final long buffers = 2 * 8 + 2 + 1;
+    // The batch and the reassembly of peer messages.
+    final long buffers = 2 + 1;
     final long commandLength = values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH);
     return List.of(
         new Item("the engine", BASE_DIRECT),

@@ -137,6 +137,7 @@ public final class PackageSettings {
         config::endpointOf,
         config.durability(),
         config.authoriser(),
+        config.throttle(),
         config.maxCommandLength(),
         config.replyBufferLength(),
         config.replyCacheBytes(),

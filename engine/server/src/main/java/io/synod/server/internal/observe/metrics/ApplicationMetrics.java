@@ -2,6 +2,7 @@ package io.synod.server.internal.observe.metrics;
 
 import io.synod.api.MetricRegistry;
 import io.synod.api.StateMachine;
+import io.synod.server.internal.replica.rsm.UserCode;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -38,7 +39,7 @@ public final class ApplicationMetrics implements MetricRegistry {
    */
   public static ApplicationMetrics of(final StateMachine machine) {
     final ApplicationMetrics metrics = new ApplicationMetrics();
-    machine.registerMetrics(metrics);
+    UserCode.registerMetrics(machine, metrics);
     metrics.isFrozen = true;
     return metrics;
   }

@@ -30,6 +30,8 @@ public enum Metric {
   CAN_TAKE_OVER(
       GAUGE,
       "1 if this node is ready, may lead, and has contact with enough voters besides the leader."),
+  SLOWNESS_PERCENT(
+      GAUGE, "Share of the last seconds in which slow instances or pauses held up this node."),
   PHASE2_QUORUM(GAUGE, "Voters that must store a command before it is chosen."),
   CHOSEN_INSTANCE(GAUGE, "All instances up to this one are chosen (Raft's commit index)."),
   APPLIED_INSTANCE(GAUGE, "Last instance that was applied to the state machine."),
@@ -195,7 +197,7 @@ public enum Metric {
       COUNTER,
       "Callbacks that threw, including those that were replayed.",
       "callback",
-      "command timer session leader_message activation query authoriser throttle lifecycle"),
+      "command timer session leader_message activation query authoriser throttle lifecycle state_hash"),
   QUERIES_ANSWERED(COUNTER, "Queries that this node answered."),
   LEASE_QUERIES_ANSWERED(
       COUNTER, "Queries answered under a leader lease, without a round of messages."),

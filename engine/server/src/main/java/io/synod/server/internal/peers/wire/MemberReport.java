@@ -24,6 +24,8 @@ import io.synod.paxos.Member;
  * @param maxCommandLength the length of the longest command that its buffers hold, in bytes.
  * @param maxValueLength the length of the longest value that its buffers hold, in bytes.
  * @param disconnectedSlots a bit mask of the slots of the other members to which it cannot send.
+ * @param slownessPercent the share of the last seconds in which its thread was held up.
+ * @param backoffSeconds the delay that its last hand-over adds to the next one.
  */
 public record MemberReport(
     long diskId,
@@ -41,7 +43,14 @@ public record MemberReport(
     int maxCommandLength,
     int maxValueLength,
     long electionTimeoutNs,
-    int disconnectedSlots) {
+    int disconnectedSlots,
+    int slownessPercent,
+    int backoffSeconds) {
+  /** Returns true if the node cannot serve clients. */
+  public boolean isHandicapped() {
+    return fitness == Fitness.FAULTY || fitness == Fitness.UNREACHABLE;
+  }
+
   /** Returns true if the node can send to a member. */
   public boolean reaches(final Member member) {
     return (disconnectedSlots & 1 << member.slot()) == 0;

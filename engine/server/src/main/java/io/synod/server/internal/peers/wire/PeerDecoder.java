@@ -680,7 +680,9 @@ public final class PeerDecoder {
             report.maxCommandLength(),
             report.maxValueLength(),
             report.electionTimeoutNs(),
-            report.disconnectedSlots()));
+            report.disconnectedSlots(),
+            report.slownessPercent(),
+            report.backoffSeconds()));
     return true;
   }
 

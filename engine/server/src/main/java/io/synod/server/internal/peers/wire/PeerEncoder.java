@@ -506,6 +506,8 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         .appliedThrough(report.appliedThrough())
         .electionTimeoutNs(report.electionTimeoutNs())
         .disconnectedSlots(report.disconnectedSlots())
+        .slownessPercent(report.slownessPercent())
+        .backoffSeconds(report.backoffSeconds())
         .configuration(report.configuration())
         .minApplicationVersion(report.minApplicationVersion())
         .maxApplicationVersion(report.maxApplicationVersion())

@@ -4,8 +4,7 @@ import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.Callback;
-import io.synod.server.internal.replica.rsm.CallbackGate;
-import java.util.EnumSet;
+import io.synod.server.internal.replica.rsm.UserCode;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -16,7 +15,7 @@ import org.agrona.concurrent.NanoClock;
  * Counts and logs the exceptions of callbacks. A client can provoke them at will, so each kind is
  * logged at most once in an interval, and a flood of one kind does not hide another.
  */
-final class CallbackFailures implements CallbackGate.FailureListener {
+final class CallbackFailures implements UserCode.FailureListener {
   static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
   private record Kind(Callback callback, Class<?> exception) {}
@@ -29,7 +28,7 @@ final class CallbackFailures implements CallbackGate.FailureListener {
   CallbackFailures(final NanoClock clock, final ErrorLogger logger, final Metrics metrics) {
     this.clock = clock;
     this.logger = logger;
-    for (final Callback callback : EnumSet.complementOf(EnumSet.of(Callback.STATE_HASH))) {
+    for (final Callback callback : Callback.values()) {
       metrics.register(
           Metric.CALLBACK_FAILURES,
           callback.name().toLowerCase(Locale.ROOT),

@@ -4,6 +4,8 @@ import io.synod.paxos.ReplicaListener;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.ReplySink;
+import io.synod.server.internal.replica.rsm.UserCode;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Decorates the calls between the parts of a {@link ReplicaGroup}, so that the simulator's checkers
@@ -15,6 +17,15 @@ public interface Interceptor {
   Interceptor NONE = new Interceptor() {};
 
   default ReplicaListener replica(final ReplicaListener target) {
+    return target;
+  }
+
+  /** Decorates the clock that times the calls of the user's code. */
+  default NanoClock stopwatch(final NanoClock target) {
+    return target;
+  }
+
+  default UserCode.FailureListener failures(final UserCode.FailureListener target) {
     return target;
   }
 

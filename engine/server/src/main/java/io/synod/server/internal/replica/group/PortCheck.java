@@ -8,14 +8,16 @@ import io.synod.server.internal.clients.frontend.ClientTransport;
 import io.synod.server.internal.peers.wire.PeerEncoder;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 
 /**
  * Notices that a node has lost TCP although its datagrams get through. The node itself sees only
  * silence, as if it had no clients. But its clients ask other members to forward them, and a member
  * that fails to do so tells the node by datagram.
  *
- * <p>The fault may also be that member's. Only a leader begins to believe a report, and it needs
- * those of two members if it still hears a client on another host.
+ * <p>The fault may also be that member's, so it reports nothing if it receives no datagrams from
+ * the node either. Only a leader begins to believe a report, and it needs those of two members if
+ * it still hears a client on another host.
  */
 final class PortCheck {
   private static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -26,6 +28,7 @@ final class PortCheck {
   private final ReplicaStatus replica;
   private final ClientTransport clients;
   private final ClientFrontend frontend;
+  private final IntPredicate isDown;
   private final PeerEncoder encoder;
   private final int[] intervalsLeft = new int[Configuration.MAX_MEMBERS];
   private long checkedNs;
@@ -35,10 +38,12 @@ final class PortCheck {
       final ReplicaStatus replica,
       final ClientTransport clients,
       final ClientFrontend frontend,
+      final IntPredicate isDown,
       final PeerEncoder encoder) {
     this.replica = replica;
     this.clients = clients;
     this.frontend = frontend;
+    this.isDown = isDown;
     this.encoder = encoder;
   }
 
@@ -68,8 +73,9 @@ final class PortCheck {
     isUnreachable = reporters >= (frontend.hearsNoClient() ? 1 : 2);
     final List<Member> members = replica.configuration().members();
     for (int i = 0; i < members.size(); i++) {
-      if (clients.cannotForwardTo(members.get(i).id())) {
-        encoder.portUnreachable(members.get(i).id());
+      final int id = members.get(i).id();
+      if (clients.cannotForwardTo(id) && !isDown.test(id)) {
+        encoder.portUnreachable(id);
       }
     }
   }

@@ -41,6 +41,7 @@ import io.synod.server.internal.replica.rsm.LifecycleInvoker;
 import io.synod.server.internal.replica.rsm.PeerClocks;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.replica.rsm.TimeShare;
 import io.synod.server.internal.replica.rsm.TimerService;
 import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
@@ -69,9 +70,6 @@ import org.agrona.concurrent.NanoClock;
 public final class ReplicaGroup implements AutoCloseable {
   /** The interval between two calls of {@link #doSlowWork}. */
   public static final long SLOW_WORK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-
-  /** A duty cycle starts to apply no further instance after this time. */
-  private static final long APPLY_SLICE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private static final long STATE_HASH_RESEND_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long STATE_HASH_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
@@ -105,6 +103,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final ReplayGuard replay;
   private final DivergenceDetector divergence;
   private final HashRecorder hashes;
+  private final HandOverRule handOver;
   private final TransferCoordinator transfer;
   private final ChangeCoordinator changes;
   private final NodeHealth health;
@@ -121,9 +120,10 @@ public final class ReplicaGroup implements AutoCloseable {
   private final PeerMetrics peerMetrics;
   private final CallbackWatchdog watchdog;
   private final BurstPacer pacer;
+  private final TimeShare time;
+  private final SlownessMeter slowness;
   private final NanoClock clock;
   private boolean isIsolated;
-  private long applyStartNs;
   private long peerDivergedInstance;
 
   /** The ballot in which this node leads but does not serve yet, or 0. */
@@ -138,7 +138,7 @@ public final class ReplicaGroup implements AutoCloseable {
     nodeId = config.frontend().nodeId();
     isDurable = config.frontend().durability() == Durability.DURABLE;
     isLearner = config.frontend().self().isLearner();
-    snapshotPolicy = stateMachine.snapshotPolicy();
+    snapshotPolicy = stateMachine.declaration().snapshotPolicy();
     peers = env.peers();
     store = env.store();
     metrics = env.metrics();
@@ -157,6 +157,8 @@ public final class ReplicaGroup implements AutoCloseable {
 
     frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, logger::onWarning);
     applier = createApplier(stateMachine, env);
+    time = applier.code().time();
+    slowness = new SlownessMeter(time, clock.nanoTime());
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
@@ -166,13 +168,13 @@ public final class ReplicaGroup implements AutoCloseable {
             peerClocks, config.maxClockSkewNs(), applier::clusterTimeNs, logger::onWarning);
     proposer = createProposer();
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
-    lifecycle = createLifecycle(stateMachine);
+    lifecycle = createLifecycle();
     divergence = createDivergenceDetector(members, encoder, listener);
     replay = new ReplayGuard(replica, store, applier, divergence, env.code(), config);
     snapshots = createSnapshotManager(stateMachine, env);
     logReaders = new LogReaders(replica);
     archive = new ArchiveProgress(env.wallClock());
-    queries = createQueries(stateMachine, env);
+    queries = createQueries(env);
     hashes = createHashRecorder();
     applier.checkpoints().mismatchListener(listener::onMismatch);
     health = createHealth();
@@ -180,7 +182,8 @@ public final class ReplicaGroup implements AutoCloseable {
     crashes =
         new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), logger);
     decoder = createDecoder();
-    port = new PortCheck(replica.status(), env.clients(), frontend, encoder);
+    port =
+        new PortCheck(replica.status(), env.clients(), frontend, health.contact()::isDown, encoder);
     decoder.portUnreachableHandler(port::onReport);
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
@@ -192,12 +195,15 @@ public final class ReplicaGroup implements AutoCloseable {
             introductions,
             replica,
             survey);
+    handOver =
+        new HandOverRule(
+            nodeId, config.preferredLeaders(), survey, health::handicap, slowness::percent);
     transfer = createTransferCoordinator(survey);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
     window = new CongestionWindow(config.replica(), replica.status());
     frontend.start(
-        applier, proposer, window, queries, clusterClock, stateMachine.throttle().orElse(null));
+        applier, proposer, window, queries, clusterClock, snapshots::isSnapshotInProgress);
     replicaMetrics = new ReplicaMetrics(metrics, replica.status(), replay::isLive);
     peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());
     registerMetrics();
@@ -244,7 +250,10 @@ public final class ReplicaGroup implements AutoCloseable {
    * @throws DivergenceException if this node's state contradicts a hash that the log records.
    */
   public int doWork(final long nowNs) {
-    frontend.tick(nowNs, replica.status().leaderId());
+    final int leaderId = replica.status().leaderId();
+    slowness.onCycle(nowNs, leaderId == nodeId);
+    time.onCycle(nowNs, leaderId == Replica.NO_LEADER || transfer.isUnderWay());
+    frontend.tick(nowNs, leaderId);
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
     hashes.doWork();
@@ -296,7 +305,8 @@ public final class ReplicaGroup implements AutoCloseable {
     snapshots.retainAfter(logReaders.neededAfter(), logReaders.neededByArchive(archivedThrough()));
     snapshots.doSlowWork(nowNs);
     logReaders.doSlowWork();
-    transfer.doSlowWork(nowNs);
+    // A slow cycle must not use up the time that the peers have to answer.
+    transfer.doSlowWork(time.nanoTime());
     changes.doSlowWork(nowNs);
     peerSelection.doSlowWork(nowNs);
     membership.doSlowWork(nowNs);
@@ -370,7 +380,9 @@ public final class ReplicaGroup implements AutoCloseable {
    * The warnings about the service and its snapshots, and empty texts. Any thread may call this.
    */
   public List<String> serviceWarnings() {
-    return Stream.concat(snapshots.warnings().stream(), Stream.of(lifecycle.warning())).toList();
+    return Stream.concat(
+            snapshots.warnings().stream(), Stream.of(lifecycle.warning(), handOver.warning()))
+        .toList();
   }
 
   /** Any thread may call this. */
@@ -391,6 +403,11 @@ public final class ReplicaGroup implements AutoCloseable {
   /** After {@link #prepareToStop}, returns true while that hash can still be expected. */
   public boolean awaitsLastHash() {
     return hashes.awaitsLastRecord();
+  }
+
+  /** Returns true if this node would hand its leadership over to a much faster one. */
+  public boolean isSlow() {
+    return handOver.isSlow();
   }
 
   public ReplayPhase replayPhase() {
@@ -611,16 +628,18 @@ public final class ReplicaGroup implements AutoCloseable {
             interceptor.pushes(frontend.pushes()),
             env.events());
     created.warnings(logger::onWarning);
-    created.gate().failureListener(new CallbackFailures(clock, logger, metrics));
+    created
+        .code()
+        .failureListener(interceptor.failures(new CallbackFailures(clock, logger, metrics)));
+    created.code().time().clock(interceptor.stopwatch(clock));
     return created;
   }
 
-  private LifecycleInvoker createLifecycle(final StateMachine stateMachine) {
+  private LifecycleInvoker createLifecycle() {
     return new LifecycleInvoker(
-        stateMachine,
+        applier.code(),
         nodeId,
         isLearner,
-        applier.gate(),
         () ->
             Math.min(
                 config.frontend().maxCommandLength(),
@@ -639,9 +658,8 @@ public final class ReplicaGroup implements AutoCloseable {
         config.frontend().maxCommandLength());
   }
 
-  private QueryApplier createQueries(final StateMachine stateMachine, final Environment env) {
+  private QueryApplier createQueries(final Environment env) {
     return new QueryApplier(
-        stateMachine,
         env.interceptor().answers(frontend.answers()),
         applier,
         replica,
@@ -668,7 +686,7 @@ public final class ReplicaGroup implements AutoCloseable {
         replica,
         survey,
         peers::isConnected,
-        health::handicap,
+        handOver,
         logger);
   }
 
@@ -696,7 +714,9 @@ public final class ReplicaGroup implements AutoCloseable {
                 capabilities.maxCommandLength(),
                 capabilities.maxValueLength(),
                 settings.electionTimeoutNs(),
-                peerSelection.disconnectedSlots());
+                peerSelection.disconnectedSlots(),
+                slowness.percent(),
+                handOver.backoffSeconds());
     final MemberSurvey survey =
         new MemberSurvey(settings, store.incarnation(), replica.status(), encoder, report);
     decoder.memberHandler(survey);
@@ -764,6 +784,7 @@ public final class ReplicaGroup implements AutoCloseable {
     metrics.register(
         Metric.VOTERS_NEEDED, () -> health.isVoter() ? health.votersNeeded() : Metrics.ABSENT);
     metrics.register(Metric.CAN_TAKE_OVER, () -> health.canTakeOver() ? 1 : 0);
+    metrics.register(Metric.SLOWNESS_PERCENT, slowness::percent);
     metrics.register(Metric.STATE_HASHES, divergence::comparisons);
     metrics.register(Metric.STATE_AGREED_INSTANCE, this::agreedThrough);
     metrics.register(Metric.STATE_RECORDED_INSTANCE, applier.checkpoints()::matchedThrough);
@@ -785,14 +806,12 @@ public final class ReplicaGroup implements AutoCloseable {
         hashes.onCheckpoint(clock.nanoTime());
       }
       snapshots.onApplied(instance, value.length());
+      time.onApplied();
     }
 
-    /** The slice starts after the first instance, so that the usual cycle reads no clock. */
     @Override
     public boolean hasTimeAfter(final int delivered) {
-      final long nowNs = clock.nanoTime();
-      applyStartNs = delivered == 1 ? nowNs : applyStartNs;
-      return nowNs - applyStartNs < APPLY_SLICE_NS;
+      return time.mayApply(delivered);
     }
 
     @Override

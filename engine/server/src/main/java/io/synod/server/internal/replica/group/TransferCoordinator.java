@@ -11,33 +11,23 @@ import io.synod.server.internal.replica.membership.MemberSurvey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 import org.agrona.collections.Int2IntCounterMap;
 
 /**
- * Transfers the leadership to another node: on request, because that node is preferred, or because
- * this one cannot serve clients. A follower whose disk hangs still looks caught up, so the leader
- * first asks the members for their health. Other threads may call only {@link #request}.
+ * Transfers the leadership to another node: on request, or by the {@link HandOverRule}. A follower
+ * whose disk hangs still looks caught up, so the leader first asks the members for their health.
+ * Other threads may call only {@link #request}.
  */
 public final class TransferCoordinator {
   /** Lets the node choose its successor. */
   public static final int ANY = Replica.NO_LEADER;
 
-  private static final long POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-
-  /**
-   * A preferred node must pass this many checks in a row, so that a flapping node is not chosen.
-   */
-  private static final int CONSECUTIVE_CHECKS = 5;
-
   /** A node that has passed this many checks counts as warmed up, and only its log decides. */
   private static final int MAX_CHECKS = 60;
 
   private static final int TIMEOUTS_TO_WAIT = 4;
-  private static final String PREFERRED = "because of preferred.leaders";
 
   private final int nodeId;
   private final long electionTimeoutNs;
@@ -45,7 +35,8 @@ public final class TransferCoordinator {
   private final Replica replica;
   private final MemberSurvey survey;
   private final IntPredicate isConnected;
-  private final Supplier<String> handicap;
+  private final IntPredicate isCaughtUp = this::isCaughtUp;
+  private final HandOverRule rule;
   private final ErrorLogger logger;
   private final int[] preferred;
 
@@ -66,18 +57,13 @@ public final class TransferCoordinator {
   /** By peer: the number of consecutive checks in which it was caught up. */
   private final Int2IntCounterMap checks = new Int2IntCounterMap(0);
 
-  private record Request(int successor, String cause, CompletableFuture<Integer> answer) {
-    boolean isForPreferred() {
-      return cause.equals(PREFERRED);
-    }
-  }
+  private record Request(int successor, boolean isUnasked, CompletableFuture<Integer> answer) {}
 
   /**
    * Creates the coordinator of one node.
    *
    * @param preferred the ids of the preferred leaders, best first.
    * @param isConnected tells whether a peer is connected.
-   * @param handicap tells why this node should not lead, or returns an empty string.
    */
   TransferCoordinator(
       final ReplicaSettings settings,
@@ -85,9 +71,9 @@ public final class TransferCoordinator {
       final Replica replica,
       final MemberSurvey survey,
       final IntPredicate isConnected,
-      final Supplier<String> handicap,
+      final HandOverRule rule,
       final ErrorLogger logger) {
-    this.handicap = handicap;
+    this.rule = rule;
     this.logger = logger;
     nodeId = settings.nodeId();
     electionTimeoutNs = settings.electionTimeoutNs();
@@ -118,7 +104,7 @@ public final class TransferCoordinator {
    *     successor did not take over.
    */
   public CompletableFuture<Integer> request(final int successor) {
-    final Request request = new Request(successor, "on request", new CompletableFuture<>());
+    final Request request = new Request(successor, false, new CompletableFuture<>());
     if (!requested.compareAndSet(null, request)) {
       reject(request, "is already transferring its leadership");
     }
@@ -134,11 +120,19 @@ public final class TransferCoordinator {
       pollProbe();
     } else if (requested.get() != null) {
       startProbe(requested.get());
-    } else if (nowNs - checkedNs >= POLL_INTERVAL_NS) {
+    } else if (nowNs - checkedNs >= HandOverRule.INTERVAL_NS) {
+      final long elapsedNs = nowNs - checkedNs;
       checkedNs = nowNs;
       checkPeers();
-      checkLeader();
+      if (rule.check(nowNs, elapsedNs, peers, isCaughtUp)) {
+        startProbe(new Request(ANY, true, new CompletableFuture<>()));
+      }
     }
+  }
+
+  /** Returns true while a transfer needs prompt duty cycles. */
+  boolean isUnderWay() {
+    return probing != null || running != null;
   }
 
   /** Fails the pending request. */
@@ -164,8 +158,6 @@ public final class TransferCoordinator {
     final Request request = probing;
     final ClusterHealth health = probe.poll(nowNs);
     final List<Integer> candidates = health.candidates();
-    // A preferred node whose fault comes and goes must pass all checks again.
-    Arrays.stream(peers).filter(probe::isHandicapped).forEach(checks::remove);
     final int successor =
         successor(request, id -> candidates.contains(id) && !probe.isHandicapped(id));
     final boolean isFound = candidates.contains(successor);
@@ -201,14 +193,14 @@ public final class TransferCoordinator {
     } else {
       try {
         replica.transferLeadership(successor);
-        if (request.isForPreferred()) {
-          checks.remove(successor);
+        if (request.isUnasked) {
+          rule.onAttempt();
         }
         logger.onInfo(
             NodeEvent.Kind.ROLE,
             "is transferring leadership to node {} {}",
             successor,
-            request.cause);
+            request.isUnasked ? rule.describeCause() : "on request");
         running = request;
         transferee = successor;
         deadlineNs = nowNs + TIMEOUTS_TO_WAIT * electionTimeoutNs;
@@ -257,32 +249,11 @@ public final class TransferCoordinator {
     }
   }
 
-  private void checkLeader() {
-    if (replica.status().isLeader() && !handicap.get().isEmpty()) {
-      startProbe(new Request(ANY, "because it " + handicap.get(), new CompletableFuture<>()));
-    } else if (replica.status().isLeader() && betterPreferred(id -> true) != ANY) {
-      startProbe(new Request(ANY, PREFERRED, new CompletableFuture<>()));
-    }
-  }
-
-  /** Returns the best node that is preferred to this one, once it has passed enough checks. */
-  private int betterPreferred(final IntPredicate isFit) {
-    for (final int id : preferred) {
-      if (id == nodeId) {
-        return ANY;
-      }
-      if (isCaughtUp(id) && isFit.test(id)) {
-        return checks.get(id) >= CONSECUTIVE_CHECKS ? id : ANY;
-      }
-    }
-    return ANY;
-  }
-
   private int successor(final Request request, final IntPredicate isFit) {
     if (request.successor != ANY) {
       return request.successor;
     }
-    return request.isForPreferred() ? betterPreferred(isFit) : bestPeer(isFit);
+    return bestPeer(request.isUnasked ? isFit.and(rule::isSuccessor) : isFit);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.synod.server.internal.replica.membership;
 
-import io.synod.codec.peer.Fitness;
 import io.synod.paxos.Configuration;
 
 /** Collects fresh reports for one decision about a successor. */
@@ -43,9 +42,7 @@ public final class HealthProbe {
 
   /** Returns true if a node had answered at the last {@link #poll} that it cannot serve clients. */
   public boolean isHandicapped(final int id) {
-    return hasAnswered(id)
-        && (reports.of(id).fitness() == Fitness.FAULTY
-            || reports.of(id).fitness() == Fitness.UNREACHABLE);
+    return hasAnswered(id) && reports.of(id).isHandicapped();
   }
 
   /** Returns true if, at the last {@link #poll}, further answers were not worth waiting for. */

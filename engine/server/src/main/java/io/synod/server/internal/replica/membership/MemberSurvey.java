@@ -64,7 +64,7 @@ public final class MemberSurvey implements MemberHandler {
     final long chosenThrough = Math.max(replica.chosenThrough(), replica.knownChosen());
     final Round round = new Round(nextRound++, nowNs, chosenThrough);
     rounds[Math.floorMod(round.nonce(), ROUNDS)] = round;
-    received.values().removeIf(each -> nowNs - each.round().sentNs() > timeoutNs);
+    received.values().removeIf(each -> round.nonce() - each.round().nonce() >= ROUNDS);
     for (final Member member : replica.latestConfiguration().members()) {
       if (member.id() != nodeId) {
         encoder.memberProbe(member.id(), round.nonce());
@@ -72,6 +72,18 @@ public final class MemberSurvey implements MemberHandler {
     }
     onMemberReport(nodeId, round.nonce(), ownReport.get());
     return true;
+  }
+
+  /** Starts a round, and returns its number. */
+  public long startRound(final long nowNs) {
+    probe(nowNs, 0);
+    return nextRound - 1;
+  }
+
+  /** Returns a member's answer to the given round or a later one, however late it was, or null. */
+  public MemberReport reportSince(final long firstRound, final int id) {
+    final Received answer = received.get(id);
+    return answer != null && answer.round().nonce() - firstRound >= 0 ? answer.report() : null;
   }
 
   /** Returns true if a round has begun or a report has arrived since the last call. */

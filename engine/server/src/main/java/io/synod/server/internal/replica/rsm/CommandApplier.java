@@ -58,7 +58,7 @@ public final class CommandApplier {
   private final SystemState systemState = new SystemState();
   private final SessionTable sessions = systemState.sessions();
   private final StateMachineInvoker invoker;
-  private final CallbackGate gate = new CallbackGate();
+  private final UserCode code;
   private final BatchReader reader = new BatchReader();
   private final EntryHandler entries = new Entries();
   private final SupportedVersions versions;
@@ -68,6 +68,11 @@ public final class CommandApplier {
 
   /** Whether the state machine supports the active version. */
   private boolean isSupported;
+
+  // The session whose consecutive commands are being timed.
+  private ClientSession timed;
+  private int timedCount;
+  private long timedSinceNs;
 
   private long instance;
   private long clusterTimeNs;
@@ -101,7 +106,8 @@ public final class CommandApplier {
     this.stateMachine = stateMachine;
     this.replies = replies;
     this.events = events;
-    invoker = new StateMachineInvoker(stateMachine, replies, pushes, events, systemState, gate);
+    code = new UserCode(stateMachine);
+    invoker = new StateMachineInvoker(code, replies, pushes, events, systemState);
     versions = SupportedVersions.of(stateMachine);
     checkpoints = new Checkpoints(versions.max());
     restore(UNCONFIGURED);
@@ -109,7 +115,11 @@ public final class CommandApplier {
 
   /** Returns the gate through which all callbacks of this state machine pass. */
   public CallbackGate gate() {
-    return gate;
+    return code.gate();
+  }
+
+  public UserCode code() {
+    return code;
   }
 
   public EventSink events() {
@@ -153,6 +163,7 @@ public final class CommandApplier {
       applyChange(BatchReader.readChange(instance, buffer, offset, length));
     } else {
       reader.read(instance, buffer, offset, length, entries);
+      timeCommandsOf(null);
     }
     replies.onBatchApplied();
     if (checkpointInstance == instance) {
@@ -264,17 +275,12 @@ public final class CommandApplier {
 
   /** Returns the hash of the part of the {@link SystemState} that is the same on every node. */
   public long systemHash() {
-    return systemState.hash(stateMachine.hasEqualOutput());
+    return systemState.hash(code.declaration().hasEqualOutput());
   }
 
   /** Returns the state machine's own hash. */
   public long machineHash() {
-    gate.enter(Callback.STATE_HASH, "");
-    try {
-      return stateMachine.stateHash();
-    } finally {
-      gate.exit();
-    }
+    return code.stateHash();
   }
 
   /**
@@ -285,7 +291,7 @@ public final class CommandApplier {
    */
   public long fullStateHash(final Runnable progress) {
     final SnapshotDigest bytes = SnapshotDigest.save(stateMachine, applicationVersion(), progress);
-    return bytes.with(stateHash(stateMachine.stateHash(), systemHash()));
+    return bytes.with(stateHash(UserCode.hashOf(stateMachine), systemHash()));
   }
 
   /**
@@ -346,6 +352,21 @@ public final class CommandApplier {
       invoker.onVersionActivated(++version);
     }
     restore(next);
+  }
+
+  /** Reads the clock only if the sender changes. The session is null at the end of a batch. */
+  private void timeCommandsOf(final ClientSession session) {
+    if (session == timed) {
+      return;
+    }
+    final long nowNs = code.time().nanoTime();
+    if (timed != null) {
+      sessionListener.onCommandsApplied(
+          timed.id(), timed.appliedThrough(), timedCount, nowNs - timedSinceNs);
+    }
+    timed = session;
+    timedSinceNs = nowNs;
+    timedCount = 0;
   }
 
   private void enforceReplyLimit() {
@@ -420,6 +441,8 @@ public final class CommandApplier {
         gaps++;
       } else {
         session.replies().confirm(sequence - session.window());
+        timeCommandsOf(session);
+        timedCount++;
         return session;
       }
       return null;

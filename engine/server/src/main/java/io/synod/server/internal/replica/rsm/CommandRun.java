@@ -21,6 +21,7 @@ public final class CommandRun {
   private long epoch;
   private long confirmedThrough;
   private long sequence;
+  private int count;
   private int maxLength;
   private int payloadBytes;
 
@@ -35,6 +36,7 @@ public final class CommandRun {
   public boolean wrap(final DirectBuffer buffer, final int offset, final int end) {
     int next = offset;
 
+    count = 0;
     maxLength = 0;
     payloadBytes = 0;
     while (next < end) {
@@ -48,6 +50,7 @@ public final class CommandRun {
       }
       maxLength = Math.max(maxLength, length);
       payloadBytes += length;
+      count++;
       next += CommandEntry.lengthOf(length);
     }
     this.buffer = buffer;
@@ -80,11 +83,9 @@ public final class CommandRun {
     }
   }
 
-  /** Gives this run the remaining commands of another, so that it can read ahead of that one. */
-  public void wrapRest(final CommandRun other) {
-    buffer = other.buffer;
-    cursor = other.cursor;
-    end = other.end;
+  /** Returns the number of all commands of the message. */
+  public int count() {
+    return count;
   }
 
   /** Returns the length of the longest command in bytes. */

@@ -3,12 +3,9 @@ package io.synod.server.internal.replica.rsm;
 import io.synod.api.Lifecycle;
 import io.synod.api.LocalNode;
 import io.synod.api.SnapshotPolicy;
-import io.synod.api.StateMachine;
-import io.synod.api.StateMachineException;
 import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
-import org.agrona.LangUtil;
 
 /**
  * Calls the {@link Lifecycle} of a state machine, if it has one. The role may change while another
@@ -24,10 +21,10 @@ public final class LifecycleInvoker implements LocalNode {
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  private final StateMachine machine;
+  private final UserCode code;
   private final Lifecycle lifecycle;
   private final int nodeId;
-  private final CallbackGate gate;
+  private final TimeShare.Party party = new TimeShare.Party(Callback.LIFECYCLE);
   private final IntSupplier maxCommandLength;
   private final Log log;
   private final boolean isOnRequest;
@@ -47,26 +44,19 @@ public final class LifecycleInvoker implements LocalNode {
   private boolean isWorking;
   private volatile String warning = "";
 
-  /**
-   * An exception of the engine during an append. It stops the node, even if the caller catches it.
-   */
-  private Throwable logFailure;
-
   /** Creates the invoker. If the node is not a learner, it makes no calls. */
   public LifecycleInvoker(
-      final StateMachine machine,
+      final UserCode code,
       final int nodeId,
       final boolean isLearner,
-      final CallbackGate gate,
       final IntSupplier maxCommandLength,
       final Log log) {
-    this.machine = machine;
+    this.code = code;
     this.nodeId = nodeId;
-    this.gate = gate;
     this.maxCommandLength = maxCommandLength;
     this.log = log;
-    isOnRequest = machine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST;
-    lifecycle = isLearner ? machine.lifecycle().orElse(null) : null;
+    isOnRequest = code.declaration().snapshotPolicy() == SnapshotPolicy.ON_REQUEST;
+    lifecycle = isLearner ? code.lifecycle().orElse(null) : null;
   }
 
   /** Notes that this node leads in a ballot, and that its own proposals follow an instance. */
@@ -104,26 +94,23 @@ public final class LifecycleInvoker implements LocalNode {
       return 0;
     }
     update(appliedThrough);
+    if (!code.time().mayCall(party)) {
+      return 0;
+    }
     isWorking = true;
-    int work = 0;
-    gate.enter(Callback.LIFECYCLE, "");
     try {
-      work = lifecycle.doWork(nowNs);
-    } catch (final Throwable e) {
-      onThrown("doWork", e);
+      return code.doWork(party, lifecycle, nowNs);
     } finally {
       isWorking = false;
-      gate.exit();
     }
-    checkLog();
-    return Math.max(0, work);
   }
 
   /** Reports the start, unless that has been done. */
   public void ensureStarted() {
     if (lifecycle != null && !hasTriedToStart) {
       hasTriedToStart = true;
-      start();
+      code.onStart(lifecycle, this);
+      isStarted = true;
     }
   }
 
@@ -131,7 +118,7 @@ public final class LifecycleInvoker implements LocalNode {
   public void stop() {
     if (isStarted) {
       isStarted = false;
-      lifecycle.onStop();
+      UserCode.onStop(lifecycle);
     }
   }
 
@@ -172,21 +159,14 @@ public final class LifecycleInvoker implements LocalNode {
     if (!isToldToLead || isDeposed) {
       return false;
     }
-    gate.reclaim();
-    checkLog();
+    code.enterEngine();
     try {
       final boolean isAppended = log.append(buffer, offset, length);
-      gate.release();
+      code.gate().release();
       return isAppended;
     } catch (final RuntimeException | Error e) {
-      logFailure = e;
+      code.onEngineFailure(e);
       throw e;
-    }
-  }
-
-  private void checkLog() {
-    if (logFailure != null) {
-      LangUtil.rethrowUnchecked(logFailure);
     }
   }
 
@@ -202,33 +182,8 @@ public final class LifecycleInvoker implements LocalNode {
     }
   }
 
-  private void start() {
-    gate.enter(Callback.LIFECYCLE, "");
-    try {
-      lifecycle.onStart(this);
-      isStarted = true;
-    } catch (final Throwable e) {
-      throw new StateMachineException(gate.describe("method=onStart"), e);
-    } finally {
-      gate.exit();
-    }
-  }
-
   private void reportRole(final boolean isLeader) {
     isToldToLead = isLeader;
-    gate.enter(Callback.LIFECYCLE, "");
-    try {
-      lifecycle.onRoleChange(isLeader);
-    } catch (final Throwable e) {
-      onThrown("onRoleChange", e);
-    } finally {
-      gate.exit();
-    }
-  }
-
-  private void onThrown(final String method, final Throwable thrown) {
-    gate.reclaim();
-    checkLog();
-    gate.onThrown(machine, "method=" + method, thrown);
+    code.onRoleChange(lifecycle, isLeader);
   }
 }

@@ -19,6 +19,7 @@ final class PendingOutput {
   /** One byte beyond the limit is enough to tell that a message is too long. */
   static final int MAX_KEPT_LENGTH = EventContext.MAX_MESSAGE_LENGTH + 1;
 
+  private static final int LONG_LENGTH = 4 << 10;
   private static final int FULL_LENGTH = 4 << 20;
   private static final int KIND_OFFSET = 0;
   private static final int LENGTH_OFFSET = 4;
@@ -33,6 +34,7 @@ final class PendingOutput {
 
   private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
   private int limit;
+  private boolean hasBroadcast;
 
   /** Copies a message. If its bounds are invalid, this throws and adds nothing. */
   void add(
@@ -51,6 +53,12 @@ final class PendingOutput {
     bytes.putInt(limit + LENGTH_OFFSET, length);
     bytes.putLong(limit + SESSION_OFFSET, sessionId);
     limit += HEADER_LENGTH + kept;
+    hasBroadcast |= kind == PUSH && sessionId == EventContext.ALL_SESSIONS;
+  }
+
+  /** Returns true if sending the messages may cost the leader much more than reading a clock. */
+  boolean isLong() {
+    return hasBroadcast || limit >= LONG_LENGTH;
   }
 
   /** Returns true if the messages must be passed on before the callback continues. */
@@ -66,6 +74,7 @@ final class PendingOutput {
   void drain(final SystemState systemState, final Handler handler, final boolean keepsReply) {
     final int end = limit;
     limit = 0;
+    hasBroadcast = false;
     for (int at = 0; at < end; ) {
       final int kind = bytes.getInt(at + KIND_OFFSET);
       final int length = bytes.getInt(at + LENGTH_OFFSET);

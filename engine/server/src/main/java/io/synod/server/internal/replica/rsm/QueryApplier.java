@@ -1,28 +1,21 @@
 package io.synod.server.internal.replica.rsm;
 
-import io.synod.api.StateMachine;
 import io.synod.codec.client.QueryConsistency;
+import io.synod.net.protocol.BufferBudget;
 import io.synod.paxos.Replica;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
  * Runs queries against the local state machine, without writing to the log. A linearizable query
  * waits until a quorum has confirmed the leader and this node has applied the read index (Ongaro's
  * thesis, section 6.4). A leader that holds a lease skips that confirmation for lease queries.
  *
- * <p>Waiting queries are kept in a bounded FIFO queue, which back-pressures clients when it is
- * full. Stale queries need no confirmation and have a separate queue.
+ * <p>Each client has its own bounded queues, and the clients take turns. A client therefore waits
+ * for one slow query of each other client at most, and never for a backlog.
  */
 public final class QueryApplier {
   /** Receives the results of queries. */
@@ -49,21 +42,42 @@ public final class QueryApplier {
         int length);
   }
 
-  private static final int MAX_QUERIES_PER_CLOCK_READ = 8;
-  private static final int WAITING = 1;
-  private static final int ANSWER_LIMIT = 1024;
+  /** The queries of one connection. */
+  public static final class Client {
+    private final QueryQueue ready;
 
-  /** Bounds the time spent on queries, during which heartbeats and all commands must wait. */
+    /** Stale queries need no leader, so they must not wait behind these. */
+    private final QueryQueue unconfirmed;
+
+    /**
+     * Creates a client without queries.
+     *
+     * @param id identifies the client to the sink.
+     * @param budget is charged for the memory of its queues.
+     */
+    public Client(final long id, final String principal, final BufferBudget budget) {
+      final TimeShare.Party party = new TimeShare.Party(Callback.QUERY);
+      ready = new QueryQueue(id, principal, party, budget);
+      unconfirmed = new QueryQueue(id, principal, party, budget);
+    }
+
+    /** Gives back the memory of empty queues. */
+    public void trim() {
+      ready.trim();
+      unconfirmed.trim();
+    }
+
+    /** Drops the waiting queries, because their answers could not be sent. */
+    public void clear() {
+      ready.clear();
+      unconfirmed.clear();
+    }
+  }
+
+  /** These limits bound a duty cycle's queries, for which heartbeats and all commands must wait. */
   private static final long TIME_SLICE_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
-  /** An Agrona ring buffer accepts messages of up to an eighth of its capacity. */
-  private static final int MESSAGES_PER_RING = 8;
-
-  private static final int MIN_RING_LENGTH = 1 << 16;
-  private static final int CLIENT_ID_OFFSET = 0;
-  private static final int NUMBER_OFFSET = Long.BYTES;
-  private static final int ROUND_OFFSET = 2 * Long.BYTES;
-  private static final int PAYLOAD_OFFSET = 3 * Long.BYTES;
+  private static final int ANSWER_LIMIT = 1024;
   private static final long NO_ROUND = 0;
 
   private final Sink sink;
@@ -72,30 +86,16 @@ public final class QueryApplier {
   private final BooleanSupplier isStateBusy;
   private final int queryCapacity;
   private final QueryInvoker invoker;
-  private final ControlledMessageHandler waitingHandler = this::onWaiting;
+  private final TimeShare time;
+
+  /** The queues that may have queries. The first has the next turn. */
+  private final ArrayDeque<QueryQueue> rotation = new ArrayDeque<>();
+
   private int maxQueryLength;
-  private OneToOneRingBuffer waiting;
-
-  /** Stale queries need no leader, so they must not wait behind unconfirmed queries. */
-  private OneToOneRingBuffer waitingStale;
-
-  /**
-   * The principal of each query in the corresponding ring, in the same order. It is captured when
-   * the query arrives, because the connection may close or authenticate again while the query
-   * waits.
-   */
-  private final ArrayDeque<String> principals = new ArrayDeque<>();
-
-  private final ArrayDeque<String> stalePrincipals = new ArrayDeque<>();
-
   private long replayedThrough;
   private long answered;
   private long rejected;
   private long answeredByLease;
-  private long sliceStartNs;
-  private int queriesInSlice;
-  private int nextClockCheck;
-  private boolean isSliceOver;
 
   /**
    * Creates an applier with no waiting queries.
@@ -108,7 +108,6 @@ public final class QueryApplier {
    * @param maxQueryLength the maximum length of a query in bytes.
    */
   public QueryApplier(
-      final StateMachine stateMachine,
       final Sink sink,
       final CommandApplier applier,
       final Replica replica,
@@ -121,7 +120,8 @@ public final class QueryApplier {
     this.isStateBusy = isStateBusy;
     this.maxQueryLength = maxQueryLength;
     queryCapacity = maxQueryLength;
-    invoker = new QueryInvoker(stateMachine, applier);
+    invoker = new QueryInvoker(applier);
+    time = applier.code().time();
   }
 
   /** Sets the agreed limit on queries, in bytes. It cannot exceed the constructor's limit. */
@@ -151,64 +151,38 @@ public final class QueryApplier {
     return answeredByLease;
   }
 
-  /** Starts a new time slice for queries. See {@link #isSliceOver}. */
-  public void beginSlice() {
-    queriesInSlice = 0;
-    nextClockCheck = 1;
-    isSliceOver = false;
-  }
-
   /**
-   * Returns true if the time slice is used up, so further queries must wait for the next one. Call
-   * this method before each query. Most queries are short, so it reads the clock only before the
-   * first, second and fourth query, and before every eighth.
-   */
-  public boolean isSliceOver() {
-    if (!isSliceOver && ++queriesInSlice == nextClockCheck) {
-      final long nowNs = clock.nanoTime();
-      sliceStartNs = queriesInSlice == 1 ? nowNs : sliceStartNs;
-      isSliceOver = nowNs - sliceStartNs > TIME_SLICE_NS;
-      nextClockCheck += Math.min(nextClockCheck, MAX_QUERIES_PER_CLOCK_READ);
-    }
-    return isSliceOver;
-  }
-
-  /**
-   * Answers a query at once if it need not wait, and otherwise queues a copy of it.
+   * Queues a copy of a query for {@link #doWork}.
    *
-   * @param clientId identifies the client to the sink.
-   * @param principal the authenticated name of the client.
    * @param number the client's number for the query.
-   * @return false if the queue is full. The caller must offer the query again later.
+   * @return false if the client's queue is full. The caller must offer the query again later.
    */
   public boolean offer(
-      final long clientId,
-      final String principal,
+      final Client client,
       final long number,
       final QueryConsistency kind,
       final DirectBuffer buffer,
       final int offset,
       final int length) {
     if (length > maxQueryLength) {
-      reject(clientId, number, "max.command.length=" + maxQueryLength);
+      reject(client.ready.clientId, number, "max.command.length=" + maxQueryLength);
       return true;
     }
-    if (kind != QueryConsistency.LINEARIZABLE && isReadable()) {
-      if (kind == QueryConsistency.STALE) {
-        execute(principal, buffer, offset, length);
-        send(clientId, number);
-        return true;
-      }
-      // The read takes effect at this clock reading, which follows the query's arrival. The state
-      // cannot change during the query, so the lease may expire meanwhile.
-      if (replica.status().isReadByLease(clock.nanoTime())) {
-        answeredByLease++;
-        execute(principal, buffer, offset, length);
-        send(clientId, number);
-        return true;
-      }
+    // The state is current at this clock reading, which follows the query's arrival. The query sees
+    // that state or a later one, so the lease may expire meanwhile.
+    final boolean isLeased =
+        kind == QueryConsistency.LEASE && replica.status().isReadByLease(clock.nanoTime());
+    final boolean isReady = isLeased || kind == QueryConsistency.STALE;
+    final QueryQueue queue = isReady ? client.ready : client.unconfirmed;
+    if (!queue.hasRoomFor(length)) {
+      return false;
     }
-    return enqueue(clientId, principal, number, kind, buffer, offset, length);
+    queue.add(number, isReady ? NO_ROUND : replica.reads().join(), buffer, offset, length);
+    if (isLeased) {
+      answeredByLease++;
+    }
+    list(queue);
+    return true;
   }
 
   /** Rejects a query without calling the state machine. */
@@ -217,93 +191,48 @@ public final class QueryApplier {
     send(clientId, number);
   }
 
-  /** Returns true if linearizable or lease queries are queued. */
+  /** Returns true if queries may be waiting. */
   public boolean hasWaiting() {
-    return !principals.isEmpty();
+    return !rotation.isEmpty();
   }
 
-  /** Answers the queued queries that are ready, and returns the work count. */
+  /** Answers the queries that are ready, for one time slice, and returns their number. */
   public int doWork() {
-    return answer(waitingStale, stalePrincipals.size()) + answer(waiting, principals.size());
+    time.beginSlice(TIME_SLICE_NS);
+    int count = 0;
+    for (int turns = rotation.size(); turns > 0 && hasTimeAfter(count); turns--) {
+      final QueryQueue queue = rotation.remove();
+      while (hasTimeAfter(count) && mayAnswer(queue)) {
+        send(queue.clientId, queue.runFirst(invoker, replica.status().appliedThrough()));
+        count++;
+      }
+      queue.isListed = false;
+      list(queue);
+    }
+    return count;
   }
 
-  private int answer(final OneToOneRingBuffer ring, final int queued) {
-    if (queued == 0 || !isReadable()) {
-      return 0;
-    }
-    beginSlice();
-    final long sentBefore = answered + rejected;
-    final int read = ring.controlledRead(waitingHandler, Math.min(queued, ANSWER_LIMIT));
-    // A whole pass that only requeues is no work, or one slow client would keep the node busy.
-    return read < queued ? read : (int) (answered + rejected - sentBefore);
+  private boolean hasTimeAfter(final int count) {
+    return count < ANSWER_LIMIT && !time.isSliceOver();
+  }
+
+  private boolean mayAnswer(final QueryQueue queue) {
+    return !queue.isEmpty()
+        && queue.round() <= replica.reads().readable()
+        && isReadable()
+        && time.mayCall(queue.party)
+        && sink.hasCapacity(queue.clientId);
   }
 
   private boolean isReadable() {
     return !isStateBusy.getAsBoolean() && replica.status().appliedThrough() >= replayedThrough;
   }
 
-  private boolean enqueue(
-      final long clientId,
-      final String principal,
-      final long number,
-      final QueryConsistency kind,
-      final DirectBuffer buffer,
-      final int offset,
-      final int length) {
-    final boolean isStale = kind == QueryConsistency.STALE;
-    final OneToOneRingBuffer ring = isStale ? waitingStale() : waiting();
-    final int index = ring.tryClaim(WAITING, PAYLOAD_OFFSET + length);
-    if (index < 0) {
-      return false;
+  private void list(final QueryQueue queue) {
+    if (!queue.isListed && !queue.isEmpty()) {
+      queue.isListed = true;
+      rotation.add(queue);
     }
-    final var entry = ring.buffer();
-    entry.putLong(index + CLIENT_ID_OFFSET, clientId);
-    entry.putLong(index + NUMBER_OFFSET, number);
-    entry.putLong(index + ROUND_OFFSET, isStale ? NO_ROUND : replica.reads().join());
-    entry.putBytes(index + PAYLOAD_OFFSET, buffer, offset, length);
-    ring.commit(index);
-    (isStale ? stalePrincipals : principals).addLast(principal);
-    return true;
-  }
-
-  private OneToOneRingBuffer waiting() {
-    waiting = waiting == null ? ring(PAYLOAD_OFFSET + queryCapacity) : waiting;
-    return waiting;
-  }
-
-  private OneToOneRingBuffer waitingStale() {
-    waitingStale = waitingStale == null ? ring(PAYLOAD_OFFSET + queryCapacity) : waitingStale;
-    return waitingStale;
-  }
-
-  private ControlledMessageHandler.Action onWaiting(
-      final int type, final MutableDirectBuffer buffer, final int index, final int length) {
-    if (buffer.getLong(index + ROUND_OFFSET) > replica.reads().readable() || isSliceOver()) {
-      return ControlledMessageHandler.Action.ABORT;
-    }
-    final long clientId = buffer.getLong(index + CLIENT_ID_OFFSET);
-    final boolean isStale = buffer.getLong(index + ROUND_OFFSET) == NO_ROUND;
-    final ArrayDeque<String> ringPrincipals = isStale ? stalePrincipals : principals;
-    final String principal = ringPrincipals.removeFirst();
-    if (sink.hasCapacity(clientId) || !requeue(buffer, index, length)) {
-      execute(principal, buffer, index + PAYLOAD_OFFSET, length - PAYLOAD_OFFSET);
-      send(clientId, buffer.getLong(index + NUMBER_OFFSET));
-    } else {
-      ringPrincipals.addLast(principal);
-    }
-    return ControlledMessageHandler.Action.CONTINUE;
-  }
-
-  /** Moves a query to the back of its queue, so that a slow client does not delay the others. */
-  private boolean requeue(final MutableDirectBuffer buffer, final int index, final int length) {
-    final OneToOneRingBuffer ring =
-        buffer.getLong(index + ROUND_OFFSET) == NO_ROUND ? waitingStale : waiting;
-    return ring.write(WAITING, buffer, index, length);
-  }
-
-  private void execute(
-      final String principal, final DirectBuffer buffer, final int offset, final int length) {
-    invoker.invoke(principal, replica.status().appliedThrough(), buffer, offset, length);
   }
 
   private void send(final long clientId, final long number) {
@@ -319,16 +248,5 @@ public final class QueryApplier {
         replica.status().appliedThrough(),
         invoker.buffer(),
         invoker.length());
-  }
-
-  private static OneToOneRingBuffer ring(final int maxMessageLength) {
-    final int length =
-        Math.max(
-            MIN_RING_LENGTH,
-            MESSAGES_PER_RING * BitUtil.findNextPositivePowerOfTwo(maxMessageLength));
-    return new OneToOneRingBuffer(
-        new UnsafeBuffer(
-            BufferUtil.allocateDirectAligned(
-                length + RingBufferDescriptor.TRAILER_LENGTH, Long.BYTES)));
   }
 }

@@ -2,19 +2,17 @@ package io.synod.server.internal.replica.rsm;
 
 import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
-import io.synod.api.StateMachine;
 import io.synod.codec.frame.ClientFrame;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Calls {@link StateMachine#onQuery} and holds the outcome until the next query. {@link
- * QueryApplier} decides when a query may run. The test kit's harness uses this class directly.
+ * Serves as the context of a query, and holds the outcome until the next one. {@link QueryApplier}
+ * decides when a query may run. The test kit's harness uses this class directly.
  */
 public final class QueryInvoker implements QueryContext {
   private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-  private final StateMachine stateMachine;
   private final CommandApplier applier;
 
   private String principal;
@@ -25,16 +23,13 @@ public final class QueryInvoker implements QueryContext {
   private int length;
 
   /** Creates an invoker that takes the cluster time and the active version from an applier. */
-  public QueryInvoker(final StateMachine stateMachine, final CommandApplier applier) {
+  public QueryInvoker(final CommandApplier applier) {
     this.applier = applier;
-    this.stateMachine = stateMachine;
   }
 
-  /**
-   * Runs a query. An exception rejects it, because a client's query must not stop the node. So does
-   * a lack of heap or stack, which a false length can cause, because a query changes nothing.
-   */
+  /** Runs a query, and charges its time to a party. */
   public void invoke(
+      final TimeShare.Party party,
       final String sender,
       final long appliedThrough,
       final DirectBuffer buffer,
@@ -51,16 +46,9 @@ public final class QueryInvoker implements QueryContext {
       reject("this node has not caught up yet");
       return;
     }
-    final CallbackGate gate = applier.gate();
-    final DirectBuffer query = gate.input(buffer, offset, queryLength);
-    gate.enter(Callback.QUERY, sender);
-    try {
-      stateMachine.onQuery(this, query, 0, queryLength);
-    } catch (final Exception | OutOfMemoryError | StackOverflowError e) {
-      gate.onFailure("bytes=" + queryLength + " instance=" + instance, e);
-      reject(e.getMessage() == null ? e.getClass().getName() : e.getMessage());
-    } finally {
-      gate.exit();
+    final String failure = applier.code().onQuery(party, this, buffer, offset, queryLength);
+    if (failure != null) {
+      reject(failure);
     }
   }
 

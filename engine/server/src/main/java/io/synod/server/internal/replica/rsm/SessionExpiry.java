@@ -28,6 +28,8 @@ public final class SessionExpiry {
   /** A session is considered only after it has been inactive for this fraction of its timeout. */
   private static final int INTERVAL_DIVISOR = 4;
 
+  private static final int SCANS_PER_TIMEOUT = 2 * INTERVAL_DIVISOR;
+
   /** If this many clients reconnect between two scans, more are assumed to be waiting. */
   private static final int RECONNECT_BURST = 8;
 
@@ -44,6 +46,11 @@ public final class SessionExpiry {
    * would otherwise serve the same first sessions for ever.
    */
   private final LongArrayQueue deferred = new LongArrayQueue();
+
+  // A ring of the latest stalls. A whole timeout has passed since any earlier one.
+  private final long[] stallEndsNs = new long[SCANS_PER_TIMEOUT];
+  private final long[] stallLengthsNs = new long[SCANS_PER_TIMEOUT];
+  private int lastStall;
 
   private boolean isLeading;
   private long timeoutStartNs;
@@ -71,7 +78,7 @@ public final class SessionExpiry {
     this.proposer = proposer;
     this.clock = clock;
     this.presence = presence;
-    intervalNs = timeoutNs / (2 * INTERVAL_DIVISOR);
+    intervalNs = timeoutNs / SCANS_PER_TIMEOUT;
   }
 
   /** Starts the timeout of every session, because this node has become the leader. */
@@ -94,17 +101,24 @@ public final class SessionExpiry {
     return isLeading && !deferred.isEmpty();
   }
 
+  /** Returns the time between two scans, which is an eighth of the timeout. */
+  public long intervalNs() {
+    return intervalNs;
+  }
+
   /**
-   * Reports that this node was paused. After a long pause, every client gets its whole timeout
-   * again. A short pause cannot make a live session overdue, and repeated short pauses must not
-   * keep dead sessions open forever.
+   * Excludes a pause of this node from the timeouts. It does not restart them, because repeated
+   * pauses would then keep a dead session open for ever.
    *
-   * @param nowNs the monotonic time in nanoseconds.
-   * @param lengthNs the length of the pause, which may be 0.
+   * @param nowNs the monotonic time at which the pause has ended, in nanoseconds.
+   * @param lengthNs the part of the pause beyond at least one {@link #intervalNs}. It may be 0.
    */
   public void onStall(final long nowNs, final long lengthNs) {
-    if (lengthNs >= intervalNs) {
-      timeoutStartNs = nowNs;
+    if (lengthNs > 0) {
+      lastStall = (lastStall + 1) % SCANS_PER_TIMEOUT;
+      stallEndsNs[lastStall] = nowNs;
+      stallLengthsNs[lastStall] = lengthNs;
+      timeoutStartNs = Math.min(nowNs, timeoutStartNs + lengthNs);
     }
   }
 
@@ -169,6 +183,14 @@ public final class SessionExpiry {
     }
   }
 
+  private long stalledNsWithin(final long periodNs) {
+    long totalNs = 0;
+    for (int i = 0; i < SCANS_PER_TIMEOUT; i++) {
+      totalNs += Math.max(0, Math.min(stallLengthsNs[i], periodNs - (nowNs - stallEndsNs[i])));
+    }
+    return totalNs;
+  }
+
   /** Returns false if the session needs an entry for which the window has no room. */
   private boolean tryPropose(final ClientSession session) {
     final long inactiveNs = clusterNowNs - session.lastActiveNs();
@@ -178,7 +200,8 @@ public final class SessionExpiry {
     final long silentNs =
         nowNs - Math.max(timeoutStartNs, presence.lastHeardNs(session, timeoutStartNs));
     final boolean isAppended;
-    if (silentNs >= session.timeoutNs() && session.hasTimedOut(clusterNowNs)) {
+    if (silentNs >= session.timeoutNs()
+        && session.hasTimedOut(clusterNowNs - stalledNsWithin(inactiveNs))) {
       isAppended = proposer.expireSession(session.id());
     } else if (isPresent(session) && silentNs < session.timeoutNs() / 2) {
       isAppended = proposer.keepAlive(session.id(), 0);

@@ -16,12 +16,12 @@ public final class SnapshotBytes {
 
   /** Returns the snapshot of a state machine in the format of an application version. */
   public static byte[] save(final StateMachine machine, final int version) {
-    return save(output -> machine.saveSnapshot(versioned(output, version)));
+    return save(output -> UserCode.saveSnapshot(machine, versioned(output, version)));
   }
 
   /** Loads a snapshot of an application version, as {@link #load(Consumer, byte[])} does. */
   public static void load(final StateMachine machine, final int version, final byte[] snapshot) {
-    load(input -> machine.loadSnapshot(versionedInput(input, version)), snapshot);
+    load(input -> UserCode.loadSnapshot(machine, versionedInput(input, version)), snapshot);
   }
 
   /** Returns an output that writes to another one and reports an application version. */

@@ -51,7 +51,7 @@ public final class SnapshotDigest implements SnapshotOutput {
 
   /** Returns the digest of a state machine's snapshot, combined with its own hash. */
   public static long of(final StateMachine machine, final int version) {
-    return save(machine, version, () -> {}).with(machine.stateHash());
+    return save(machine, version, () -> {}).with(UserCode.hashOf(machine));
   }
 
   /** Returns the digest of a snapshot in memory. */
@@ -70,7 +70,7 @@ public final class SnapshotDigest implements SnapshotOutput {
       final StateMachine machine, final int version, final Runnable progress) {
     final SnapshotDigest digest = new SnapshotDigest(true, version, progress);
     try {
-      machine.saveSnapshot(digest);
+      UserCode.saveSnapshot(machine, digest);
     } catch (final SaveAborted ignored) {
       // The remaining bytes would not change the digest.
     }

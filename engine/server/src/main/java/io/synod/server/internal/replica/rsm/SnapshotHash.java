@@ -28,13 +28,13 @@ public final class SnapshotHash implements SnapshotOutput {
    * its own hash. The cost is one serialisation.
    */
   public static long of(final StateMachine machine, final int applicationVersion) {
-    return Hash.add(ofBytes(machine, applicationVersion), machine.stateHash());
+    return Hash.add(ofBytes(machine, applicationVersion), UserCode.hashOf(machine));
   }
 
   /** Returns the hash of the snapshot alone. */
   public static long ofBytes(final StateMachine machine, final int applicationVersion) {
     final SnapshotHash bytes = new SnapshotHash(applicationVersion);
-    machine.saveSnapshot(bytes);
+    UserCode.saveSnapshot(machine, bytes);
     return bytes.value();
   }
 

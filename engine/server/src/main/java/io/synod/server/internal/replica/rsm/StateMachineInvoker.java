@@ -2,31 +2,28 @@ package io.synod.server.internal.replica.rsm;
 
 import io.synod.api.CommandContext;
 import io.synod.api.SessionCloseReason;
-import io.synod.api.StateMachine;
 import io.synod.codec.snapshot.Outcome;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
-import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Calls the state machine and serves as its context: it handles replies, timers, pushes and
- * published events. Every output and every failure enters the running hash. Messages are passed on
- * after the callback has returned, because the connections may be lent to another thread meanwhile
- * (see {@link CallbackGate}).
+ * Serves as the context of the state machine: it handles replies, timers, pushes and published
+ * events. Every output and every failure enters the running hash. Messages are passed on after the
+ * callback has returned, because the connections may be lent to another thread meanwhile (see
+ * {@link CallbackGate}).
  */
 final class StateMachineInvoker implements CommandContext {
   private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
 
-  private final StateMachine machine;
+  private final UserCode code;
   private final ReplySink replies;
   private final PushSink pushes;
   private final EventSink events;
   private final SystemState systemState;
   private final SessionTable sessions;
   private final Timers timers;
-  private final CallbackGate gate;
   private final PendingOutput pending = new PendingOutput();
   private final PendingOutput.Handler deliverer = this::deliver;
 
@@ -53,24 +50,17 @@ final class StateMachineInvoker implements CommandContext {
   /** The exception of the current callback, or null. */
   private Throwable failure;
 
-  /**
-   * An exception of a sink during a callback. It stops the node, even if the callback catches it.
-   */
-  private Throwable sinkFailure;
-
   StateMachineInvoker(
-      final StateMachine machine,
+      final UserCode code,
       final ReplySink replies,
       final PushSink pushes,
       final EventSink events,
-      final SystemState systemState,
-      final CallbackGate gate) {
-    this.machine = machine;
+      final SystemState systemState) {
+    this.code = code;
     this.replies = replies;
     this.pushes = pushes;
     this.events = events;
     this.systemState = systemState;
-    this.gate = gate;
     sessions = systemState.sessions();
     timers = systemState.timers();
   }
@@ -93,12 +83,7 @@ final class StateMachineInvoker implements CommandContext {
     clusterTimeNs = toTimeNs;
     while (timers.nextDeadlineNs() <= clusterTimeNs) {
       final long timerId = timers.fire(clusterTimeNs);
-      gate.enter(Callback.TIMER, "");
-      try {
-        machine.onTimer(this, timerId);
-      } catch (final Throwable e) {
-        onThrown(e, "timer=" + timerId);
-      }
+      failure = code.onTimer(this, timerId);
       finishCallback();
       endClosingSessions();
     }
@@ -114,13 +99,7 @@ final class StateMachineInvoker implements CommandContext {
     sequence = number;
     isReplied = false;
     isReplyCommitted = false;
-    final DirectBuffer command = gate.input(buffer, offset, length);
-    gate.enter(Callback.COMMAND, session.principal());
-    try {
-      machine.onCommand(this, command, 0, length);
-    } catch (final Throwable e) {
-      onThrown(e, "session=" + session.id() + " sequence=" + number + " bytes=" + length);
-    }
+    failure = code.onCommand(this, buffer, offset, length);
     if (!isReplied) {
       pending.add(PendingOutput.REPLY, session.id(), EMPTY, 0, 0);
     }
@@ -130,24 +109,13 @@ final class StateMachineInvoker implements CommandContext {
   }
 
   void onLeaderMessage(final DirectBuffer buffer, final int offset, final int length) {
-    final DirectBuffer message = gate.input(buffer, offset, length);
-    gate.enter(Callback.LEADER_MESSAGE, "");
-    try {
-      machine.onLeaderMessage(this, message, 0, length);
-    } catch (final Throwable e) {
-      onThrown(e, "bytes=" + length);
-    }
+    failure = code.onLeaderMessage(this, buffer, offset, length);
     finishCallback();
     endClosingSessions();
   }
 
   void onSessionOpened(final ClientSession session) {
-    gate.enter(Callback.SESSION, session.principal());
-    try {
-      machine.onSessionOpened(this, session.id(), session.principal());
-    } catch (final Throwable e) {
-      onThrown(e, "opened session=" + session.id());
-    }
+    failure = code.onSessionOpened(this, session);
     finishCallback();
     endClosingSessions();
   }
@@ -170,23 +138,13 @@ final class StateMachineInvoker implements CommandContext {
   private void end(final ClientSession session, final SessionCloseReason reason) {
     sessions.remove(session);
     sessionListener.onSessionEnded(session.id());
-    gate.enter(Callback.SESSION, session.principal());
-    try {
-      machine.onSessionClosed(this, session.id(), reason);
-    } catch (final Throwable e) {
-      onThrown(e, "closed session=" + session.id());
-    }
+    failure = code.onSessionClosed(this, session, reason);
     finishCallback();
   }
 
   void onVersionActivated(final int version) {
     applicationVersion = version;
-    gate.enter(Callback.ACTIVATION, "");
-    try {
-      machine.onVersionActivated(this, version);
-    } catch (final Throwable e) {
-      onThrown(e, "version=" + version);
-    }
+    failure = code.onVersionActivated(this, version);
     finishCallback();
     endClosingSessions();
   }
@@ -252,7 +210,7 @@ final class StateMachineInvoker implements CommandContext {
     }
     systemState.onOutput(
         PendingOutput.SCHEDULE, Hash.add(Hash.add(Hash.mix(timerId), deadlineNs), intervalNs));
-    if (timers.size() >= machine.maxTimers() && !timers.isSet(timerId)) {
+    if (timers.size() >= code.declaration().maxTimers() && !timers.isSet(timerId)) {
       return false;
     }
     // If a timer could be due at once, rescheduling it would keep the node in one instance forever.
@@ -306,43 +264,35 @@ final class StateMachineInvoker implements CommandContext {
     pending.add(kind, sessionId, buffer, offset, length);
     if (pending.isFull()) {
       drainDuringCallback();
-      gate.awaitReaders();
     }
   }
 
   private void drainDuringCallback() {
-    gate.reclaim();
-    checkSinks();
+    final long startNs = code.time().nanoTime();
+    code.enterEngine();
     try {
       pending.drain(systemState, deliverer, !isReplyCommitted);
+      code.gate().release();
+      code.gate().awaitReaders();
     } catch (final RuntimeException | Error e) {
-      sinkFailure = e;
+      code.onEngineFailure(e);
       throw e;
     }
-    gate.release();
-  }
-
-  /** Records a callback's exception, or throws if the node must stop. */
-  private void onThrown(final Throwable thrown, final String subject) {
-    gate.reclaim();
-    checkSinks();
-    gate.onThrown(machine, subject + " instance=" + instance, thrown);
-    failure = thrown;
-    systemState.onOutput(PendingOutput.FAILURE, instance);
+    code.time().onOutput(startNs);
   }
 
   private void finishCallback() {
-    gate.exit();
-    lastCallInstance = instance;
-    checkSinks();
-    pending.drain(systemState, deliverer, false);
-    failure = null;
-  }
-
-  private void checkSinks() {
-    if (sinkFailure != null) {
-      LangUtil.rethrowUnchecked(sinkFailure);
+    if (failure != null) {
+      systemState.onOutput(PendingOutput.FAILURE, instance);
     }
+    lastCallInstance = instance;
+    final boolean isTimed = pending.isLong();
+    final long startNs = isTimed ? code.time().nanoTime() : 0;
+    pending.drain(systemState, deliverer, false);
+    if (isTimed) {
+      code.time().onOutput(startNs);
+    }
+    failure = null;
   }
 
   private void deliver(

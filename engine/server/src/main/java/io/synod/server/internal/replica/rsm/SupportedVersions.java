@@ -12,22 +12,10 @@ import java.util.Locale;
  *     hashes are tagged with it.
  */
 public record SupportedVersions(int min, int max) {
-  /**
-   * Returns the range that a state machine declares.
-   *
-   * @throws IllegalArgumentException if the range is empty or starts below 1.
-   */
+  /** Returns the range that a state machine declares. */
   public static SupportedVersions of(final StateMachine machine) {
-    final int min = machine.minVersion();
-    final int max = machine.maxVersion();
-    if (min < 1 || max < min) {
-      throw new IllegalArgumentException(
-          "the state machine must declare 1 <= minVersion() <= maxVersion(): minVersion="
-              + min
-              + " maxVersion="
-              + max);
-    }
-    return new SupportedVersions(min, max);
+    return new SupportedVersions(
+        machine.declaration().minVersion(), machine.declaration().maxVersion());
   }
 
   public boolean contains(final int version) {

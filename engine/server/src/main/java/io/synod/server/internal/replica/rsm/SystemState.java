@@ -10,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The replicated state that the engine keeps beside the state machine: the client sessions, the
  * timers, the number of the last published event and a running hash of all that the state machine
  * has emitted. It is part of every snapshot. It is the same on every node, except for what derives
- * from the output of a state machine whose {@link io.synod.api.StateMachine#hasEqualOutput()} is
+ * from the output of a state machine whose {@link io.synod.api.Declaration#hasEqualOutput()} is
  * false.
  */
 public final class SystemState {

@@ -3,6 +3,7 @@ package io.synod.server.internal.storage.snapshot;
 import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.replica.rsm.UserCode;
 
 /**
  * The contents of a snapshot's header. For a given instance, they are the same on all nodes that
@@ -46,7 +47,7 @@ public record SnapshotMetadata(
         instance,
         applier.clusterTimeNs(),
         applier.logBytes(),
-        CommandApplier.stateHash(machine.stateHash(), applier.systemHash()),
+        CommandApplier.stateHash(UserCode.hashOf(machine), applier.systemHash()),
         applier.supportedVersions().max(),
         application,
         applier.applicationVersion(),

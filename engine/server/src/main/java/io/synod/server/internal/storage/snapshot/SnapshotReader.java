@@ -12,6 +12,7 @@ import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.SnapshotDigest;
 import io.synod.server.internal.replica.rsm.SnapshotHash;
 import io.synod.server.internal.replica.rsm.SystemState;
+import io.synod.server.internal.replica.rsm.UserCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -260,7 +261,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
       final StateMachine machine, final SystemState systemState, final Runnable progress) {
     afterChunk = progress;
     try {
-      machine.loadSnapshot(this);
+      UserCode.loadSnapshot(machine, this);
       beginSessions();
       systemState.load(this);
       finish();
@@ -274,12 +275,12 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
               + " took the snapshot",
           e);
     }
-    if (head.hashVersion() != machine.maxVersion()) {
+    if (head.hashVersion() != machine.declaration().maxVersion()) {
       // Code of another version may hash the same state differently.
       return;
     }
-    final long machineHash = machine.stateHash();
-    final long systemHash = systemState.hash(machine.hasEqualOutput());
+    final long machineHash = UserCode.hashOf(machine);
+    final long systemHash = systemState.hash(machine.declaration().hasEqualOutput());
     requireEqual(CommandApplier.stateHash(machineHash, systemHash), head.stateHash());
   }
 
@@ -351,7 +352,7 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
               "the state loaded from a snapshot differs from the state that was saved;"
                   + " check that saveSnapshot, loadSnapshot and any stateHash cover the same fields,"
                   + " that loadSnapshot replaces the state that it finds,"
-                  + " and that a release that changes stateHash raises maxVersion():"
+                  + " and that a release that changes stateHash raises maxVersion:"
                   + " file=%s hash=%016x expected=%016x",
               file,
               hash,

@@ -11,6 +11,7 @@ import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.server.internal.storage.journal.LogSpace;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -347,7 +348,7 @@ final class SnapshotSaver {
   private void write(final StateMachine machine, final long instance, final boolean isThrottled) {
     directory.write(
         metadata(machine, instance),
-        output -> machine.saveSnapshot(task.paced(output, isThrottled)),
+        output -> UserCode.saveSnapshot(machine, task.paced(output, isThrottled)),
         output -> applier.systemState().save(task.paced(output, isThrottled)));
   }
 

@@ -37,7 +37,7 @@ final class SnapshotTask implements AutoCloseable {
     this.prefix = prefix;
     this.stateMachine = stateMachine;
     this.worker = worker;
-    isOnRequest = stateMachine.snapshotPolicy() == SnapshotPolicy.ON_REQUEST;
+    isOnRequest = stateMachine.declaration().snapshotPolicy() == SnapshotPolicy.ON_REQUEST;
   }
 
   /** Whether the state machine has {@link SnapshotPolicy#ON_REQUEST}. */

@@ -42,8 +42,7 @@ class EventFeedTest {
   @TempDir private Path directory;
 
   private final List<String> logged = new CopyOnWriteArrayList<>();
-  private final FeedAdmission admission =
-      new FeedAdmission(null, null, peer -> true, errorLog(this::log));
+  private final FeedAdmission admission = new FeedAdmission(null, null, peer -> true);
   private TestPort port;
 
   @BeforeEach

@@ -22,10 +22,12 @@ import io.synod.net.socket.BlockingStream;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
+import io.synod.server.EchoMachine;
 import io.synod.server.TcpProxy;
 import io.synod.server.internal.clients.listener.TestPort;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.server.internal.replica.rsm.UserCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -35,6 +37,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
@@ -335,16 +339,46 @@ class FeedServerTest {
     assertEquals(List.of(2L, 0L), seen.subList(0, 2));
   }
 
-  @Test
-  void shouldSendNoEventIfTheFilterThrows() throws Exception {
-    filter = (principal, buffer, offset, length) -> 1 / (length - 8) > 0;
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldFailOnlyTheSubscriberForWhichTheFilterThrows(final boolean readsBeyond)
+      throws Exception {
+    filter =
+        (principal, buffer, offset, length) -> {
+          if (principal.equals("ann") && !readsBeyond) {
+            throw new NoClassDefFoundError();
+          }
+          return principal.equals("bob") || buffer.getInt(offset + length) != -1;
+        };
     final Node node = start(true);
-    publish(node, 1, 1, 8);
+    publish(node, 1, 2, 8);
     final Checker checker = new Checker();
     final FeedSubscriber feed = subscribe(context("ann", node), checker);
 
-    poll(feed, () -> feed.connectionProblem().contains("cannot read its events"));
+    poll(feed, () -> feed.connectionProblem().contains("cannot read or filter"));
     assertEquals(0, checker.last);
+    poll(subscribe(context("bob", node), checker), () -> checker.last == 2);
+  }
+
+  @Test
+  void shouldServeOthersWhileTheFilterIsSlowForOneSubscriber() throws Exception {
+    final AtomicInteger slowCalls = new AtomicInteger();
+    final Checker checker = new Checker();
+    filter =
+        (principal, buffer, offset, length) -> {
+          if (principal.equals("ann")) {
+            slowCalls.incrementAndGet();
+            LockSupport.parkNanos(100_000_000);
+          }
+          return true;
+        };
+    final Node node = start(true);
+    publish(node, 1, 500, 8);
+    poll(subscribe(context("ann", node), new Checker()), () -> slowCalls.get() > 0);
+
+    poll(subscribe(context("bob", node), checker), () -> checker.last == 500);
+
+    assertTrue(slowCalls.get() < 500);
   }
 
   @Test
@@ -374,7 +408,7 @@ class FeedServerTest {
         new TestPort(
             id, hasTls ? authority.context(Role.MEMBER, "node:" + id) : null, TestPort.ROOMY);
     final FeedAdmission admission =
-        new FeedAdmission(authoriser, filter, peer -> !revoked.contains(peer.name()), port);
+        new FeedAdmission(authoriser, filter, peer -> !revoked.contains(peer.name()));
     final FeedSettings settings =
         new FeedSettings(
             CLUSTER,
@@ -413,7 +447,7 @@ class FeedServerTest {
   private void poll(final FeedSubscriber feed, final BooleanSupplier condition) {
     await(
         () -> {
-          nodes.forEach(node -> node.admission.doWork());
+          nodes.forEach(node -> node.admission.doWork(new UserCode(new EchoMachine())));
           while (feed.poll() > 0) {}
           return condition.getAsBoolean();
         });
@@ -442,7 +476,7 @@ class FeedServerTest {
     final ByteBuffer bytes = ByteBuffer.allocate(4096);
     await(
         () -> {
-          nodes.forEach(node -> node.admission.doWork());
+          nodes.forEach(node -> node.admission.doWork(new UserCode(new EchoMachine())));
           return stream.stream().read(bytes) == SocketStream.END;
         });
     return UTF_8.decode(bytes.flip()).toString();

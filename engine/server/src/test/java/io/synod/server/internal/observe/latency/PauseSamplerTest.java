@@ -56,7 +56,7 @@ class PauseSamplerTest implements PauseSampler.Probe {
     nowNs += 300 * MS;
     sampler.sample();
     pass(5);
-    gate.exit();
+    gate.reclaim();
     assertEvents("HOST 305");
   }
 
@@ -65,7 +65,7 @@ class PauseSamplerTest implements PauseSampler.Probe {
     gate.enter(Callback.COMMAND, "alice");
     nowNs += 7 * MS;
     sampler.sample();
-    gate.exit();
+    gate.reclaim();
     assertEvents("UNSAMPLED 7");
   }
 
@@ -261,7 +261,7 @@ class PauseSamplerTest implements PauseSampler.Probe {
   private void query(final String principal, final long durationMs) {
     gate.enter(Callback.QUERY, principal);
     pass(durationMs);
-    gate.exit();
+    gate.reclaim();
   }
 
   private void pass(final long durationMs) {

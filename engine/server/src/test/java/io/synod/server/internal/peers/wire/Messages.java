@@ -69,7 +69,9 @@ public final class Messages {
           100,
           200,
           300,
-          6);
+          6,
+          40,
+          12);
   private static final int CHECKSUM_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
   private static final int CHECKSUM_END = CHECKSUM_OFFSET + Integer.BYTES;
 
@@ -274,6 +276,8 @@ public final class Messages {
         .maxValueLength(200)
         .electionTimeoutNs(300)
         .disconnectedSlots(6)
+        .slownessPercent(40)
+        .backoffSeconds(12)
         .encodedLength();
   }
 

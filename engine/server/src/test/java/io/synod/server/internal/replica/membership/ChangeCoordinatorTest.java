@@ -330,6 +330,8 @@ class ChangeCoordinatorTest {
           MAX_LENGTH,
           MAX_LENGTH,
           ELECTION_TIMEOUT_STEPS * STEP_NS,
+          0,
+          0,
           0);
     }
 

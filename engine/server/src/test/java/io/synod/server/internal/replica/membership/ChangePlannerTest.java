@@ -522,7 +522,9 @@ class ChangePlannerTest {
         node.maxLength,
         node.maxLength,
         250_000_000,
-        node.disconnectedSlots);
+        node.disconnectedSlots,
+        0,
+        0);
   }
 
   private void rejected(final Reason reason, final String text, final Edit... edits) {

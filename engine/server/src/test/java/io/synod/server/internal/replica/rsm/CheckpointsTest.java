@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
@@ -53,8 +54,8 @@ class CheckpointsTest {
     }
 
     @Override
-    public int maxVersion() {
-      return version;
+    public Declaration declaration() {
+      return Declaration.DEFAULT.withVersions(1, version);
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.SnapshotInput;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -139,18 +141,52 @@ class FaultyCallbackTest {
   }
 
   @Test
-  void shouldStopOnAnErrorOrIfTheStateMachineChoosesTo() {
-    node.stops = true;
-    assertThrows(StateMachineException.class, () -> node.command(context -> TEXT.getByte(9)));
-    assertThrows(
-        StateMachineException.class,
-        () ->
-            new Node()
-                .command(
-                    context -> {
-                      throw new OutOfMemoryError();
-                    }));
-    assertFalse(node.applier.gate().tryBorrow(), "a failed node must fall silent");
+  void shouldStopOnALocalFaultOrIfTheStateMachineChoosesTo() {
+    for (final Throwable thrown : fatal()) {
+      final Node other = new Node();
+      assertThrows(StateMachineException.class, () -> other.command(throwing(thrown)));
+      assertFalse(other.applier.gate().tryBorrow(), "a failed node must fall silent");
+    }
+  }
+
+  @Test
+  void shouldFailACommandWhoseErrorEveryNodeRepeats() {
+    final long failed = hashAfter(throwing(new ArithmeticException()));
+
+    assertEquals(failed, hashAfter(throwing(new AssertionError())));
+    assertEquals(failed, hashAfter(throwing(new StackOverflowError())));
+    assertEquals(failed, hashAfter(throwing(new Error("not implemented"))));
+    assertEquals(failed, hashAfter(context -> TEXT.getBytes(0, new byte[Integer.MAX_VALUE])));
+  }
+
+  @Test
+  void shouldRejectAQueryWhateverItThrows() {
+    for (final Throwable thrown : fatal()) {
+      node.callback = throwing(thrown);
+      assertTrue(node.query().isRejected());
+    }
+  }
+
+  @Test
+  void shouldGiveAStateWhoseHashThrowsTheSameHashOnEveryThread() {
+    node.hashError = new AssertionError();
+
+    assertEquals(UserCode.hashOf(node), node.applier.machineHash());
+    assertEquals(1, node.failures.size());
+  }
+
+  private static List<Throwable> fatal() {
+    final Exception first = new ArithmeticException();
+    first.addSuppressed(new InternalError());
+    return List.of(
+        new NoSuchElementException(),
+        new NoClassDefFoundError(),
+        new OutOfMemoryError("Metaspace"),
+        first);
+  }
+
+  private static Consumer<CommandContext> throwing(final Throwable thrown) {
+    return context -> LangUtil.rethrowUnchecked(thrown);
   }
 
   @Test
@@ -223,12 +259,12 @@ class FaultyCallbackTest {
     private Consumer<CommandContext> callback;
     private Runnable onEvent = () -> {};
     private DirectBuffer input;
-    private boolean stops;
+    private Error hashError;
     private long applied;
 
     Node() {
       applier = new CommandApplier(this, this, this, this);
-      applier.gate().failureListener((kind, call, thrown) -> failures.add(call));
+      applier.code().failureListener((kind, call, thrown) -> failures.add(call));
       batch.appendOpen(1, 0, 1_000, 1, 8, "ann");
       apply();
     }
@@ -242,8 +278,8 @@ class FaultyCallbackTest {
     QueryInvoker query() {
       final UnsafeBuffer direct = new UnsafeBuffer(ByteBuffer.allocateDirect(TEXT.capacity()));
       direct.putBytes(0, TEXT, 0, TEXT.capacity());
-      final QueryInvoker invoker = new QueryInvoker(this, applier);
-      invoker.invoke("ann", applied, direct, 2, 3);
+      final QueryInvoker invoker = new QueryInvoker(applier);
+      invoker.invoke(new TimeShare.Party(Callback.QUERY), "ann", applied, direct, 2, 3);
       return invoker;
     }
 
@@ -270,8 +306,16 @@ class FaultyCallbackTest {
     }
 
     @Override
-    public boolean stopsOn(final Exception exception) {
-      return stops;
+    public Declaration declaration() {
+      return Declaration.DEFAULT.stoppingOn(NoSuchElementException.class);
+    }
+
+    @Override
+    public long stateHash() {
+      if (hashError != null) {
+        throw hashError;
+      }
+      return 0;
     }
 
     @Override

@@ -23,10 +23,9 @@ class LifecycleInvokerTest {
   private final Machine machine = new Machine();
   private final LifecycleInvoker invoker =
       new LifecycleInvoker(
-          machine,
+          new UserCode(machine),
           1,
           true,
-          new CallbackGate(),
           () -> 1,
           (buffer, offset, length) -> {
             throw diskFailure;

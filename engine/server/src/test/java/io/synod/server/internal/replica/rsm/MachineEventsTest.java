@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
@@ -241,14 +242,14 @@ class MachineEventsTest {
     final long session = open(100);
     onCommand =
         context -> {
-          for (int id = 0; id < machine.maxTimers(); id++) {
+          for (int id = 0; id < machine.declaration().maxTimers(); id++) {
             assertTrue(context.schedule(id, 500));
           }
           assertFalse(context.schedule(-1, 500));
           assertTrue(context.schedule(0, 600));
         };
     command(session, 110);
-    assertEquals(machine.maxTimers(), applier.systemState().timers().size());
+    assertEquals(machine.declaration().maxTimers(), applier.systemState().timers().size());
   }
 
   private static void assertThrown(
@@ -339,8 +340,8 @@ class MachineEventsTest {
     }
 
     @Override
-    public boolean stopsOn(final Exception exception) {
-      return true;
+    public Declaration declaration() {
+      return Declaration.DEFAULT.stoppingOn(Exception.class);
     }
   }
 

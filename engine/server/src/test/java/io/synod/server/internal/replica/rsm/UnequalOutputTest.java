@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
@@ -34,6 +35,11 @@ class UnequalOutputTest {
   }
 
   private record Machine(int node, boolean hasEqualOutput) implements StateMachine {
+    @Override
+    public Declaration declaration() {
+      return Declaration.DEFAULT.withEqualOutput(hasEqualOutput);
+    }
+
     @Override
     public void onCommand(
         final CommandContext context,

@@ -4,8 +4,6 @@ package io.synod.simulator.internal.check;
 public final class InjectedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-
-
   public InjectedException() {
     super("a simulated bug of the state machine", null, false, false);
   }

@@ -1,7 +1,8 @@
 package io.synod.simulator.internal.check;
 
-import java.util.function.LongConsumer;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
+
 /**
  * A query that the simulator answers in place of the state machine.
  *

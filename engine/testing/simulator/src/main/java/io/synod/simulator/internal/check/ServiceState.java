@@ -20,7 +20,7 @@ public final class ServiceState {
 
   /** Only the hashes of state machines with the same newest version are comparable. */
   int hashVersion() {
-    return machine.maxVersion();
+    return machine.declaration().maxVersion();
   }
 
   long hash() {

@@ -1,7 +1,7 @@
 package io.synod.simulator.internal.check;
 
-import java.util.function.LongConsumer;
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.Lifecycle;
 import io.synod.api.QueryContext;
@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -67,6 +68,7 @@ public final class SimulatedMachine implements StateMachine {
   private boolean executing;
   private boolean isLoaded;
   private boolean isUsed;
+  private boolean isThrottled;
   private boolean isHashWrong;
   private LongPredicate isOutputWrong = instance -> false;
 
@@ -345,7 +347,7 @@ public final class SimulatedMachine implements StateMachine {
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
-    if (isUsed && snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
+    if (isUsed && declaration().snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
       throw new SimulationFailure("a used state machine must not load a snapshot: node=" + node);
     }
     isUsed = true;
@@ -354,16 +356,15 @@ public final class SimulatedMachine implements StateMachine {
     isLoaded = true;
   }
 
-  /** A snapshot replaces the state machine, and the throttle of the new one takes over. */
-  @Override
-  public Optional<Throttle> throttle() {
-    final Throttle latest =
-        (request, principal, nowNs, buffer, offset, length) ->
-            current
-                .throttle()
-                .orElseThrow()
-                .delayNs(request, principal, nowNs, buffer, offset, length);
-    return current.throttle().map(first -> latest);
+  /** Returns the throttle of whichever instance has the state, because a reload replaces it. */
+  public Throttle throttle(final Function<StateMachine, Throttle> throttles) {
+    isThrottled = true;
+    return (request, principal, nowNs, buffer, offset, length) ->
+        throttles.apply(current).delayNs(request, principal, nowNs, buffer, offset, length);
+  }
+
+  public boolean isThrottled() {
+    return isThrottled;
   }
 
   @Override
@@ -372,38 +373,16 @@ public final class SimulatedMachine implements StateMachine {
   }
 
   @Override
-  public SnapshotPolicy snapshotPolicy() {
-    return plan.savesOnRequest() ? SnapshotPolicy.ON_REQUEST : current.snapshotPolicy();
-  }
-
-  @Override
-  public int maxTimers() {
-    return current.maxTimers();
-  }
-
-  @Override
-  public int minVersion() {
-    return current.minVersion();
-  }
-
-  @Override
-  public int maxVersion() {
-    return current.maxVersion();
+  public Declaration declaration() {
+    return plan.savesOnRequest()
+        ? current.declaration().withSnapshotPolicy(SnapshotPolicy.ON_REQUEST)
+        : current.declaration();
   }
 
   @Override
   public long stateHash() {
     final long hash = plan.hidesMachineHash() ? 0 : current.stateHash();
     return isHashWrong ? ~hash : hash;
-  }
-
-  @Override
-  public boolean stopsOn(final Exception exception) {
-    if (current.stopsOn(exception)) {
-      checkException();
-      return true;
-    }
-    return false;
   }
 
   private void deliver(
@@ -447,7 +426,7 @@ public final class SimulatedMachine implements StateMachine {
                     + instance
                     + " "
                     + occasion.get()
-                    + "\n  A real node continues, unless stopsOn returns true."
+                    + "\n  A real node continues, unless the state machine declares that class fatal."
                     + " If the exception is intended, pass its class to Simulation.allowException.",
                 ex);
       }

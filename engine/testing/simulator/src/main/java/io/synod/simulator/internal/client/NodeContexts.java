@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.client;
 
 import io.synod.api.Durability;
+import io.synod.api.Throttle;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.internal.node.config.NodeConfig;
@@ -47,12 +48,15 @@ public final class NodeContexts {
   }
 
   public NodeConfig of(final int node) {
-    return contexts.computeIfAbsent(node, this::create);
+    return contexts.computeIfAbsent(node, id -> create(id, null));
   }
 
-  /** Returns the settings of a starting node, with the identity that its disk records. */
-  public NodeConfig of(final SimulatedNode node) {
-    return of(node.id())
+  /**
+   * Returns the settings of a starting node, with the identity that its disk records. The throttle
+   * may be null.
+   */
+  public NodeConfig of(final SimulatedNode node, final Throttle throttle) {
+    return (throttle == null ? of(node.id()) : create(node.id(), throttle))
         .withIdentity(
             new NodeIdentity(
                 Addresses.CLUSTER_ID,
@@ -74,7 +78,7 @@ public final class NodeContexts {
     return Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1));
   }
 
-  private NodeConfig create(final int node) {
+  private NodeConfig create(final int node, final Throttle throttle) {
     return NodeConfig.builder()
         .set(NodeSettings.CLUSTER_ID, Addresses.CLUSTER_ID)
         .set(
@@ -98,6 +102,7 @@ public final class NodeContexts {
         .set(NodeSettings.MAX_COMMAND_LENGTH, SimulationPlan.MAX_COMMAND_LENGTH)
         .set(NodeSettings.REPLY_BUFFER_LENGTH, 4L * Integer.highestOneBit(plan.maxReplyLength()))
         .authoriser(principals.authoriser())
+        .throttle(throttle)
         .set(NodeSettings.REPLY_CACHE_BYTES, plan.replyCacheBytes(node))
         .set(NodeSettings.SESSION_LIMIT, plan.sessionLimit())
         .set(

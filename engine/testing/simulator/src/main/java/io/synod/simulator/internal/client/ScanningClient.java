@@ -1,12 +1,13 @@
 package io.synod.simulator.internal.client;
 
 import io.synod.api.ReadConsistency;
-import io.synod.client.internal.core.EgressHandler;
-import org.agrona.DirectBuffer;
-import io.synod.codec.client.ReplyKind;
-import java.util.Collections;
 import io.synod.client.internal.core.ConnectResponse;
+import io.synod.client.internal.core.EgressHandler;
+import io.synod.codec.client.ReplyKind;
 import io.synod.simulator.internal.check.Scan;
+import java.util.Collections;
+import org.agrona.DirectBuffer;
+
 /**
  * A read-only client that keeps one node busy with {@link Scan}s. It sends the next as soon as one
  * is answered, and connects again if it loses the node.
@@ -83,7 +84,8 @@ public final class ScanningClient implements EgressHandler {
       final int length) {
     answers++;
     // An authoriser or a throttle would reject every further query at once.
-    if (kind == ReplyKind.QUERY || buffer.getStringWithoutLengthAscii(offset, length).equals(Scan.ERROR)) {
+    if (kind == ReplyKind.QUERY
+        || buffer.getStringWithoutLengthAscii(offset, length).equals(Scan.ERROR)) {
       send(1);
     }
   }

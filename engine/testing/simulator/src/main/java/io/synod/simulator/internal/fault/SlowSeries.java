@@ -1,19 +1,20 @@
 package io.synod.simulator.internal.fault;
 
-import java.util.function.LongSupplier;
-import io.synod.simulator.SimulationFailure;
-import io.synod.simulator.internal.plan.Fault;
 import io.synod.api.ReadConsistency;
+import io.synod.simulator.SimulationFailure;
+import io.synod.simulator.internal.check.Scan;
 import io.synod.simulator.internal.client.ScanningClient;
 import io.synod.simulator.internal.client.SimulatedClients;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
-import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
-import java.util.List;
+import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import io.synod.simulator.internal.check.Scan;
+
 /**
  * Injects {@link Fault#SLOW_SERIES}. The callbacks of slow hosts end with the other faults. The
  * scans continue, because the cluster must elect a leader and commit in spite of them.
@@ -65,7 +66,8 @@ public final class SlowSeries {
     stop();
     startScans();
     final long before = chosenCount.getAsLong();
-    if (!cluster.runUntil(() -> chosenCount.getAsLong() > before || clients.areDone(), TIMEOUT_NS)) {
+    if (!cluster.runUntil(
+        () -> chosenCount.getAsLong() > before || clients.areDone(), TIMEOUT_NS)) {
       throw new SimulationFailure("nothing commits during a series of slow queries");
     }
     stop();

@@ -6,6 +6,7 @@ import io.synod.paxos.Quorums;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.List;
@@ -77,7 +78,8 @@ public final class StableLeaderCheck {
 
   private boolean hasLasted() {
     final long now = leadingBallot();
-    if (now != ballot) {
+    if (now != ballot
+        || (now != Ballot.NONE && GroupProcess.of(cluster.leader()).group().isSlow())) {
       ballot = now;
       sinceNs = cluster.nowNs();
     }

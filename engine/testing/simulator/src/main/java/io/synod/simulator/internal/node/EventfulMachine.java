@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.node;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.Lifecycle;
 import io.synod.api.QueryContext;
@@ -130,18 +131,8 @@ public final class EventfulMachine implements StateMachine {
   }
 
   @Override
-  public int minVersion() {
-    return machine.minVersion();
-  }
-
-  @Override
-  public int maxVersion() {
-    return machine.maxVersion();
-  }
-
-  @Override
-  public boolean stopsOn(final Exception exception) {
-    return machine.stopsOn(exception);
+  public Declaration declaration() {
+    return machine.declaration();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.QueryApplier;
 import io.synod.server.internal.replica.rsm.ReplySink;
+import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.ClusterTimeCheck;
@@ -32,6 +33,7 @@ import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Reports the events inside one incarnation of a {@link ReplicaGroup} to the checkers. At
@@ -265,6 +267,22 @@ final class GroupObserver implements Interceptor, EventSink {
   }
 
   @Override
+  public NanoClock stopwatch(final NanoClock target) {
+    return () -> target.nanoTime() + node.owedNs();
+  }
+
+  /** The simulator's own signals pass through callbacks, and must not merely fail a request. */
+  @Override
+  public UserCode.FailureListener failures(final UserCode.FailureListener target) {
+    return (callback, call, thrown) -> {
+      if (thrown instanceof SimulationFailure || thrown instanceof SimulatedWatchdog.Escape) {
+        throw (Error) thrown;
+      }
+      target.onFailure(callback, call, thrown);
+    };
+  }
+
+  @Override
   public ReplySink replies(final ReplySink target) {
     return new Replies(target);
   }
@@ -366,7 +384,7 @@ final class GroupObserver implements Interceptor, EventSink {
 
   private boolean isExpectedRejection(final String reason) {
     return REJECTION.matcher(reason).lookingAt()
-        || (reason.startsWith(THROTTLED) && machine.throttle().isPresent());
+        || (reason.startsWith(THROTTLED) && machine.isThrottled());
   }
 
   private final class Replies implements ReplySink {

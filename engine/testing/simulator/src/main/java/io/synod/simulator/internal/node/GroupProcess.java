@@ -315,6 +315,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     if (failure.getCause() instanceof SimulatedWatchdog.Escape escape) {
       return escape.unwrap();
     }
+    machine.checkException();
     // A node stops if its state machine cannot load a snapshot.
     if (failure instanceof InjectedException
         || (failure instanceof SnapshotException

@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.node;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.Lifecycle;
 import io.synod.api.QueryContext;
@@ -117,13 +118,8 @@ public final class VersionedMachine implements StateMachine {
   }
 
   @Override
-  public int maxVersion() {
-    return release;
-  }
-
-  @Override
-  public boolean stopsOn(final Exception exception) {
-    return machine.stopsOn(exception);
+  public Declaration declaration() {
+    return machine.declaration().withVersions(1, release);
   }
 
   @Override

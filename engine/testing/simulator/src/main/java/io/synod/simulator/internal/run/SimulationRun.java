@@ -1,10 +1,11 @@
 package io.synod.simulator.internal.run;
 
-import io.synod.simulator.internal.fault.SlowSeries;
 import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
+import io.synod.api.Throttle;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Member;
+import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.simulator.CommandSource;
 import io.synod.simulator.OutputInvariant;
 import io.synod.simulator.SimulationFailure;
@@ -27,6 +28,7 @@ import io.synod.simulator.internal.fault.LeadershipTransferCheck;
 import io.synod.simulator.internal.fault.Operator;
 import io.synod.simulator.internal.fault.PartialPartition;
 import io.synod.simulator.internal.fault.SlowCallbacks;
+import io.synod.simulator.internal.fault.SlowSeries;
 import io.synod.simulator.internal.fault.StableLeaderCheck;
 import io.synod.simulator.internal.fault.UnreachableLeader;
 import io.synod.simulator.internal.fault.WrongClock;
@@ -94,6 +96,7 @@ public final class SimulationRun {
   private final Map<Sent, Integer> operations = new HashMap<>();
   private final Set<Integer> dead = new HashSet<>();
   private final Map<String, Long> endedMetrics = new HashMap<>();
+  private Function<StateMachine, Throttle> throttles;
   private byte[] invalidOutput;
   private long replies;
   private long repliesHash;
@@ -174,26 +177,21 @@ public final class SimulationRun {
     if (plan.gathersArrivals()) {
       cluster.gatherArrivals();
     }
-    final int release = machines.get().maxVersion();
+    final int release = machines.get().declaration().maxVersion();
     cluster.forEachNode(node -> node.release(release));
     checker = new SafetyChecker(plan, cluster);
     clients =
         new SimulatedClients(cluster, plan, commands, queries, new Recorder(), random.split());
     cluster.run(
         (node, seeded) ->
-            new GroupProcess(
+            newProcess(
                 node,
-                plan,
-                clients.contexts().of(node),
                 new SimulatedMachine(
                     node.id(),
                     plan,
                     machinesOf(node.release(), machines),
                     invariant,
                     checker.executions()),
-                checker,
-                clients.network(),
-                endedMetrics,
                 seeded),
         clients);
     faults = new FaultInjector(plan, cluster, clients, checker, random.split());
@@ -226,6 +224,19 @@ public final class SimulationRun {
   /** Lets the state machine throw these exceptions. Call this method before {@link #run}. */
   public void allow(final Class<? extends Throwable> type) {
     checker.executions().expect(type::isInstance);
+  }
+
+  /** Gives each node its state machine's throttle. Call this method before {@link #run}. */
+  public void throttle(final Function<StateMachine, Throttle> ofMachine) {
+    throttles = ofMachine;
+  }
+
+  private GroupProcess newProcess(
+      final SimulatedNode node, final SimulatedMachine machine, final SeededRandom seeded) {
+    final NodeConfig config =
+        clients.contexts().of(node, throttles == null ? null : machine.throttle(throttles));
+    return new GroupProcess(
+        node, plan, config, machine, checker, clients.network(), endedMetrics, seeded);
   }
 
   private void require(final String name, final byte[] output, final BooleanSupplier holds) {

@@ -199,7 +199,7 @@ class SuccessorTest {
     assertTrue(cluster.runUntil(condition, 20 * SECOND), this::notReadyReason);
   }
 
-  private static SimulationPlan plan(final Fault... faults) {
+  static SimulationPlan plan(final Fault... faults) {
     return new SimulationPlan(
         1,
         new StandardWorkload(1),

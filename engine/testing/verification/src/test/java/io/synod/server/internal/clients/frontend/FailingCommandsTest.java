@@ -55,7 +55,8 @@ class FailingCommandsTest {
       node.run();
       node.choose();
     }
-    assertEquals(48 * ScriptedNode.WINDOW, other.responses.size());
+    // The first window of a connection takes two rounds.
+    assertEquals(47 * ScriptedNode.WINDOW, other.responses.size());
     assertEquals(48, faulty.responses.size());
   }
 

@@ -207,9 +207,9 @@ class HostileConnectionTest {
   @Test
   void shouldDeliverEveryReplyInOrderToAClientThatReadsLate() {
     node = new ScriptedNode(settings -> settings.set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
-    final Client client = node.admitted(null, 1);
+    final Client client = node.admitted(null, 1).commit(1, 0);
     client.stream.other().writeCredit = 0;
-    client.wire.commands(1, 0, Collections.nCopies(15, new byte[1000]));
+    client.wire.commands(2, 0, Collections.nCopies(14, new byte[1000]));
     node.pass(500, node::choose);
     assertTrue(client.connection.channel.output().size() <= 4096);
 
@@ -245,15 +245,15 @@ class HostileConnectionTest {
   @Test
   void shouldNotLetAShortReplyOvertakeTheBacklog() {
     node = new ScriptedNode(settings -> settings.set(NodeSettings.REPLY_BUFFER_LENGTH, 4096));
-    final Client client = node.admitted(null, 1);
+    final Client client = node.admitted(null, 1).commit(1, 0);
     client.stream.other().writeCredit = 0;
-    client.wire.commands(1, 0, Collections.nCopies(5, new byte[1020]));
-    client.wire.commands(6, 0, List.of(new byte[100]));
+    client.wire.commands(2, 0, Collections.nCopies(5, new byte[1020]));
+    client.wire.commands(7, 0, List.of(new byte[100]));
     node.pass(500, node::choose);
 
     client.stream.other().writeCredit = Long.MAX_VALUE;
     node.pass(500, () -> {});
-    assertEquals(IntStream.rangeClosed(1, 6).mapToObj(i -> "COMMAND " + i).toList(), client.take());
+    assertEquals(IntStream.rangeClosed(1, 7).mapToObj(i -> "COMMAND " + i).toList(), client.take());
   }
 
   @Test

@@ -6,21 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
+import io.synod.api.ReadConsistency;
 import io.synod.api.Throttle;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
 import io.synod.server.internal.node.config.NodeSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a state machine's throttle holds requests back before the log. */
+/** Tests that an application's throttle holds requests back before the log. */
 class RequestThrottleTest {
   private static final long DELAY_NS = 100_000_000;
 
@@ -29,8 +24,8 @@ class RequestThrottleTest {
 
   private final Throttle throttle =
       (request, principal, nowNs, buffer, offset, length) -> {
-        if (principal.equals("faulty")) {
-          throw new ArithmeticException();
+        if (length == 1) {
+          throw new NoClassDefFoundError();
         } else if (!principal.equals("slow")) {
           return 0;
         } else if (tokens == 0) {
@@ -43,29 +38,12 @@ class RequestThrottleTest {
 
   private final ScriptedNode node =
       new ScriptedNode(
-          new Throttled(), settings -> settings.set(NodeSettings.WINDOW_INSTANCES, 16));
+          settings -> settings.throttle(throttle).set(NodeSettings.WINDOW_INSTANCES, 16));
   private final Client slow = node.admitted("slow", 1);
-
-  private final class Throttled implements StateMachine {
-    @Override
-    public void onCommand(
-        final CommandContext context, final DirectBuffer buffer, final int at, final int length) {}
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
-
-    @Override
-    public Optional<Throttle> throttle() {
-      return Optional.of(throttle);
-    }
-  }
 
   @Test
   void shouldProposeOnlyTheCommandsThatPassAndServeOthersMeanwhile() {
-    final Client other = node.admitted("faulty", 2);
+    final Client other = node.admitted("other", 2);
     tokens = 2;
     send(5);
     other.commit(1, 8);
@@ -96,6 +74,28 @@ class RequestThrottleTest {
   }
 
   @Test
+  void shouldRejectARequestForWhichTheThrottleThrows() {
+    assertEquals(List.of("REJECTED_COMMAND 1"), slow.commit(1, 1).take());
+  }
+
+  @Test
+  void shouldNotAskWhileAnotherThreadOwnsTheState() {
+    tokens = 100;
+    node.isSnapshotInProgress = true;
+    send(1);
+    node.client("slow")
+        .connectReadOnly()
+        .wire
+        .queries(1, ReadConsistency.STALE, List.of(new byte[8]));
+    node.run();
+    assertEquals(100, tokens);
+
+    node.isSnapshotInProgress = false;
+    node.run();
+    assertEquals(98, tokens);
+  }
+
+  @Test
   void shouldHoldBackAConnection() {
     final Client second = node.client("slow").connectReadOnly();
     assertEquals(List.of(), second.take());
@@ -115,7 +115,12 @@ class RequestThrottleTest {
 
     tokens = 0;
     slow.wire.commands(4, 0, Collections.nCopies(100, new byte[8]));
-    node.pass(1_500, () -> tokens++);
+    node.pass(
+        1_500,
+        () -> {
+          tokens++;
+          node.choose();
+        });
 
     assertTrue(slow.isClosedByNode());
     assertTrue(node.warnings.toString().contains("throttle"), node.warnings::toString);

@@ -48,6 +48,7 @@ public final class ScriptedNode implements ReplicaListener {
   final CommandApplier applier;
   public long nowNs = 1;
   boolean hasRoom = true;
+  boolean isSnapshotInProgress;
 
   private final List<Client> clients = new ArrayList<>();
   private final CommandProposer proposer;
@@ -110,10 +111,9 @@ public final class ScriptedNode implements ReplicaListener {
     proposer = new CommandProposer(replica, () -> nowNs, 64, LENGTH, LENGTH);
     applier = new CommandApplier(machine, frontend.replies());
     queries =
-        new QueryApplier(
-            machine, frontend.answers(), applier, replica, () -> nowNs, () -> false, LENGTH);
-    frontend.start(
-        applier, proposer, new Room(), queries, () -> nowNs, machine.throttle().orElse(null));
+        new QueryApplier(frontend.answers(), applier, replica, () -> nowNs, () -> false, LENGTH);
+    frontend.start(applier, proposer, new Room(), queries, () -> nowNs, () -> isSnapshotInProgress);
+    applier.code().time().clock(() -> nowNs);
     replica.start(0, 0, null);
     lead();
     choose();
@@ -177,6 +177,7 @@ public final class ScriptedNode implements ReplicaListener {
 
   void run() {
     for (int i = 0; i < 4 + clients.size() / 16; i++) {
+      applier.code().time().onCycle(nowNs, false);
       frontend.tick(nowNs, replica.status().leaderId());
       frontend.poll();
       proposer.propose();

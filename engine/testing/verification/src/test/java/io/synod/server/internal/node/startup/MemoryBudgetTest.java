@@ -60,7 +60,7 @@ class MemoryBudgetTest {
   void shouldNameAHeapThatFitsTheExchange() {
     final String message = refusal(context(), exchange, reported(128));
 
-    assertTrue(message.contains("the state machine's maxHeapBytes()"), message);
+    assertTrue(message.contains("the state machine's maxHeapBytes"), message);
     check(context(), exchange, reported(Long.parseLong(find("-Xmx(\\d+)m", message))));
   }
 

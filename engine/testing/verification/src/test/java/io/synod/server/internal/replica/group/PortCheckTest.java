@@ -14,7 +14,8 @@ class PortCheckTest {
       new ScriptedNode(settings -> settings.set("session.timeout.ms", "600000"));
   private final Client client = node.admitted(null, 7);
   private final PortCheck check =
-      new PortCheck(node.replica.status(), (frontend, nowNs) -> {}, node.frontend, null);
+      new PortCheck(
+          node.replica.status(), (frontend, nowNs) -> {}, node.frontend, id -> false, null);
 
   @Test
   void shouldNeedTwoReportersWhileItHearsAClient() {

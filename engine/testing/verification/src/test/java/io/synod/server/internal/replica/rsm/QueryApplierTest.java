@@ -10,6 +10,7 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.codec.client.QueryConsistency;
+import io.synod.net.protocol.BufferBudget;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.Replica;
@@ -35,6 +36,8 @@ class QueryApplierTest {
   private final List<Long> answers = new ArrayList<>();
   private final List<Long> rejections = new ArrayList<>();
   private final List<String> principals = new ArrayList<>();
+  private final QueryApplier.Client client =
+      new QueryApplier.Client(7, "", BufferBudget.unlimited());
   private long slowSessionId;
   private Replica leader;
   private QueryApplier queries;
@@ -52,12 +55,12 @@ class QueryApplierTest {
                     && cluster.leader().replica().status().isReadByLease(cluster.nowNs()),
             5_000 * MS));
     leader = cluster.leader().replica();
-    final Machine machine = new Machine();
+    final CommandApplier applier = new CommandApplier(new Machine(), ReplySink.NONE);
+    applier.code().time().clock(() -> pausedNs);
     queries =
         new QueryApplier(
-            machine,
             new Answers(),
-            new CommandApplier(machine, ReplySink.NONE),
+            applier,
             leader,
             () -> cluster.nowNs() + pausedNs,
             () -> isSnapshotInProgress,
@@ -69,6 +72,7 @@ class QueryApplierTest {
   void shouldAnswerAtOnceAlthoughTheLeaseExpiresDuringTheQuery() {
     pausePerQueryNs = LEASE_NS;
     assertTrue(tryOffer(1, QueryConsistency.LEASE));
+    queries.doWork();
     assertEquals(List.of(1L), answers);
     assertEquals(1, queries.answeredByLease());
   }
@@ -77,6 +81,7 @@ class QueryApplierTest {
   void shouldConfirmTheReadIfTheLeaseHasExpiredSinceTheDutyCycleBegan() {
     pausedNs = LEASE_NS;
     assertTrue(tryOffer(1, QueryConsistency.LEASE));
+    queries.doWork();
     assertEquals(List.of(), answers);
 
     awaitAnswers(1);
@@ -119,21 +124,6 @@ class QueryApplierTest {
     assertTrue(tryOffer(accepted + 1, QueryConsistency.LINEARIZABLE));
   }
 
-  /** A refused query can leave padding at the end of the ring. */
-  @Test
-  void shouldHaveNothingWaitingAfterAFullQueueIsAnswered() {
-    assertTrue(queries.offer(7, "", 1, QueryConsistency.LINEARIZABLE, QUERY, 0, MAX_LENGTH - 100));
-    awaitAnswers(1);
-    long accepted = 1;
-    while (tryOffer(accepted + 1, QueryConsistency.LINEARIZABLE)) {
-      accepted++;
-    }
-    awaitAnswers(accepted);
-
-    assertEquals(0, queries.doWork());
-    assertFalse(queries.hasWaiting());
-  }
-
   /** A leader that spends an election timeout on queries would be considered dead. */
   @Test
   void shouldContinueInTheNextTimeSliceWhenQueriesAreSlow() {
@@ -142,7 +132,7 @@ class QueryApplierTest {
       assertTrue(tryOffer(i, QueryConsistency.STALE));
     }
     isSnapshotInProgress = false;
-    pausePerQueryNs = MS;
+    pausePerQueryNs = MS / 2;
 
     assertEquals(1, queries.doWork());
 
@@ -152,17 +142,9 @@ class QueryApplierTest {
 
   @Test
   void shouldRejectWhenTheQueryIsTooLong() {
-    assertTrue(queries.offer(7, "", 1, QueryConsistency.LINEARIZABLE, QUERY, 0, MAX_LENGTH + 1));
+    assertTrue(queries.offer(client, 1, QueryConsistency.LINEARIZABLE, QUERY, 0, MAX_LENGTH + 1));
     assertEquals(List.of(1L), rejections);
     assertFalse(answers.contains(1L));
-  }
-
-  @Test
-  void shouldPassThePrincipalWhenAQueryIsAnsweredImmediately() {
-    offer(1, "ann", QueryConsistency.STALE);
-    offer(2, "bob", QueryConsistency.LEASE);
-
-    assertEquals(List.of("ann", "bob"), principals);
   }
 
   @Test
@@ -180,7 +162,7 @@ class QueryApplierTest {
 
     slowSessionId = 0;
     awaitAnswers(4);
-    assertEquals(List.of("bob", "ann", "slow and stale", "slow"), principals);
+    assertEquals(List.of("bob", "ann", "slow", "slow and stale"), principals);
   }
 
   @Test
@@ -196,11 +178,18 @@ class QueryApplierTest {
   }
 
   private void offer(final long sessionId, final String principal, final QueryConsistency kind) {
-    assertTrue(queries.offer(sessionId, principal, 1, kind, QUERY, 0, 1));
+    assertTrue(
+        queries.offer(
+            new QueryApplier.Client(sessionId, principal, BufferBudget.unlimited()),
+            1,
+            kind,
+            QUERY,
+            0,
+            1));
   }
 
   private boolean tryOffer(final long number, final QueryConsistency kind) {
-    return queries.offer(7, "", number, kind, QUERY, 0, MAX_LENGTH);
+    return queries.offer(client, number, kind, QUERY, 0, MAX_LENGTH);
   }
 
   private void awaitAnswers(final long count) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
+import io.synod.api.Declaration;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.SnapshotPolicy;
@@ -607,8 +608,8 @@ class SnapshotManagerTest {
     SnapshotPolicy policy = SnapshotPolicy.AUTOMATIC;
 
     @Override
-    public SnapshotPolicy snapshotPolicy() {
-      return policy;
+    public Declaration declaration() {
+      return Declaration.DEFAULT.withSnapshotPolicy(policy);
     }
 
     @Override

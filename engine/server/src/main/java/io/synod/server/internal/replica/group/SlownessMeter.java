@@ -1,0 +1,53 @@
+package io.synod.server.internal.replica.group;
+
+import io.synod.server.internal.replica.rsm.TimeShare;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures the share of the last seconds in which the node kept everybody waiting, in slow
+ * instances or in pauses of its process. All nodes apply the same log, so a node whose share far
+ * exceeds another's has a slow host.
+ */
+final class SlownessMeter {
+  /** A shorter duty cycle may only have waited for the scheduler. */
+  private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** The time constant of the exponential moving average. */
+  private static final double DECAY_NS = TimeUnit.SECONDS.toNanos(2);
+
+  private final TimeShare time;
+  private long nowNs;
+  private long updatedNs;
+  private double share;
+
+  SlownessMeter(final TimeShare time, final long nowNs) {
+    this.time = time;
+    this.nowNs = nowNs;
+    updatedNs = nowNs;
+  }
+
+  /**
+   * Accounts for the duty cycle that has just ended. Call this before {@link TimeShare#onCycle}.
+   */
+  void onCycle(final long timeNs, final boolean isLeader) {
+    final long cycleNs = timeNs - nowNs;
+    nowNs = timeNs;
+    // A leader's work for its clients would move with the leadership, so that time is left out.
+    final long excusedNs = isLeader ? time.localWorkNs() : 0;
+    updatedNs += Math.min(excusedNs, cycleNs);
+    final long lostNs = (cycleNs >= PAUSE_NS ? cycleNs : time.slowLogNs()) - excusedNs;
+    if (lostNs > 0) {
+      share = share * decay(nowNs - updatedNs) + 1 - decay(lostNs);
+      updatedNs = nowNs;
+    }
+  }
+
+  /** Returns a number from 0 to 100. */
+  int percent() {
+    return (int) Math.min(100, 100 * share * decay(nowNs - updatedNs));
+  }
+
+  private static double decay(final long elapsedNs) {
+    return StrictMath.exp(-elapsedNs / DECAY_NS);
+  }
+}

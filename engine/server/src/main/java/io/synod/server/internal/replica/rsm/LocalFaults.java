@@ -1,0 +1,69 @@
+package io.synod.server.internal.replica.rsm;
+
+import java.io.IOError;
+import java.lang.ref.Reference;
+import java.util.ServiceConfigurationError;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Tells the errors that lie in one JVM from those that a request causes on every node. A replay
+ * might not repeat the former, so they must not become the outcome of a command.
+ */
+final class LocalFaults {
+  /** Memory is exhausted if less than this fraction of it is free. */
+  private static final int RESERVE_DIVISOR = 8;
+
+  private static final long MAX_RESERVE_BYTES = 256L << 20;
+
+  /** No collector treats an array of this length as a large object. */
+  private static final int PROBE_LENGTH = 64 << 10;
+
+  // Only the message of an OutOfMemoryError says which memory has run out.
+  private static final Pattern NATIVE = Pattern.compile("Metaspace|class space|native|Map failed");
+  private static final Pattern DIRECT =
+      Pattern.compile("direct buffer memory \\(allocated: (\\d{1,18}), limit: (\\d{1,18})");
+
+  private LocalFaults() {}
+
+  static boolean isLocal(final Throwable thrown) {
+    if (thrown instanceof OutOfMemoryError) {
+      return isHeapExhausted() || isOtherMemoryExhausted(String.valueOf(thrown.getMessage()));
+    }
+    return thrown instanceof LinkageError
+        || thrown instanceof ServiceConfigurationError
+        || thrown instanceof IOError
+        || (thrown instanceof VirtualMachineError && !(thrown instanceof StackOverflowError));
+  }
+
+  private static boolean isOtherMemoryExhausted(final String message) {
+    final Matcher direct = DIRECT.matcher(message);
+    if (direct.find()) {
+      final long limit = Long.parseLong(direct.group(2));
+      return limit - Long.parseLong(direct.group(1)) < reserveOf(limit);
+    }
+    return NATIVE.matcher(message).find();
+  }
+
+  /**
+   * The JVM does not report the length of a failed allocation. If a reserve can still be allocated,
+   * the call has asked for an unreasonable amount, as after a false length in a command.
+   */
+  private static boolean isHeapExhausted() {
+    final Runtime runtime = Runtime.getRuntime();
+    if (runtime.totalMemory() - runtime.freeMemory() < runtime.maxMemory() / 2) {
+      return false;
+    }
+    try {
+      final int arrays = (int) (reserveOf(runtime.maxMemory()) / PROBE_LENGTH);
+      Reference.reachabilityFence(new byte[arrays][PROBE_LENGTH]);
+      return false;
+    } catch (final OutOfMemoryError e) {
+      return true;
+    }
+  }
+
+  private static long reserveOf(final long limit) {
+    return Math.min(MAX_RESERVE_BYTES, limit / RESERVE_DIVISOR);
+  }
+}

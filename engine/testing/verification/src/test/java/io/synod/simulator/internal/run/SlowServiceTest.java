@@ -1,0 +1,153 @@
+package io.synod.simulator.internal.run;
+
+import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.ReadConsistency;
+import io.synod.server.internal.replica.group.ReplicaGroup;
+import io.synod.simulator.internal.check.Scan;
+import io.synod.simulator.internal.client.ScanningClient;
+import io.synod.simulator.internal.client.SimulatedClient;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Three nodes with production's election timeout run series of slow calls. */
+class SlowServiceTest {
+  private static final long SECOND = 1000 * MILLISECOND;
+
+  private final SimulationRun run = new SimulationRun(SuccessorTest.plan());
+  private final SimulatedCluster cluster = run.cluster();
+  private final SimulatedClient client = run.clients().all().get(0);
+  private SimulatedNode leader;
+
+  @BeforeEach
+  void start() {
+    cluster.network().ordered(true);
+    run.clients().extend(0);
+    client.keepSession(true);
+    cluster.startAll();
+    commit();
+    cluster.runFor(2 * SECOND);
+    leader = cluster.leader();
+  }
+
+  /** One follower runs its queries while the other rests. */
+  @Test
+  void shouldFailOverDuringSlowQueriesOnBothFollowers() {
+    for (final SimulatedNode node : followers()) {
+      scan(node);
+      cluster.runFor(3 * SECOND);
+    }
+    cluster.crash(leader.id());
+
+    commit();
+  }
+
+  @Test
+  void shouldFailOverWhileAFollowerHasABacklogOfSlowCommands() {
+    followers().get(0).callbackNs(() -> 600 * MILLISECOND);
+    leaderChangesWithin(20, () -> {});
+    cluster.crash(leader.id());
+
+    commit();
+  }
+
+  @Test
+  void shouldHandOverFromEachSlowHostInTurn() {
+    for (final long ms : new long[] {2_000, 15, 300}) {
+      final SimulatedNode slow = cluster.leader();
+      slow.callbackNs(() -> ms * MILLISECOND);
+      client.supply(2_000);
+      assertTrue(cluster.runUntil(() -> cluster.leader() != slow, 20 * SECOND), ms + " ms");
+      assertTrue(group(slow).serviceWarnings().toString().contains("much slower"));
+      slow.callbackNs(() -> 0);
+      cluster.runFor(SECOND);
+    }
+  }
+
+  @Test
+  void shouldKeepTheLeaderIfAllNodesAreSlow() {
+    cluster.nodes().forEach(node -> node.callbackNs(() -> 300 * MILLISECOND));
+
+    assertEquals(0, leaderChangesWithin(30, () -> {}));
+  }
+
+  @Test
+  void shouldKeepTheLeaderDuringItsClientsSlowQueries() {
+    final ScanningClient scanner = scan(leader);
+
+    assertEquals(0, leaderChangesWithin(30, () -> {}));
+    assertTrue(scanner.answers() >= 20);
+  }
+
+  @Test
+  void shouldBackOffIfTheSlownessFollowsTheLeadership() {
+    cluster
+        .nodes()
+        .forEach(node -> node.callbackNs(() -> node == cluster.leader() ? 100 * MILLISECOND : 0));
+
+    assertEquals(4, leaderChangesWithin(150, () -> {}));
+  }
+
+  @Test
+  void shouldKeepTheLeaderIfItsFaultComesAndGoes() {
+    final Runnable flap =
+        () ->
+            group(leader)
+                .health()
+                .onStorageFault(cluster.nowNs() / SECOND % 4 < 2 ? "is full" : "");
+
+    assertEquals(0, leaderChangesWithin(30, flap));
+  }
+
+  /** The follower can still send, and cannot forward the clients that reach only this follower. */
+  @Test
+  void shouldKeepTheLeaderIfAFollowerIsCutOff() {
+    final int follower = followers().get(0).id();
+    run.clients().network().restrict((each, node) -> node == follower);
+    commit();
+    cluster.network().filter((from, to, message) -> to != follower);
+
+    assertEquals(0, leaderChangesWithin(20, () -> {}));
+  }
+
+  private int leaderChangesWithin(final int seconds, final Runnable eachSecond) {
+    final Set<Long> ballots = new HashSet<>();
+    for (int i = 0; i < seconds; i++) {
+      ballots.add(leader.replica().status().ballot());
+      client.supply(10);
+      eachSecond.run();
+      cluster.runFor(SECOND);
+    }
+    return ballots.size() - 1;
+  }
+
+  private ScanningClient scan(final SimulatedNode node) {
+    return new ScanningClient(
+        run.clients().network(),
+        node.id(),
+        new Scan(600 * MILLISECOND, false),
+        ReadConsistency.STALE,
+        2);
+  }
+
+  private void commit() {
+    client.supply(3);
+    assertTrue(cluster.runUntil(client::isDone, 20 * SECOND), "nothing commits");
+  }
+
+  private List<SimulatedNode> followers() {
+    return cluster.members().stream().filter(node -> node != leader).toList();
+  }
+
+  private static ReplicaGroup group(final SimulatedNode node) {
+    return GroupProcess.of(node).group();
+  }
+}
