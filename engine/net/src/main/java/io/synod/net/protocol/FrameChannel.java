@@ -135,7 +135,7 @@ public final class FrameChannel {
   public void readAhead(final int maxLength) {
     int length = 1;
     while (length > 0
-        && input.size() < maxLength
+        && input.size() + scratch.bytes.capacity() <= maxLength
         && input.budget().isAmpleFor(input.growthFor(scratch.bytes.capacity()))) {
       length = stream.read(scratch.bytes.clear());
       input.append(scratch.buffer, 0, Math.max(0, length));

@@ -47,7 +47,7 @@ final class CallbackMutants {
   static final List<Mutant> SERIES =
       List.of(
           mutant("no rest after slow queries", "the cluster recovers during slow queries")
-              .edit("TimeShare", "callDebtNs = Math.max(0, callDebtNs + elapsedNs);", "")
+              .edit("TimeShare", "Math.max(0, debtNs + elapsedNs)", "0")
               .caughtBy("series of slow queries"),
           mutant("short rests in an election", "the rests of a quorum overlap")
               .edit("TimeShare", "ELECTION_REST_FACTOR = 4", "ELECTION_REST_FACTOR = 1")
@@ -56,7 +56,7 @@ final class CallbackMutants {
               .edit("TimeShare", "logDebtNs <= 0 &&", "")
               .failsTest(SERVICE_TEST, "shouldFailOverWhileAFollowerHasABacklogOfSlowCommands"),
           mutant("new clients need no rest", "slow calls rest whoever asks for them")
-              .edit("TimeShare", "restingKinds.add(party.kind);", "")
+              .edit("TimeShare", "kinds.add(party.kind);", "")
               .failsTest(REQUESTS_TEST, "shouldRestAlthoughEachSlowQueryHasANewClient"),
           mutant("window ignores the cost", "a light client waits for no backlog")
               .edit("CommandWindow", "MAX_WORK_NS / costNs", "MAX_WORK_NS")
@@ -94,7 +94,7 @@ final class CallbackMutants {
   static final List<Mutant> THROWING =
       List.of(
           mutant("exception stops the node", "the cluster continues after an exception")
-              .edit("UserCode", "isFatal(thrown, declaration)", "true"),
+              .edit("UserCode", "isFatal(thrown)", "true"),
           mutant("every error stops the node", "the cluster continues after a failed assertion")
               .edit("LocalFaults", "instanceof IOError", "instanceof Error"),
           mutant("local fault fails the command", "a replay repeats every outcome")
@@ -117,7 +117,7 @@ final class CallbackMutants {
           mutant("failure left out of the running hash", "a node that fails alone has diverged")
               .edit(
                   "StateMachineInvoker",
-                  "systemState.onOutput(PendingOutput.FAILURE, instance);",
+                  "systemState.onFailure(instance, failure);",
                   "")
               .failsTest(TEST, "shouldKeepEveryKindOfOutputInTheRunningHash"),
           mutant("choice to stop ignored", "a state machine may stop at an exception")
@@ -150,7 +150,7 @@ final class CallbackMutants {
                   "server.internal.replica.rsm.LifecycleInvokerTest",
                   "shouldStopTheNodeIfTheEngineFailsInAnAppend"),
           mutant("unequal output hashed", "output that depends on the node is no divergence")
-              .edit("CommandApplier", "code.declaration().hasEqualOutput()", "true")
+              .edit("CommandApplier", "hash(code.declaration().hasEqualOutput())", "hash(true)")
               .failsTest(UNEQUAL_TEST, "shouldHashOutputOnlyIfItMustBeEqual"));
 
   private CallbackMutants() {}

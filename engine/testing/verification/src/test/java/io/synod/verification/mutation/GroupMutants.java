@@ -88,7 +88,7 @@ final class GroupMutants {
                   "throw new DivergenceException( description, instance, agreedThrough(), replay.canBeUndone());",
                   ""),
           mutant("transfer requests ignored", "every admin request is answered")
-              .edit("ReplicaGroup", "transfer.doSlowWork(nowNs);", ""),
+              .edit("ReplicaGroup", "transfer.doSlowWork(time.nanoTime());", ""),
           mutant(
                   "failed transfer reported as done",
                   "a transfer succeeds only if another node leads")
@@ -104,7 +104,7 @@ final class GroupMutants {
           mutant("preferred leader ignored", "a healthy preferred node gets the leadership")
               .edit("HandOverRule", "|| isPreferred(id)", ""),
           mutant("leader stays with a hung disk", "a leader that cannot store hands over")
-              .edit("HandOverRule", "case FAULT -> true;", "case FAULT -> false;")
+              .edit("HandOverRule", "LACK_OF_SPACE -> true;", "LACK_OF_SPACE -> false;")
               .needs(Fault.HUNG_DISK)
               .caughtBy("has not transferred leadership"),
           mutant("failed forwarding not reported", "a leader that has lost TCP hands over")

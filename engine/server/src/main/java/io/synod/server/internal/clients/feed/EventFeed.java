@@ -191,6 +191,9 @@ public final class EventFeed implements AutoCloseable {
    * thread may call this method.
    */
   public String problem() {
+    if (server != null && server.isStuck()) {
+      return "serves no subscribers of its event feed: take a thread dump to see where synod-feed-server is blocked";
+    }
     return order == null ? storage.problem() : problem;
   }
 

@@ -65,6 +65,7 @@ final class FeedServer extends SelectorLoop {
   private boolean hasBacklog;
   private long servedEnd;
   private volatile int count;
+  private volatile long tickNs = System.nanoTime();
 
   /** True if the thread that stores events must wake this one. */
   private volatile boolean isWaiting;
@@ -109,6 +110,11 @@ final class FeedServer extends SelectorLoop {
     }
   }
 
+  /** Returns true if a filter or the disk has blocked the thread for long. Any thread may ask. */
+  boolean isStuck() {
+    return System.nanoTime() - tickNs > SILENCE_TIMEOUT_NS;
+  }
+
   int connections() {
     return count;
   }
@@ -135,6 +141,7 @@ final class FeedServer extends SelectorLoop {
 
   @Override
   protected void onTick(final long nowNs) {
+ tickNs = nowNs;
     for (int i = 0; i < subscribers.size(); i++) {
       final Subscriber subscriber = subscribers.get(i);
       final String refusal =

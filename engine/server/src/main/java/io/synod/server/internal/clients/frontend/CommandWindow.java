@@ -18,6 +18,7 @@ final class CommandWindow {
   /** A client with fast commands may always send this many at once. */
   private static final int BURST = 16;
 
+  private long admittedAfter;
   private long acceptedThrough;
   private long appliedThrough;
 
@@ -33,6 +34,7 @@ final class CommandWindow {
 
   /** Starts again for a session whose commands are applied through a sequence number. */
   void reset(final long sequence) {
+    admittedAfter = sequence;
     acceptedThrough = sequence;
     appliedThrough = sequence;
     samples = 0;
@@ -62,13 +64,14 @@ final class CommandWindow {
     }
   }
 
-  /** The window grows with the square of its use, so that a long burst waits for one round trip. */
+  /** The window grows with the square of its use, so that a long burst waits for one round trip. A new client must first show some fast commands. */
   private long limit(final long nowNs) {
     if (samples == 0) {
       return INITIAL_LIMIT;
     }
     final long use = recentUse(nowNs);
-    return Math.max(1, Math.min(BURST * use * use, (long) (MAX_WORK_NS / costNs)));
+    final long trusted = Math.min(BURST * use * use, BURST + INITIAL_LIMIT * (appliedThrough - admittedAfter));
+    return Math.max(1, Math.min(trusted, (long) (MAX_WORK_NS / costNs)));
   }
 
   private long recentUse(final long nowNs) {

@@ -170,7 +170,7 @@ final class ConnectionLimiter {
       connection.isKeepAliveAckDue = true;
       connections.schedule(connection);
     }
-    if (isScarce) {
+    if (!input.budget().isAmpleFor(ConnectionTable.READ_LENGTH)) {
       input.trim();
       connection.queries.trim();
     }

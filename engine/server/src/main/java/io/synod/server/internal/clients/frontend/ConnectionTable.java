@@ -31,7 +31,7 @@ final class ConnectionTable {
   /** The ended connections whose sessions must be closed: they were throttled, or asked for it. */
   final ArrayDeque<ClientConnection> abandoned = new ArrayDeque<>();
 
-  private static final int READ_LENGTH = 64 << 10;
+  static final int READ_LENGTH = 64 << 10;
 
   private final ArrayList<ClientConnection> all = new ArrayList<>();
   private final ArrayList<ClientConnection> pushRecipients = new ArrayList<>();

@@ -199,9 +199,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       rejectTooLong();
     } else if (work > 0 || channel.isBackPressured()) {
       // The client's keep-alives wait behind a frame that is back-pressured.
-      if (!connection.replies.hasEnded()) {
-        connection.lastHeardNs = clock.nanoTime();
-      }
+      connection.lastHeardNs = clock.nanoTime();
       counts.backPressuredPolls += channel.isBackPressured() ? 1 : 0;
     }
     if (channel.isBackPressured() || (connection.isLive() && channel.stream().hasBufferedInput())) {
@@ -245,8 +243,8 @@ final class IngressAdapter implements FrameChannel.Handler {
     if (rejectUnless(
             frame.hasBlock(CommandsDecoder.BLOCK_LENGTH), "Commands.blockLength is too small")
         || rejectUnless(
-            commands.wrapAndApplyHeader(buffer, offset, frame.header()).sequence() > 0,
-            "Commands.sequence must be positive")
+            isNumber(commands.wrapAndApplyHeader(buffer, offset, frame.header()).sequence()),
+            "Commands.sequence must be positive and below 2^62")
         || rejectUnless(
             run.wrap(buffer, commands.limit(), offset + length), "Commands" + NEEDS_REQUESTS)) {
       return true;
@@ -329,8 +327,8 @@ final class IngressAdapter implements FrameChannel.Handler {
     if (rejectUnless(
             frame.hasBlock(QueriesDecoder.BLOCK_LENGTH), "Queries.blockLength is too small")
         || rejectUnless(
-            queries.wrapAndApplyHeader(buffer, offset, frame.header()).number() > 0,
-            "Queries.number must be positive")
+            isNumber(queries.wrapAndApplyHeader(buffer, offset, frame.header()).number()),
+            "Queries.number must be positive and below 2^62")
         || rejectUnless(
             queries.kindRaw() >= QueryConsistency.LINEARIZABLE.value()
                 && queries.kindRaw() <= QueryConsistency.STALE.value(),
@@ -426,6 +424,11 @@ final class IngressAdapter implements FrameChannel.Handler {
     }
     connections.close(connection);
     return true;
+  }
+
+  /** If the numbers of a frame could overflow, its retry would resume at the wrong request. */
+  private static boolean isNumber(final long first) {
+    return first > 0 && first <= Long.MAX_VALUE / 2;
   }
 
   /** A later version may add messages. */

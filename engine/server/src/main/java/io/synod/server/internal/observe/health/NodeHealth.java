@@ -117,6 +117,11 @@ public final class NodeHealth {
     return serviceFault().text;
   }
 
+  /** Returns true if the handicap is only that the journal will soon be full. */
+  public boolean isShortOfSpace() {
+    return serviceFault() == Readiness.State.OUT_OF_SPACE && readiness.storageFault().isEmpty();
+  }
+
   private Readiness.State serviceFault() {
     if (!outOfSpaceReason.isEmpty()) {
       return Readiness.State.OUT_OF_SPACE;

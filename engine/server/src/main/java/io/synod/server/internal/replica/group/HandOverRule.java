@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.group;
 
+import io.synod.server.internal.observe.health.NodeHealth;
 import io.synod.server.internal.peers.wire.MemberReport;
 import io.synod.server.internal.replica.membership.MemberSurvey;
 import java.util.List;
@@ -24,6 +25,8 @@ final class HandOverRule {
   private enum Cause {
     /** A leader with a fault may serve nobody, so it backs off only briefly. */
     FAULT(2, 5),
+    /** The leader still commits, and steps down by itself if its journal becomes full. */
+    LACK_OF_SPACE(2, 300),
     SLOWNESS(2, 300),
     PREFERENCE(4, 300);
 
@@ -50,7 +53,7 @@ final class HandOverRule {
   private final int nodeId;
   private final List<Integer> preferred;
   private final MemberSurvey survey;
-  private final Supplier<String> fault;
+  private final NodeHealth health;
   private final IntSupplier slowness;
 
   /** By peer: the number of consecutive seconds in which it would have served better. */
@@ -67,19 +70,18 @@ final class HandOverRule {
    * Creates the rule of one node.
    *
    * @param preferred the ids of the preferred leaders, best first.
-   * @param fault tells why this node should not lead, or returns an empty string.
    * @param slowness returns {@link SlownessMeter#percent}.
    */
   HandOverRule(
       final int nodeId,
       final List<Integer> preferred,
       final MemberSurvey survey,
-      final Supplier<String> fault,
+      final NodeHealth health,
       final IntSupplier slowness) {
     this.nodeId = nodeId;
     this.preferred = preferred;
     this.survey = survey;
-    this.fault = fault;
+    this.health = health;
     this.slowness = slowness;
   }
 
@@ -121,7 +123,7 @@ final class HandOverRule {
   /** Returns the cause of a hand-over for the log. */
   String describeCause() {
     return switch (cause) {
-      case FAULT -> "because it " + fault.get();
+      case FAULT, LACK_OF_SPACE -> "because it " + health.handicap();
       case SLOWNESS ->
           "because it is much slower than that node: it is held up for "
               + slowness.getAsInt()
@@ -158,8 +160,8 @@ final class HandOverRule {
   }
 
   private void updateOwnState(final int seconds) {
-    if (!fault.get().isEmpty()) {
-      cause = Cause.FAULT;
+    if (!health.handicap().isEmpty()) {
+      cause = health.isShortOfSpace() ? Cause.LACK_OF_SPACE : Cause.FAULT;
     } else {
       cause = isSlow() ? Cause.SLOWNESS : Cause.PREFERENCE;
     }
@@ -176,7 +178,7 @@ final class HandOverRule {
   private boolean servesBetter(final MemberReport peer) {
     return !peer.isHandicapped()
         && switch (cause) {
-          case FAULT -> true;
+          case FAULT, LACK_OF_SPACE -> true;
           case SLOWNESS -> peer.slownessPercent() * SLOWNESS_RATIO <= slowness.getAsInt();
           case PREFERENCE -> peer.slownessPercent() < SLOW_PERCENT;
         };

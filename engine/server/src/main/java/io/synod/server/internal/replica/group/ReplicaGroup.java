@@ -197,7 +197,7 @@ public final class ReplicaGroup implements AutoCloseable {
             survey);
     handOver =
         new HandOverRule(
-            nodeId, config.preferredLeaders(), survey, health::handicap, slowness::percent);
+            nodeId, config.preferredLeaders(), survey, health, slowness::percent);
     transfer = createTransferCoordinator(survey);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
@@ -251,7 +251,7 @@ public final class ReplicaGroup implements AutoCloseable {
    */
   public int doWork(final long nowNs) {
     final int leaderId = replica.status().leaderId();
-    slowness.onCycle(nowNs, leaderId == nodeId);
+    slowness.onCycle(nowNs);
     time.onCycle(nowNs, leaderId == Replica.NO_LEADER || transfer.isUnderWay());
     frontend.tick(nowNs, leaderId);
     tracer.onPoll(nowNs, proposer.isEmpty());

@@ -29,11 +29,11 @@ final class SlownessMeter {
   /**
    * Accounts for the duty cycle that has just ended. Call this before {@link TimeShare#onCycle}.
    */
-  void onCycle(final long timeNs, final boolean isLeader) {
+  void onCycle(final long timeNs) {
     final long cycleNs = timeNs - nowNs;
     nowNs = timeNs;
-    // A leader's work for its clients would move with the leadership, so that time is left out.
-    final long excusedNs = isLeader ? time.localWorkNs() : 0;
+    // A node's work for its own clients says nothing about its host, so that time is left out.
+    final long excusedNs = time.localWorkNs();
     updatedNs += Math.min(excusedNs, cycleNs);
     final long lostNs = (cycleNs >= PAUSE_NS ? cycleNs : time.slowLogNs()) - excusedNs;
     if (lostNs > 0) {

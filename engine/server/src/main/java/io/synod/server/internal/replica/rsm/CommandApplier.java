@@ -107,6 +107,7 @@ public final class CommandApplier {
     this.replies = replies;
     this.events = events;
     code = new UserCode(stateMachine);
+    systemState.hasEqualOutput(code.declaration().hasEqualOutput());
     invoker = new StateMachineInvoker(code, replies, pushes, events, systemState);
     versions = SupportedVersions.of(stateMachine);
     checkpoints = new Checkpoints(versions.max());

@@ -11,10 +11,8 @@ import java.util.regex.Pattern;
  * might not repeat the former, so they must not become the outcome of a command.
  */
 final class LocalFaults {
-  /** Memory is exhausted if less than this fraction of it is free. */
-  private static final int RESERVE_DIVISOR = 8;
-
-  private static final long MAX_RESERVE_BYTES = 256L << 20;
+  /** Memory is exhausted if less than this fraction of it is free. A growing table may then fail, and the remedy is more memory. */
+  private static final int RESERVE_DIVISOR = 4;
 
   /** No collector treats an array of this length as a large object. */
   private static final int PROBE_LENGTH = 64 << 10;
@@ -40,7 +38,7 @@ final class LocalFaults {
     final Matcher direct = DIRECT.matcher(message);
     if (direct.find()) {
       final long limit = Long.parseLong(direct.group(2));
-      return limit - Long.parseLong(direct.group(1)) < reserveOf(limit);
+      return limit - Long.parseLong(direct.group(1)) < limit / RESERVE_DIVISOR;
     }
     return NATIVE.matcher(message).find();
   }
@@ -55,7 +53,7 @@ final class LocalFaults {
       return false;
     }
     try {
-      final int arrays = (int) (reserveOf(runtime.maxMemory()) / PROBE_LENGTH);
+      final int arrays = (int) (runtime.maxMemory() / RESERVE_DIVISOR / PROBE_LENGTH);
       Reference.reachabilityFence(new byte[arrays][PROBE_LENGTH]);
       return false;
     } catch (final OutOfMemoryError e) {
@@ -63,7 +61,4 @@ final class LocalFaults {
     }
   }
 
-  private static long reserveOf(final long limit) {
-    return Math.min(MAX_RESERVE_BYTES, limit / RESERVE_DIVISOR);
-  }
 }

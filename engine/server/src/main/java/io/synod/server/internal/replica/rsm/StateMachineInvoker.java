@@ -283,7 +283,7 @@ final class StateMachineInvoker implements CommandContext {
 
   private void finishCallback() {
     if (failure != null) {
-      systemState.onOutput(PendingOutput.FAILURE, instance);
+      systemState.onFailure(instance, failure);
     }
     lastCallInstance = instance;
     final boolean isTimed = pending.isLong();

@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.rsm;
 
+import java.util.Arrays;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.codec.snapshot.OutputDecoder;
@@ -17,6 +18,7 @@ public final class SystemState {
   private final SessionTable sessions = new SessionTable();
   private final Timers timers = new Timers();
   private final UnsafeBuffer block = new UnsafeBuffer(new byte[OutputEncoder.BLOCK_LENGTH]);
+  private boolean hasEqualOutput = true;
   private long published;
   private long outputHash;
 
@@ -40,7 +42,23 @@ public final class SystemState {
 
   /** Adds an output of one of the kinds in {@link PendingOutput} to the running hash. */
   void onOutput(final int kind, final long contents) {
+    if (hasEqualOutput) {
     outputHash = Hash.add(Hash.add(outputHash, kind), contents);
+}
+  }
+
+  /**
+   * Adds a failure to the running hash. A lack of stack or heap may strike one node alone, at any
+   * point of a call, so it counts even if the output may differ.
+   */
+  void onFailure(final long instance, final Throwable thrown) {
+    if (hasEqualOutput || thrown instanceof VirtualMachineError || Arrays.stream(thrown.getSuppressed()).anyMatch(VirtualMachineError.class::isInstance)) {
+      outputHash = Hash.add(Hash.add(outputHash, PendingOutput.FAILURE), instance);
+    }
+  }
+
+  void hasEqualOutput(final boolean value) {
+    hasEqualOutput = value;
   }
 
   /** Writes the whole state. Equal states produce equal bytes on every node. */
@@ -79,10 +97,10 @@ public final class SystemState {
    * Returns a hash that is equal on all nodes that have applied the same prefix of the log. The
    * cost is proportional to the number of sessions.
    *
-   * @param withOutput false to leave out the running hash, the cached replies and the pushes.
+   * @param withOutput false to leave out the cached replies and the pushes.
    */
   public long hash(final boolean withOutput) {
     final long tables = Hash.add(Hash.add(sessions.hash(withOutput), timers.hash()), published);
-    return withOutput ? Hash.add(tables, outputHash) : tables;
+    return Hash.add(tables, outputHash);
   }
 }

@@ -22,6 +22,7 @@ public final class TimeShare {
   public static final class Party {
     private final Callback kind;
     private boolean isWaiting;
+    private long askedInCycle;
 
     /** Creates a party. Those of one kind rest together if several of them are slow. */
     public Party(final Callback kind) {
@@ -30,7 +31,7 @@ public final class TimeShare {
   }
 
   private static final long SLOW_CALL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final long SLOW_INSTANCE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long LONG_CALL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** A duty cycle starts to apply no further instance after this time. */
   private static final long APPLY_SLICE_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -41,20 +42,21 @@ public final class TimeShare {
   /** During an election, rests are this many times as long, so that those of a quorum overlap. */
   private static final int ELECTION_REST_FACTOR = 4;
 
-  private final ArrayDeque<Party> waiting = new ArrayDeque<>();
-  private final Set<Callback> restingKinds = EnumSet.noneOf(Callback.class);
+  /** The debt of a node that has made no slow call yet. */
+  private static final long RESTED = Long.MIN_VALUE / 2;
+
+  // Calls of a few milliseconds must not wait for the rests that calls of seconds have caused.
+  private final Rest afterSlowCalls = new Rest();
+  private final Rest afterLongCalls = new Rest();
+
   private NanoClock clock = () -> 0;
-
-  // The time of slow calls for which a rest is still due. A negative debt is a rest in advance.
-  private long callDebtNs = Long.MIN_VALUE / 2;
-  private long logDebtNs = Long.MIN_VALUE / 2;
-
+  private long logDebtNs = RESTED;
+  private long cycle;
   private long startNs;
   private long sliceLeftNs;
 
   // The use of the current duty cycle.
   private long cycleStartNs;
-  private long slowCallsNs;
   private long slowLogNs;
   private long outputNs;
 
@@ -70,23 +72,22 @@ public final class TimeShare {
    * @param isElecting whether this node knows no leader, or is handing its leadership over.
    */
   public void onCycle(final long nowNs, final boolean isElecting) {
-    final long withoutCallsNs = Math.max(0, nowNs - cycleStartNs - slowCallsNs);
-    final long restedNs = Math.max(0, withoutCallsNs - slowLogNs);
-    callDebtNs -= isElecting ? restedNs / ELECTION_REST_FACTOR : withoutCallsNs;
-    logDebtNs -= isElecting ? restedNs / ELECTION_REST_FACTOR : restedNs * LOG_REST_DIVISOR;
+    final long cycleNs = nowNs - cycleStartNs;
+    final long restedNs = Math.max(0, cycleNs - afterLongCalls.usedNs - slowLogNs);
+    final long electingNs = restedNs / ELECTION_REST_FACTOR;
+    afterSlowCalls.onCycle(cycleNs - afterSlowCalls.usedNs);
+    afterLongCalls.onCycle(isElecting ? electingNs : cycleNs - afterLongCalls.usedNs);
+    logDebtNs = Math.max(RESTED, logDebtNs - (isElecting ? electingNs : restedNs * LOG_REST_DIVISOR));
+    cycle++;
     cycleStartNs = nowNs;
-    slowCallsNs = 0;
     slowLogNs = 0;
     outputNs = 0;
-    if (callDebtNs <= 0 && !waiting.isEmpty()) {
-      restingKinds.clear();
-      waiting.remove().isWaiting = false;
-    }
   }
 
   /** Returns false if a party's next call must wait for a later duty cycle. */
   public boolean mayCall(final Party party) {
-    return !party.isWaiting && !restingKinds.contains(party.kind);
+    party.askedInCycle = cycle;
+    return !party.isWaiting && !afterSlowCalls.kinds.contains(party.kind) && !afterLongCalls.kinds.contains(party.kind);
   }
 
   /** Starts a part of the duty cycle, which should make no further call after the given time. */
@@ -110,7 +111,7 @@ public final class TimeShare {
   /** Charges an instance that {@link #mayApply} has allowed. */
   public void onApplied() {
     final long elapsedNs = lap();
-    if (elapsedNs >= SLOW_INSTANCE_NS) {
+    if (elapsedNs >= LONG_CALL_NS) {
       slowLogNs += elapsedNs;
       logDebtNs = Math.max(0, logDebtNs + elapsedNs);
     }
@@ -123,7 +124,7 @@ public final class TimeShare {
 
   /** Returns the time of this duty cycle's slow calls and long outputs, which no peer shares. */
   public long localWorkNs() {
-    return slowCallsNs + outputNs;
+    return afterSlowCalls.usedNs + afterLongCalls.usedNs + outputNs;
   }
 
   public long nanoTime() {
@@ -141,17 +142,10 @@ public final class TimeShare {
 
   void endCall(final Party party) {
     final long elapsedNs = lap();
-    if (elapsedNs < SLOW_CALL_NS) {
-      return;
-    }
-    if (callDebtNs > 0) {
-      restingKinds.add(party.kind);
-    }
-    slowCallsNs += elapsedNs;
-    callDebtNs = Math.max(0, callDebtNs + elapsedNs);
-    if (!party.isWaiting) {
-      party.isWaiting = true;
-      waiting.add(party);
+    if (elapsedNs >= LONG_CALL_NS) {
+      afterLongCalls.charge(party, elapsedNs);
+    } else if (elapsedNs >= SLOW_CALL_NS) {
+      afterSlowCalls.charge(party, elapsedNs);
     }
   }
 
@@ -160,5 +154,45 @@ public final class TimeShare {
     final long elapsedNs = beginCall() - previousNs;
     sliceLeftNs -= elapsedNs;
     return elapsedNs;
+  }
+
+  /** The rest that some calls have made necessary, and the parties that wait for its end. */
+  private final class Rest {
+    private final ArrayDeque<Party> waiting = new ArrayDeque<>();
+
+    /** The kinds of which no party is served. */
+    private final Set<Callback> kinds = EnumSet.noneOf(Callback.class);
+
+    /** The time of the calls for which a rest is still due. A negative debt is a rest in advance. */
+    private long debtNs = RESTED;
+
+    /** The time of the calls in this duty cycle. */
+    private long usedNs;
+
+    void charge(final Party party, final long elapsedNs) {
+      if (debtNs > 0) {
+        kinds.add(party.kind);
+      }
+      usedNs += elapsedNs;
+      debtNs = Math.max(0, debtNs + elapsedNs);
+if (!party.isWaiting) {
+party.isWaiting = true;
+waiting.add(party);
+}
+    }
+
+    /** A party that has stopped asking, perhaps because it has gone, does not use up a turn. */
+    void onCycle(final long restedNs) {
+      usedNs = 0;
+      debtNs -= Math.max(0, restedNs);
+      while (debtNs <= 0 && !waiting.isEmpty()) {
+        kinds.clear();
+        final Party next = waiting.remove();
+        next.isWaiting = false;
+        if (next.askedInCycle == cycle) {
+          return;
+        }
+      }
+    }
   }
 }

@@ -315,16 +315,9 @@ public final class UserCode {
     machine.loadSnapshot(snapshot);
   }
 
-  /** Returns the value that {@link #stateHash} would, on any thread that owns the state machine. */
+  /** Returns the state's hash for a snapshot, which must not be saved or loaded without one. */
   public static long hashOf(final StateMachine machine) {
-    try {
-      return machine.stateHash();
-    } catch (final Throwable e) {
-      if (isFatal(e, machine.declaration())) {
-        throw new StateMachineException(Callback.STATE_HASH.describe(""), e);
-      }
-      return FAILED_HASH;
-    }
+    return machine.stateHash();
   }
 
   /**
@@ -373,7 +366,7 @@ public final class UserCode {
 
   private Throwable failOrStop(final Throwable thrown, final String position) {
     // Testing the heap takes time, so the watchdog may continue meanwhile.
-    if (isFatal(thrown, declaration)) {
+    if (isFatal(thrown)) {
       exit();
       throw new StateMachineException(describe(position), thrown);
     }
@@ -386,7 +379,7 @@ public final class UserCode {
   }
 
   /** A dynamic proxy wraps a checked exception, and a later failure of a call may be suppressed. */
-  private static boolean isFatal(final Throwable thrown, final Declaration declaration) {
+  private boolean isFatal(final Throwable thrown) {
     final Throwable first =
         thrown instanceof UndeclaredThrowableException ? thrown.getCause() : thrown;
     return Stream.concat(Stream.of(first), Arrays.stream(thrown.getSuppressed()))

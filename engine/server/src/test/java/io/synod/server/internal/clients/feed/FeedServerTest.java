@@ -1,5 +1,7 @@
 package io.synod.server.internal.clients.feed;
 
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
 import static io.synod.server.internal.clients.listener.TestPort.TIMEOUT_MS;
 import static io.synod.server.internal.clients.listener.TestPort.await;
@@ -228,7 +230,7 @@ class FeedServerTest {
         (operation, principal, buffer, offset, length) -> {
           throw new IllegalStateException("as told");
         };
-    assertDenied(subscribe(context("app", start(true)), new Checker()), "authoriser failed");
+    assertDenied(subscribe(context("app", start(true)), new Checker()), "authoriser threw");
   }
 
   @Test
@@ -358,6 +360,20 @@ class FeedServerTest {
     poll(feed, () -> feed.connectionProblem().contains("cannot read or filter"));
     assertEquals(0, checker.last);
     poll(subscribe(context("bob", node), checker), () -> checker.last == 2);
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldReportAFilterThatNeverReturns() throws Exception {
+    final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    filter = (principal, buffer, offset, length) -> result.join();
+    final Node node = start(true);
+    publish(node, 1, 1, 8);
+    try {
+      poll(subscribe(context("ann", node), new Checker()), () -> node.feed.problem().contains("serves no"));
+    } finally {
+      result.complete(true);
+    }
   }
 
   @Test

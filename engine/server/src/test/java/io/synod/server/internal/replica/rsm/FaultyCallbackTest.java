@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.rsm;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -168,10 +169,10 @@ class FaultyCallbackTest {
   }
 
   @Test
-  void shouldGiveAStateWhoseHashThrowsTheSameHashOnEveryThread() {
+  void shouldContinueIfTheHashThrows() {
     node.hashError = new AssertionError();
 
-    assertEquals(UserCode.hashOf(node), node.applier.machineHash());
+    assertNotEquals(0, node.applier.machineHash());
     assertEquals(1, node.failures.size());
   }
 

@@ -19,7 +19,7 @@ class LocalFaultsTest {
     private static final List<Object> STATE = new ArrayList<>();
 
     public static void main(final String[] arguments) {
-      STATE.add(new byte[600][64 << 10]);
+      STATE.add(new byte[1_100][64 << 10]);
       final boolean[] areLocal = {
         isLocal(() -> new byte[1 << 30]),
         isLocal(() -> ByteBuffer.allocateDirect(1 << 30)),
@@ -45,7 +45,7 @@ class LocalFaultsTest {
   @ValueSource(strings = {"Serial", "Parallel", "G1", "Z"})
   void shouldTellAFalseLengthFromExhaustedMemory(final String collector, @TempDir final Path folder)
       throws Exception {
-    final List<String> options = List.of("-Xmx64m", "-XX:+Use" + collector + "GC");
+    final List<String> options = List.of("-Xmx128m", "-XX:+Use" + collector + "GC");
 
     final String output = ChildJvm.run(ChildJvm.command(null, options, Service.class), folder);
 

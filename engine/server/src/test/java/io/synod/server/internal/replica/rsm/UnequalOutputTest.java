@@ -23,6 +23,11 @@ class UnequalOutputTest {
     assertNotEquals(hash(new Machine(1, true)), hash(new Machine(2, true)));
   }
 
+  @Test
+  void shouldHashAStackOverflowInAnyCase() {
+    assertNotEquals(hash(new Machine(2, false)), hash(new Machine(3, false)));
+  }
+
   private static long hash(final Machine machine) {
     final CommandApplier applier = new CommandApplier(machine, new DiscardedReplies());
     final BatchBuilder batch = new BatchBuilder(1024, 16);
@@ -46,7 +51,10 @@ class UnequalOutputTest {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      context.reply(BYTES, 0, node * 8);
+      context.reply(BYTES, 0, node * 4);
+if (node == 3) {
+throw new StackOverflowError();
+}
       if (node == 1 && context.sequence() == 1) {
         context.push(context.sessionId(), BYTES, 0, 1);
         context.push(EventContext.ALL_SESSIONS, BYTES, 0, 1);

@@ -65,7 +65,7 @@ class SlowServiceTest {
       final SimulatedNode slow = cluster.leader();
       slow.callbackNs(() -> ms * MILLISECOND);
       client.supply(2_000);
-      assertTrue(cluster.runUntil(() -> cluster.leader() != slow, 20 * SECOND), ms + " ms");
+      assertTrue(cluster.runUntil(() -> cluster.leader() != slow, 30 * SECOND), ms + " ms");
       assertTrue(group(slow).serviceWarnings().toString().contains("much slower"));
       slow.callbackNs(() -> 0);
       cluster.runFor(SECOND);

@@ -144,6 +144,15 @@ class SlowRequestsTest {
     assertNotNull(node.applier.sessions().find(light.sessionId()));
   }
 
+  /** The retry of such a frame would apply the verdict about a later query to the first. */
+  @Test
+  void shouldRejectAFrameWhoseNumbersOverflow() {
+    heavy.wire.queries(Long.MAX_VALUE, ReadConsistency.STALE, List.of(FAST, FAST));
+    node.run();
+
+    assertEquals(List.of("MALFORMED"), heavy.take());
+  }
+
   @Test
   void shouldRejectARequestIfTheAuthoriserReadsBeyondIt() {
     assertEquals(List.of("REJECTED_COMMAND 1"), light.commit(1, 1).take());
