@@ -6,20 +6,17 @@ import java.lang.ref.Reference;
 
 /**
  * Reads stored events from any position of the feed, for example to serve retransmissions. It needs
- * no session. It keeps its connections for the next read, and has nothing to close: the nodes end
- * idle connections, and the garbage collector releases their sockets. To follow the feed, use
+ * no session. It keeps its connections for the next read until it is closed. To follow the feed, use
  * {@link FeedSubscriber} instead.
  *
  * <p>This class is not thread-safe.
  */
-public final class FeedReader {
-  private static final Cleaner CLEANER = Cleaner.create();
-
+public final class FeedReader implements AutoCloseable {
   private final EventPages pages;
+  private boolean isClosed;
 
   private FeedReader(final ClientContext context) {
     pages = new EventPages(FeedSubscriber.nodesOf(context, FeedSubscriber.connectorOf(context)));
-    CLEANER.register(this, pages::close);
   }
 
   /**
@@ -46,10 +43,16 @@ public final class FeedReader {
     if (from < 1) {
       throw new IllegalArgumentException("from=" + from + ": events are numbered from 1");
     }
-    try {
-      return pages.read(from, new FeedSubscriber.Listener(listener));
-    } finally {
-      Reference.reachabilityFence(this);
+    if (isClosed) {
+      throw new IllegalStateException("the reader is closed; create another one");
     }
+      return pages.read(from, new FeedSubscriber.Listener(listener));
+  }
+
+  /** Closes the connections. Further calls do nothing. */
+  @Override
+  public void close() {
+    isClosed = true;
+    pages.close();
   }
 }

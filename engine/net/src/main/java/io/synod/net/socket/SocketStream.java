@@ -23,7 +23,7 @@ import org.agrona.CloseHelper;
  * Unless it uses the JDK's TLS, reading and writing allocate nothing.
  *
  * <p>A stream has no timeouts, and it keeps its descriptor until {@link #close}, even after it has
- * ended. A caller that waits in a selector must also check {@link #hasBufferedInput}.
+ * ended. It frees its TLS engine as soon as it ends. A caller that waits in a selector must also check {@link #hasBufferedInput}.
  */
 public final class SocketStream implements ByteStream {
   /** The node or client that a stream belongs to. Any thread may call it. */
@@ -258,10 +258,7 @@ public final class SocketStream implements ByteStream {
     }
     end("the connection was closed by this side", false);
     state = State.CLOSED;
-    if (tls != null) {
-      tls.engine().close();
-      tls = null;
-    }
+    tls = null;
     if (channel != null) {
       owner.onClosed();
       CloseHelper.quietClose(channel);
@@ -403,6 +400,9 @@ public final class SocketStream implements ByteStream {
     if (failure == null) {
       if (state == State.CONNECTING) {
         dialer.abandon();
+      }
+      if (tls != null) {
+        tls.engine().close();
       }
       failure = reason;
       isRefused = isRefusal;

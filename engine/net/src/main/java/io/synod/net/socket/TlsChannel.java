@@ -1,5 +1,6 @@
 package io.synod.net.socket;
 
+import io.synod.net.tls.RecordLimits;
 import io.synod.net.tls.TlsEngine;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,44 +22,27 @@ final class TlsChannel {
   private static final int MAX_RECORDS_PER_READ = 64;
 
   /**
-   * Bounds the bytes that a node parses for an unverified caller. It allows the longest chain of
-   * certificates, and a repeated ClientHello with a post-quantum key.
-   */
-  private static final int MAX_HANDSHAKE_LENGTH = 12 * 1024;
-
-  /**
-   * A record without data, such as a key update, costs far more than it costs to send. After a
-   * burst, a peer may send one in each interval.
-   */
-  private static final long CONTROL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-
-  private static final int CONTROL_BURST = 16;
-
-  /**
    * OpenSSL refuses a record that holds more than one key update. The JDK parses them all before it
    * can be interrupted, so a peer must not repeat such a record.
    */
   private static final int MAX_CONTROL_LENGTH = 512;
 
-  /** A longer record without data may hold many key updates, so it ends the connection. */
-  private static final int MAX_TOLERATED_CONTROL_LENGTH = 64;
-
   private final ByteChannel channel;
   private final TlsEngine engine;
+  private final RecordLimits limits;
 
   // Each of these three buffers is null while it would be empty.
   private ByteBuffer undecrypted;
   private ByteBuffer unread;
   private ByteBuffer unsent;
 
-  private int handshakeLength;
   private boolean isAbused;
   private boolean isInboundDone;
-  private long controlDueNs = System.nanoTime();
 
   TlsChannel(final ByteChannel channel, final TlsEngine engine) {
     this.channel = channel;
     this.engine = engine;
+    limits = new RecordLimits(engine.isClient());
   }
 
   TlsEngine engine() {
@@ -79,7 +63,7 @@ final class TlsChannel {
       for (int i = 0; i < MAX_RECORDS_PER_READ && hasRecord(in) && engine.isHandshaking(); i++) {
         // An engine rejects a record that is too long from its header.
         final int length = Math.min(recordLength(in), in.remaining());
-        limitHandshake(length);
+        limits.onHandshakeRecord(length);
         engine.decrypt(in, length, buffers.decrypted.clear());
         respond(buffers);
       }
@@ -172,7 +156,7 @@ final class TlsChannel {
     }
     if (produced == 0) {
       isAbused = mustHoldData;
-      limitControlRecords(length > MAX_TOLERATED_CONTROL_LENGTH && !engine.isClient());
+      limits.onControlRecord(length);
       respond(buffers);
       return false;
     }
@@ -181,24 +165,6 @@ final class TlsChannel {
       unread = buffers.keep(buffers.decrypted);
     }
     return true;
-  }
-
-  private void limitHandshake(final int recordLength) throws SSLException {
-    handshakeLength += recordLength;
-    if (handshakeLength > MAX_HANDSHAKE_LENGTH && !engine.isClient()) {
-      throw new SSLHandshakeException(
-          "the handshake has over "
-              + MAX_HANDSHAKE_LENGTH
-              + " bytes: shorten the chain of certificates");
-    }
-  }
-
-  private void limitControlRecords(final boolean isTooLong) throws SSLException {
-    final long nowNs = System.nanoTime();
-    controlDueNs = (controlDueNs - nowNs < 0 ? nowNs : controlDueNs) + CONTROL_INTERVAL_NS;
-    if (isTooLong || controlDueNs - nowNs > CONTROL_BURST * CONTROL_INTERVAL_NS) {
-      throw new SSLException("the peer sends too many key updates or empty records");
-    }
   }
 
   /** Runs the engine's tasks and sends its own messages. They queue behind unsent records. */

@@ -40,7 +40,8 @@ public final class KeyUpdateLimit extends Provider {
     Security.insertProviderAt(new KeyUpdateLimit(), 1);
   }
 
-  static SSLEngineResult unwrap(
+  /** Calls {@link SSLEngine#unwrap}, under the limit if it is installed. */
+  public static SSLEngineResult unwrap(
       final SSLEngine engine, final ByteBuffer in, final ByteBuffer target) throws SSLException {
     final int[] requests = REQUESTS.get();
     requests[0] = 0;

@@ -37,9 +37,6 @@ public interface OpenSsl {
 
   /** Loads the library once for the process. */
   final class Loader {
-    /** Frees OpenSSL's objects after their owners have become unreachable. */
-    public static final Cleaner CLEANER = Cleaner.create();
-
     /** Other threads may still encrypt while the process exits, so OpenSSL must not clean up. */
     private static final long INIT_NO_ATEXIT = 0x80000;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 import javax.net.ssl.SSLException;
 
-/** A party's certificates and key in an {@code SSL_CTX} of OpenSSL. It is thread-safe. */
-final class OpenSslContext {
+/** A party's certificates and key in an {@code SSL_CTX} of OpenSSL. Its owner serialises all calls. */
+final class OpenSslContext implements AutoCloseable {
   private static final int CTRL_MODE = 33;
   private static final int CTRL_SET_SESSION_CACHE_MODE = 44;
   private static final int CTRL_SET_MAX_CERT_LIST = 51;
@@ -32,6 +32,7 @@ final class OpenSslContext {
   private final OpenSsl library;
   private final PeerVerifier verifier;
   private final long context;
+  private final NativeMemory memory;
 
   /**
    * Creates a context that resumes no session, so that it verifies every peer afresh.
@@ -50,10 +51,13 @@ final class OpenSslContext {
     context = created;
     this.verifier = verifier;
     check(context);
-    OpenSsl.Loader.CLEANER.register(this, () -> openSsl.SSL_CTX_free(created));
+    memory = new NativeMemory(this, () -> openSsl.SSL_CTX_free(created));
     try {
       configure();
       use(key, chain, authorities);
+    } catch (final SSLException e) {
+      memory.close();
+      throw e;
     } finally {
       Reference.reachabilityFence(this);
     }
@@ -107,6 +111,12 @@ final class OpenSslContext {
     } finally {
       Reference.reachabilityFence(this);
     }
+  }
+
+  /** Creates no further engine. The engines that exist keep working until they are closed. */
+  @Override
+  public void close() {
+    memory.close();
   }
 
   private void use(final X509Certificate certificate, final LongUnaryOperator call)

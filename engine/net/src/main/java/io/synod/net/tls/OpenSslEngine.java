@@ -62,7 +62,7 @@ final class OpenSslEngine implements TlsEngine {
   private final long ssl;
   private final long input;
   private final long output;
-  private final Cleaner.Cleanable memory;
+  private final NativeMemory memory;
   private Identity peer;
   private Exception refusal;
   private long bytesOfKey;
@@ -85,11 +85,12 @@ final class OpenSslEngine implements TlsEngine {
     this.isClient = isClient;
     this.protocol = protocol.getBytes(StandardCharsets.US_ASCII);
     this.bytesPerKey = bytesPerKey;
-    memory = OpenSsl.Loader.CLEANER.register(this, () -> library.SSL_free(ssl));
+    memory = new NativeMemory(this, () -> library.SSL_free(ssl));
     input = library.BIO_new(library.BIO_s_mem());
     output = library.BIO_new(library.BIO_s_mem());
     library.SSL_set_bio(ssl, input, output);
     if (input == 0 || output == 0) {
+      memory.close();
       throw new SSLException("OpenSSL is out of memory");
     }
     library.SSL_set_msg_callback(ssl, SCREEN);
@@ -185,7 +186,7 @@ final class OpenSslEngine implements TlsEngine {
   public synchronized void close() {
     hasEnded = true;
     isClosed = true;
-    memory.clean();
+    memory.close();
   }
 
   private void handshake() throws IOException {

@@ -1,5 +1,6 @@
 package io.synod.net.tls;
 
+import org.agrona.CloseHelper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -182,13 +183,21 @@ public final class TlsContext {
   }
 
   /**
-   * Makes OpenSSL the default of {@link #newEngine}.
+   * Makes OpenSSL the default of {@link #newEngine}, until {@link #releaseOpenSsl}.
    *
    * @return the name of the library that is used.
    */
   public synchronized String preferOpenSsl() {
     wantsOpenSsl = isOpenSslAllowed();
     return openSsl() == null ? "the JDK" : openSsl.version();
+  }
+
+  /** Frees OpenSSL's copy of the files. Open engines keep working, and later ones are the JDK's. */
+  public synchronized void releaseOpenSsl() {
+    CloseHelper.close(openSsl);
+    openSsl = null;
+    offeredToOpenSsl = null;
+    wantsOpenSsl = false;
   }
 
   /** Returns false if {@link #OPENSSL_PROPERTY} forbids OpenSSL. */
@@ -201,7 +210,7 @@ public final class TlsContext {
    *
    * @param protocol the name that both sides must agree on in the handshake (ALPN).
    */
-  public TlsEngine newEngine(final boolean isClient, final String protocol) throws SSLException {
+  public synchronized TlsEngine newEngine(final boolean isClient, final String protocol) throws SSLException {
     reloadIfDue();
     final OpenSslContext context = openSsl();
     return context == null
@@ -214,11 +223,12 @@ public final class TlsContext {
   synchronized OpenSslContext openSsl() {
     final Loaded files = loaded;
     if (wantsOpenSsl && files != offeredToOpenSsl) {
+      CloseHelper.close(openSsl);
+      openSsl = null;
       offeredToOpenSsl = files;
       try {
         openSsl = new OpenSslContext(files.key, files.chain, files.authorities, files.verifier);
       } catch (final SSLException e) {
-        openSsl = null;
         LOG.warn("TLS uses the JDK, which is slower and allocates: {}", e.getMessage());
       }
     }

@@ -122,6 +122,10 @@ public final class AdminExchange {
     if (answer.status() == HttpStatus.UNAUTHORIZED_401) {
       response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
     }
+    if (!CallerSocket.of(connection).isAuthenticated()) {
+      // A further request, such as the next probe, could run into the connection's deadline.
+      response.getHeaders().put(HttpHeader.CONNECTION, "close");
+    }
     budget.charge(connection, answer.body().length);
     response.write(
         true,

@@ -1,5 +1,8 @@
 package io.synod.admin.internal;
 
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import org.eclipse.jetty.io.ManagedSelector;
 import io.synod.admin.internal.console.ConsoleFiles;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.observe.admin.AdminService;
@@ -236,7 +239,15 @@ public final class AdminServer implements AdminService {
     protocols.add(new HttpConnectionFactory(http));
     // The selector thread also accepts, so connections cannot be opened faster than evicted.
     final ServerConnector connector =
-        new ServerConnector(server, 0, 1, protocols.toArray(ConnectionFactory[]::new));
+        new ServerConnector(server, 0, 1, protocols.toArray(ConnectionFactory[]::new)) {
+          @Override
+          protected CallerSocket newEndPoint(
+              final SocketChannel channel, final ManagedSelector selector, final SelectionKey key) {
+            final CallerSocket socket = new CallerSocket(channel, selector, key, getScheduler());
+            socket.setIdleTimeout(getIdleTimeout());
+            return socket;
+          }
+        };
     connector.setHost(address.getHostAddress());
     connector.setPort(port);
     connector.setAcceptQueueSize(ACCEPT_BACKLOG);

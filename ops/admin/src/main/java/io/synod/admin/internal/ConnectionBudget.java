@@ -36,19 +36,14 @@ final class ConnectionBudget implements Connection.Listener {
   /** Sets the length of a connection's unsent response, and evicts connections if necessary. */
   void charge(final Connection connection, final long unsentBytes) {
     // Closing a connection calls back into Jetty and into this class, so the lock must not be held.
-    update(socket(connection), unsentBytes).forEach(EndPoint::close);
+    update(CallerSocket.of(connection), unsentBytes).forEach(EndPoint::close);
   }
 
   /** Stops charging for a connection, which can then no longer be evicted. */
   void release(final Connection connection) {
-    release(socket(connection));
+    release(CallerSocket.of(connection));
   }
 
-  /** With TLS, Jetty stacks two connections on one socket, which must be charged only once. */
-  private static EndPoint socket(final Connection connection) {
-    final EndPoint own = connection.getEndPoint();
-    return own instanceof EndPoint.Wrapper decrypted ? decrypted.unwrap() : own;
-  }
 
   private synchronized void release(final EndPoint socket) {
     charges.remove(socket);

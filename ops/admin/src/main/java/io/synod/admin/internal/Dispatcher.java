@@ -138,7 +138,11 @@ final class Dispatcher extends Handler.Abstract {
       return misdirected;
     }
     final AdminResponse refusal = access.checkCaller(request, route.access(), origin, node);
-    return refusal == null && node == null ? withoutNode() : refusal;
+    if (refusal != null) {
+      return refusal;
+    }
+    CallerSocket.of(request.getConnectionMetaData().getConnection()).onAuthenticated();
+    return node == null ? withoutNode() : null;
   }
 
   /** Reads the arguments of an authorised admin request, logs it, and calls its handler. */

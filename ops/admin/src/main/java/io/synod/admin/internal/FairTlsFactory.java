@@ -1,5 +1,12 @@
 package io.synod.admin.internal;
 
+import jdk.jfr.Event;
+import io.synod.net.tls.RecordLimits;
+import io.synod.net.tls.KeyUpdateLimit;
+import java.nio.ByteBuffer;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
+import org.eclipse.jetty.io.ssl.SslHandshakeListener;
 import io.synod.server.internal.node.runtime.FairShare;
 import io.synod.server.internal.node.runtime.RoundRobin;
 import java.net.InetSocketAddress;
@@ -36,14 +43,10 @@ final class FairTlsFactory extends SslConnectionFactory {
         socket.getRemoteSocketAddress() instanceof InetSocketAddress remote
             ? FairShare.partyOf(remote.getAddress())
             : 0;
-    final Executor turns = task -> submit(party, task);
-    return new SslConnection(
-        connector.getByteBufferPool(), turns, getSslContextFactory(), socket, engine) {
-      @Override
-      public void onFillable() {
-        turns.execute(super::onFillable);
-      }
-    };
+    final LimitedConnection connection =
+        new LimitedConnection(connector, task -> submit(party, task), socket, engine);
+    connection.addHandshakeListener(connection);
+    return connection;
   }
 
   @SuppressWarnings("UnnecessaryMethodReference") // The queue would merge two equal tasks.
@@ -56,5 +59,40 @@ final class FairTlsFactory extends SslConnectionFactory {
 
   private synchronized Runnable next() {
     return tasks.poll();
+  }
+
+  /** Jetty reads until a record holds data, so other records could keep a thread for ever. */
+  private final class LimitedConnection extends SslConnection implements SslHandshakeListener {
+    private final RecordLimits limits = new RecordLimits(false);
+    private volatile boolean isHandshaking = true;
+
+    LimitedConnection(
+        final Connector connector, final Executor turns, final EndPoint socket, final SSLEngine engine) {
+      super(connector.getByteBufferPool(), turns, getSslContextFactory(), socket, engine);
+    }
+
+    @Override
+    public void onFillable() {
+      getExecutor().execute(super::onFillable);
+    }
+
+    @Override
+    public void handshakeSucceeded(final Event event) {
+      isHandshaking = false;
+    }
+
+    @Override
+    protected SSLEngineResult unwrap(
+        final SSLEngine engine, final ByteBuffer records, final ByteBuffer data) throws SSLException {
+      final SSLEngineResult result = KeyUpdateLimit.unwrap(engine, records, data);
+      if (result.bytesConsumed() > 0 && result.bytesProduced() == 0) {
+        if (isHandshaking) {
+          limits.onHandshakeRecord(result.bytesConsumed());
+        } else {
+          limits.onControlRecord(result.bytesConsumed());
+        }
+      }
+      return result;
+    }
   }
 }

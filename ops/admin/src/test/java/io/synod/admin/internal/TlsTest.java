@@ -211,11 +211,7 @@ class TlsTest {
     start();
     final TlsContext operator = authority.context(OPERATOR, "olga");
     final SSLSocket open = tls(operator.sslContext());
-    open.getOutputStream().write("HEAD /health HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(US_ASCII));
-    final StringBuilder head = new StringBuilder();
-    while (head.indexOf("\r\n\r\n") < 0) {
-      head.append((char) open.getInputStream().read());
-    }
+    authenticate(open);
     node.revocations().follow(() -> List.of(operator.own().certificateId()));
 
     assertEquals(403, status(open, CHANGE));
@@ -287,6 +283,77 @@ class TlsTest {
       CloseHelper.closeAll(flood);
     }
     assertTrue(unanswered >= count / 4, "unanswered=" + unanswered);
+  }
+
+  @Test
+  void shouldCloseAConnectionThatSendsManyKeyUpdates() throws Exception {
+    start();
+    final SSLSocket stranger = tls(browser());
+    final SSLSocket operator = tls(authority.context(OPERATOR, "olga").sslContext());
+    authenticate(operator);
+
+    for (final SSLSocket socket : List.of(stranger, operator)) {
+      assertThrows(IOException.class, () -> status(updateKeys(socket, 200), DESCRIPTION));
+    }
+    assertEquals(200, status(updateKeys(tls(browser()), 3), DESCRIPTION));
+  }
+
+  @Test
+  void shouldCloseOnlyUnauthenticatedConnectionsAtTheDeadline() throws Exception {
+    start();
+    final SSLSocket operator = tls(authority.context(OPERATOR, "olga").sslContext());
+    authenticate(operator);
+    final Socket inHandshake = plain(NODE_HOST);
+    inHandshake.getOutputStream().write(new byte[] {0x16, 3, 3, 0x20, 0});
+    final List<Socket> trickling = new ArrayList<>(List.of(inHandshake, plain(NODE_HOST), tls(browser())));
+
+    while (!trickling.isEmpty()) {
+      trickling.removeIf(socket -> !accepts(socket, "G"));
+      Thread.sleep(100);
+    }
+    assertEquals(AUTHORISED, status(operator, READ));
+  }
+
+  @Test
+  void shouldAnswerOneRequestOfAStrangerAndNotReadOnForEver() throws Exception {
+    start();
+    final String probe = "GET /health HTTP/1.1\r\nHost: a\r\n\r\n";
+    for (final Socket socket : List.of(plain(NODE_HOST), tls(browser()))) {
+      assertTrue(accepts(socket, probe.repeat(3)));
+      final String answers = new String(socket.getInputStream().readAllBytes(), US_ASCII);
+      assertEquals(0, answers.lastIndexOf("HTTP/1.1 200"), answers);
+      for (int mebibytes = 0; accepts(socket, "\n".repeat(1 << 20)); mebibytes++) {
+        assertTrue(mebibytes < 64, "more than the sockets' buffers can hold");
+      }
+    }
+  }
+
+  private static boolean accepts(final Socket socket, final String text) {
+    try {
+      socket.getOutputStream().write(text.getBytes(US_ASCII));
+      return true;
+    } catch (final IOException e) {
+      return false;
+    }
+  }
+
+  /** In TLS 1.3, each request for a further handshake sends a key update. */
+  private static SSLSocket updateKeys(final SSLSocket socket, final int count) throws IOException {
+    for (int i = 0; i <= count; i++) {
+      socket.startHandshake();
+    }
+    return socket;
+  }
+
+  /** Sends an authorised request, reads its whole response, and leaves the connection open. */
+  private static void authenticate(final Socket socket) throws IOException {
+    assertTrue(accepts(socket, READ + " HTTP/1.1\r\nHost: a\r\n\r\n"));
+    final StringBuilder head = new StringBuilder();
+    while (head.indexOf("\r\n\r\n") < 0) {
+      head.append((char) socket.getInputStream().readNBytes(1)[0]);
+    }
+    final String length = head.toString().replaceAll("(?s).*Content-Length: (\\d+).*", "$1");
+    socket.getInputStream().skipNBytes(Integer.parseInt(length));
   }
 
   private void assertRefused(final String expected, final Map<String, String> settings) {

@@ -138,8 +138,9 @@ class ExchangeClientTest {
     final List<Integer> lengths = new ArrayList<>();
     while (lengths.size() < 2) {
       lengths.clear();
-      FeedReader.create(context("taker"))
-          .read(4, (n, timeNs, event, at, length) -> lengths.add(length));
+      try (FeedReader reader = FeedReader.create(context("taker"))) {
+reader.read(4, (n, timeNs, event, at, length) -> lengths.add(length));
+}
     }
     assertEquals(List.of(0, Messages.ITCH_OFFSET + 36), lengths);
   }

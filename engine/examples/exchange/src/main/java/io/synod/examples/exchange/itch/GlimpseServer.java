@@ -41,7 +41,6 @@ public final class GlimpseServer implements Runnable {
   private final ExecutorService builder =
       Executors.newSingleThreadExecutor(task -> new Thread(task, "glimpse-builder"));
   private final Supplier<ClientContext> cluster;
-  private final FeedReader feed;
   private final String session;
   private final ServerSocketChannel channel;
   private final List<Network> subscribers;
@@ -68,7 +67,6 @@ public final class GlimpseServer implements Runnable {
       final Duration timeout,
       final Consumer<String> logger) {
     this.cluster = cluster;
-    feed = FeedReader.create(cluster.get());
     this.session = session;
     this.channel = channel;
     this.subscribers = List.copyOf(subscribers);
@@ -214,6 +212,13 @@ public final class GlimpseServer implements Runnable {
                     query.buffer(), 0, query.length(), ReadConsistency.LINEARIZABLE, timeout));
       } while (cursor != 0);
     }
+    try (FeedReader feed = FeedReader.create(cluster.get())) {
+      complete(books, feed);
+    }
+    return books.encode();
+  }
+
+  private void complete(final BookSnapshot books, final FeedReader feed) throws InterruptedException {
     final long startNs = System.nanoTime();
     while (!books.isComplete()) {
       if (System.nanoTime() - startNs > timeout.toNanos()) {
@@ -227,6 +232,5 @@ public final class GlimpseServer implements Runnable {
         Thread.sleep(1);
       }
     }
-    return books.encode();
   }
 }

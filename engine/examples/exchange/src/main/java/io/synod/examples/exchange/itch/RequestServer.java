@@ -95,6 +95,12 @@ public final class RequestServer implements Runnable {
   /** Answers requests until the channel is closed or the thread is interrupted. */
   @Override
   public void run() {
+    try (reader) {
+ serve();
+}
+}
+
+  private void serve() {
     while (true) {
       try {
         final InetSocketAddress source = (InetSocketAddress) channel.receive(request.clear());

@@ -186,8 +186,9 @@ class MarketDataTest {
         assertThrows(
             IllegalStateException.class,
             () ->
-                FeedReader.create(cluster.clientContext())
-                    .read(1, (number, timeNs, event, at, length) -> {}));
+                { try (FeedReader reader = FeedReader.create(cluster.clientContext())) {
+reader.read(1, (number, timeNs, event, at, length) -> {});
+}});
     assertTrue(lost.getMessage().contains("retains events 1 to"), lost::getMessage);
     final Glimpse glimpse = new Glimpse(serveSnapshots("127.0.0.1", TIMEOUT), "");
     final Subscriber late = join(glimpse, serve(1, "127.0.0.1", 100_000), 1);

@@ -110,7 +110,7 @@ final class Forwarder extends SelectorLoop {
     final long silenceNs = TimeUnit.MILLISECONDS.toNanos(port.limits.silenceTimeoutMs());
     for (final Pipe pipe : pipes.items()) {
       probeUnlessAnswered(pipe);
-      if (pipe.dialer != null && nowNs - pipe.activeNs >= CONNECT_TIMEOUT_NS) {
+      if (isOverdue(pipe, nowNs)) {
         refuse(pipe, Status.UNREACHABLE);
       } else if (nowNs - pipe.activeNs >= silenceNs) {
         close(pipe);
@@ -124,6 +124,16 @@ final class Forwarder extends SelectorLoop {
     arrivals.forEach(this::close);
     pipes.items().forEach(this::close);
     probes.close();
+  }
+
+  /**
+   * The member enforces the deadline of the handshake once it has answered. Until then, the bytes
+   * of a caller must not keep the connection open.
+   */
+  private boolean isOverdue(final Pipe pipe, final long nowNs) {
+    final long handshakeNs = TimeUnit.MILLISECONDS.toNanos(port.limits.handshakeTimeoutMs());
+    return !pipe.isAnswered
+        && nowNs - pipe.openedNs >= (pipe.dialer == null ? handshakeNs : CONNECT_TIMEOUT_NS);
   }
 
   private void admit(final Pipe pipe) {

@@ -355,7 +355,7 @@ final class Greeter extends SelectorLoop {
     linger(caller);
   }
 
-  /** Closing a socket with unread input sends a reset, which can destroy the refusal. */
+  /** Closing a socket with unread input sends a reset, which can destroy the refusal. If the caller has a stream, that has ended and holds nothing but the socket. */
   private void linger(final Caller caller) {
     caller.isRefused = true;
     caller.stream = null;
@@ -395,7 +395,7 @@ final class Greeter extends SelectorLoop {
 
   private void drop(final Caller caller) {
     forget(caller);
-    CloseHelper.quietClose(caller.channel);
+    CloseHelper.quietCloseAll(caller.stream, caller.channel);
   }
 
   private void forget(final Caller caller) {

@@ -43,8 +43,8 @@ public final class Listener implements AutoCloseable {
       final int adminPort,
       final ErrorLogger logger)
       throws IOException {
-    port = new Port(tls, limits, adminPort, logger);
     server = ServerSocketChannel.open();
+    port = new Port(tls, limits, adminPort, logger);
     try {
       server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
       server.bind(new InetSocketAddress(address.host(), address.port()), BACKLOG);
@@ -141,6 +141,6 @@ public final class Listener implements AutoCloseable {
   /** Closes the port and all connections that no service holds. */
   @Override
   public void close() {
-    CloseHelper.quietCloseAll(greeter, forwarder, server);
+    CloseHelper.quietCloseAll(greeter, forwarder, server, port);
   }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** The state that the threads of a {@link Listener} and its streams share. */
-final class Port {
+final class Port implements AutoCloseable {
   final TlsContext tls;
 
   /** Null without TLS. */
@@ -77,6 +77,13 @@ final class Port {
     this.limits = limits;
     this.adminPort = adminPort;
     this.logger = logger;
+  }
+
+  @Override
+  public void close() {
+    if (tls != null) {
+      tls.releaseOpenSsl();
+    }
   }
 
   Greeting welcome(final Greeting.Status status) {

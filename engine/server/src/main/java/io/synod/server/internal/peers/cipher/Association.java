@@ -21,6 +21,7 @@ final class Association {
     final AesGcm gcm;
     final ReplayWindow window = new ReplayWindow();
     long encrypted;
+    boolean isClosed;
 
     Lane(final AesGcm gcm) {
       this.gcm = gcm;
@@ -65,6 +66,16 @@ final class Association {
     }
   }
 
+  /** Frees the ciphers. Another thread may have looked this key up, and may be about to use it. */
+  void close() {
+    for (final Lane lane : lanes) {
+      synchronized (lane) {
+        lane.isClosed = true;
+        lane.gcm.close();
+      }
+    }
+  }
+
   /** Returns the number of datagrams that have been encrypted. */
   long encryptedCount() {
     long count = 0;
@@ -76,11 +87,14 @@ final class Association {
     return count;
   }
 
-  /** Encrypts a datagram under the next counter of a lane, and returns its new length. */
+  /** Encrypts a datagram under the next counter of a lane, and returns its new length, or {@link DatagramCipher#UNKNOWN_KEY} if the key has been closed. */
   int encrypt(
       final int laneId, final ByteBuffer plain, final int length, final ByteBuffer encrypted) {
     final Lane lane = lanes[laneId];
     synchronized (lane) {
+      if (lane.isClosed) {
+ return DatagramCipher.UNKNOWN_KEY;
+}
       final long counter = (long) laneId << LANE_SHIFT | ++lane.encrypted;
       encrypted.putInt(0, id);
       encrypted.putLong(COUNTER_OFFSET, counter);
@@ -98,6 +112,9 @@ final class Association {
     }
     final Lane lane = lanes[(int) (counter >>> LANE_SHIFT)];
     synchronized (lane) {
+      if (lane.isClosed) {
+ return DatagramCipher.UNKNOWN_KEY;
+}
       if (!lane.window.isNew(counter)) {
         return DatagramCipher.REPLAYED;
       }

@@ -73,12 +73,13 @@ public final class CipherLibrary {
     final ByteBuffer encrypted = buffers.apply(expected.length);
     final ByteBuffer plain = buffers.apply(expected.length);
     final int length = expected.length - DatagramCipher.OVERHEAD;
-    final AesGcm gcm = ciphers.apply(new byte[AesGcm.KEY_LENGTH]);
+    try (AesGcm gcm = ciphers.apply(new byte[AesGcm.KEY_LENGTH])) {
     gcm.encrypt(plain, length, encrypted);
     final boolean isCorrect =
         encrypted.equals(ByteBuffer.wrap(expected))
             && gcm.decrypt(encrypted, expected.length, plain) == length;
     encrypted.put(expected.length - 1, (byte) 0);
     return isCorrect && gcm.decrypt(encrypted, expected.length, plain) == AesGcm.REJECTED;
+    }
   }
 }

@@ -52,12 +52,15 @@ public final class DatagramCipher {
    * @return the datagram, which is valid until the next call, or null if the peer has no key.
    */
   public ByteBuffer encrypt(final int peerId, final int lane, final ByteBuffer datagram) {
-    final Association key = keys.outbound(peerId);
-    if (key == null) {
-      return null;
-    }
     plain.put(0, datagram, datagram.position(), datagram.remaining());
-    return encrypted.limit(key.encrypt(lane, plain, datagram.remaining(), encrypted.clear()));
+    // If another thread replaces the key at this moment, its successor is used.
+    for (Association key = keys.outbound(peerId); key != null; key = keys.outbound(peerId)) {
+      final int length = key.encrypt(lane, plain, datagram.remaining(), encrypted.clear());
+      if (length != UNKNOWN_KEY) {
+        return encrypted.limit(length);
+      }
+    }
+    return null;
   }
 
   /**

@@ -32,6 +32,11 @@ public final class KeyRing {
     /** The keys of the last answer, until the peer has used them. */
     private volatile Pair unconfirmed;
 
+    /** The keys that have not been closed. The ring's lock guards this field and the next. */
+    private final List<Association> owned = new ArrayList<>();
+
+    private boolean isClosed;
+
     private Link(final int peerId, final int peerSlot) {
       this.peerId = peerId;
       this.peerSlot = peerSlot;
@@ -58,6 +63,7 @@ public final class KeyRing {
       synchronized (KeyRing.this) {
         unconfirmed = derive(own, call, isTrusted);
         outbound = outbound == null ? unconfirmed.outbound : outbound;
+closeUnused();
       }
       return own;
     }
@@ -68,6 +74,7 @@ public final class KeyRing {
       synchronized (KeyRing.this) {
         outbound = derive(own, answer, isTrusted).outbound;
         unconfirmed = null;
+closeUnused();
       }
     }
 
@@ -97,6 +104,7 @@ public final class KeyRing {
         if (outbound != null && !outbound.isTrusted.getAsBoolean()) {
           outbound = unconfirmed == null ? null : unconfirmed.outbound;
         }
+closeUnused();
       }
     }
 
@@ -105,6 +113,8 @@ public final class KeyRing {
     public void close() {
       synchronized (KeyRing.this) {
         links = Arrays.stream(links).filter(link -> link != this).toArray(Link[]::new);
+isClosed = true;
+closeUnused();
       }
     }
 
@@ -114,6 +124,8 @@ public final class KeyRing {
           new Pair(
               new Association(library, peerId, own, other, isTrusted),
               new Association(library, peerId, other, own, isTrusted));
+owned.add(pair.inbound);
+owned.add(pair.outbound);
       final List<Association> keys = new ArrayList<>(List.of(inbound));
       if (keys.size() == MAX_INBOUND_KEYS) {
         // Answers that get lost must not displace the key that the peer still uses.
@@ -124,6 +136,24 @@ public final class KeyRing {
       keys.add(pair.inbound);
       inbound = keys.toArray(Association[]::new);
       return pair;
+    }
+
+    /** Closes the keys that no look-up can return any more. */
+    private void closeUnused() {
+      for (int i = owned.size() - 1; i >= 0; i--) {
+        if (isClosed || !isInUse(owned.get(i))) {
+          owned.remove(i).close();
+        }
+      }
+    }
+
+    private boolean isInUse(final Association key) {
+      for (final Association each : inbound) {
+        if (each == key) {
+          return true;
+        }
+      }
+      return key == outbound || (unconfirmed != null && key == unconfirmed.outbound);
     }
 
     private Association currentOutbound() {
@@ -139,6 +169,7 @@ public final class KeyRing {
         if (pair.equals(unconfirmed)) {
           outbound = pair.outbound;
           unconfirmed = null;
+closeUnused();
         }
       }
     }

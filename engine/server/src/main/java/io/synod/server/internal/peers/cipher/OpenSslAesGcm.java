@@ -1,18 +1,20 @@
 package io.synod.server.internal.peers.cipher;
 
+import io.synod.net.tls.NativeMemory;
 import io.synod.net.tls.OpenSsl;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.agrona.BufferUtil;
 
-/** The AES-GCM of OpenSSL, which allocates nothing. It is freed after it becomes unreachable. */
+/** The AES-GCM of OpenSSL, which allocates nothing. */
 final class OpenSslAesGcm implements AesGcm {
   private static final int CTRL_GET_TAG = 0x10;
   private static final int CTRL_SET_TAG = 0x11;
 
   private final OpenSsl library;
   private final long context;
+  private final NativeMemory memory;
 
   /** OpenSSL stores the length of each result here. */
   private final ByteBuffer resultLength = ByteBuffer.allocateDirect(Integer.BYTES);
@@ -21,10 +23,13 @@ final class OpenSslAesGcm implements AesGcm {
     final long created = library.EVP_CIPHER_CTX_new();
     this.library = library;
     context = created;
-    check(context != 0 && key.length == KEY_LENGTH);
-    OpenSsl.Loader.CLEANER.register(this, () -> library.EVP_CIPHER_CTX_free(created));
+    memory = new NativeMemory(this, () -> library.EVP_CIPHER_CTX_free(created));
     try {
+      check(context != 0 && key.length == KEY_LENGTH);
       check(library.EVP_EncryptInit_ex(context, library.EVP_aes_256_gcm(), 0, key, 0) == 1);
+    } catch (final IllegalStateException e) {
+      memory.close();
+      throw e;
     } finally {
       Reference.reachabilityFence(this);
     }
@@ -61,6 +66,11 @@ final class OpenSslAesGcm implements AesGcm {
     } finally {
       keepReachable(plain, encrypted);
     }
+  }
+
+  @Override
+  public void close() {
+    memory.close();
   }
 
   @SuppressWarnings("ReachabilityFenceUsage") // The callers are finally blocks.

@@ -117,6 +117,10 @@ class FeedServerTest {
     final Checker pages = new Checker();
     while (reader.read(pages.last + 1, pages) > 0) {}
     assertEquals(3019, pages.last);
+    feed.close();
+    reader.close();
+    TestPort.await(() -> node.port.listener.connections() == 0);
+    assertThrows(IllegalStateException.class, () -> reader.read(1, pages));
   }
 
   @ParameterizedTest
@@ -337,7 +341,7 @@ class FeedServerTest {
     assertEquals(
         LongStream.rangeClosed(1, 120).map(i -> i % 3 == 0 ? i : 0).boxed().toList(), seen);
     seen.clear();
-    FeedReader.create(context("bob", node)).read(2, listener);
+    node.port.own(FeedReader.create(context("bob", node))).read(2, listener);
     assertEquals(List.of(2L, 0L), seen.subList(0, 2));
   }
 

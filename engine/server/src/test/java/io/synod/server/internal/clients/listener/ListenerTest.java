@@ -1,5 +1,11 @@
 package io.synod.server.internal.clients.listener;
 
+import io.synod.net.tls.NativeMemory;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import java.net.ServerSocket;
+import java.util.Map;
+import io.synod.net.protocol.Endpoint;
 import static io.synod.net.protocol.Service.MEMBER;
 import static io.synod.net.protocol.Service.SESSION;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
@@ -89,6 +95,64 @@ class ListenerTest {
     assertEquals(-1, silent.getInputStream().read());
     await(() -> port.metric(Metric.CONNECTIONS_REFUSED) == 2);
     port.awaitWarning("took more than 500 ms");
+  }
+
+  /** The callers leave, send an invalid record, or stay until the deadline. */
+  @Test
+  void shouldFreeTheNativeMemoryOfEveryUnfinishedHandshake() throws Exception {
+    listen(new ListenerLimits(64, 16, 16, 2000, NEVER));
+    Handshakes.assumeOpenSsl(client);
+    final SSLEngine engine = client.newClientEngine();
+    final SSLParameters parameters = engine.getSSLParameters();
+    parameters.setApplicationProtocols(
+        new String[] {TestPort.welcome(Status.TLS, 1).applicationProtocol(SESSION)});
+    engine.setSSLParameters(parameters);
+    final ByteBuffer hello = ByteBuffer.allocate(1 << 15);
+    engine.wrap(ByteBuffer.allocate(0), hello);
+    final long before = NativeMemory.unclosed();
+
+    for (int i = 0; i < 30; i++) {
+      final Socket socket = port.socket(1);
+      greet(socket, HELLO);
+      socket.getOutputStream().write(hello.array(), 0, hello.position());
+      socket.getInputStream().skipNBytes(1);
+      if (i % 3 == 0) {
+        socket.close();
+      } else if (i % 3 == 1) {
+        socket.getOutputStream().write(new byte[] {23, 3, 3, 0, 1, 0});
+      }
+    }
+    await(() -> NativeMemory.unclosed() <= before);
+  }
+
+  @Test
+  void shouldFreeTheNativeMemoryOfRenewedCertificatesAndOfItsOwn() throws Exception {
+    authority = new TemporaryAuthority(directory, CLUSTER);
+    final TlsContext node = authority.context(Role.MEMBER, "a:1");
+    final long before = NativeMemory.unclosed();
+    try (TestPort renewed = new TestPort(1, node, ROOMY)) {
+      authority.context(Role.MEMBER, "a:1");
+      node.reload();
+      transfer(renewed.open(MEMBER, 0, node), renewed.take(), 1000);
+    }
+    assertTrue(NativeMemory.unclosed() <= before);
+  }
+
+  @Test
+  void shouldEndATricklingCallerWhoseMemberNeverAnswers() throws Exception {
+    listen(new ListenerLimits(16, 16, 16, 500, NEVER));
+    final ServerSocket hung = port.own(new ServerSocket(0));
+    port.listener.forwardTo(Map.of(2, new Endpoint("127.0.0.1", hung.getLocalPort())));
+    final Socket caller = port.socket(1);
+    caller.getOutputStream().write(Greeting.hello(SESSION, 2, CLUSTER).encode().array());
+    assertThrows(
+        IOException.class,
+        () -> {
+          for (int i = 0; i < 3000; i++) {
+            caller.getOutputStream().write(1);
+            Thread.sleep(10);
+          }
+        });
   }
 
   /** The flood comes from the honest callers' own address, and never sends a byte. */

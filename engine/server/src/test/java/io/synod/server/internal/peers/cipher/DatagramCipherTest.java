@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.cipher;
 
+import io.synod.net.tls.NativeMemory;
 import static io.synod.server.internal.peers.cipher.DatagramCipher.DATA_LANE;
 import static io.synod.server.internal.peers.cipher.DatagramCipher.FEEDBACK_LANE;
 import static io.synod.server.internal.peers.cipher.DatagramCipher.FORGED;
@@ -40,6 +41,33 @@ class DatagramCipherTest {
   void exchangeKeys() {
     final KeyOffer call = toSecond.offer();
     toSecond.complete(call, toFirst.answer(call, () -> true), () -> true);
+  }
+
+  @Test
+  void shouldFreeEveryKeyThatItReplacesOrForgets() {
+    final long before = NativeMemory.unclosed();
+    final KeyRing.Link link = secondRing.open(3, 2);
+    for (int i = 0; i < 20; i++) {
+      link.complete(link.offer(), toSecond.offer(), () -> false);
+      link.answer(toSecond.offer(), () -> false);
+    }
+    assertTrue(NativeMemory.unclosed() - before <= (KeyRing.MAX_INBOUND_KEYS + 2) * DatagramCipher.LANES);
+    link.forgetUntrusted();
+    assertTrue(NativeMemory.unclosed() <= before);
+
+    link.answer(toSecond.offer(), () -> true);
+    link.close();
+    link.complete(link.offer(), toSecond.offer(), () -> true);
+    assertTrue(NativeMemory.unclosed() <= before);
+  }
+
+  @Test
+  void shouldNotUseAKeyThatWasFreedAfterItsLookUp() {
+    final Association key = secondRing.outbound(1);
+    toFirst.close();
+    final ByteBuffer buffer = LIBRARY.buffers.apply(64);
+    assertEquals(DatagramCipher.UNKNOWN_KEY, key.encrypt(0, buffer, 1, buffer));
+    assertEquals(DatagramCipher.UNKNOWN_KEY, key.decrypt(buffer, 64, buffer));
   }
 
   /** Test case 15 of McGrew and Viega, "The Galois/Counter Mode of Operation". */
