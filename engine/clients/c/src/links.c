@@ -26,9 +26,6 @@
 /* A node may need this many leader timeouts for a handshake, if many clients connect at once. */
 #define HANDSHAKE_TIMEOUTS 20
 
-/* A load balancer is asked for another node after this many leader timeouts without a leader. */
-#define ALIAS_TIMEOUTS 3
-
 /* A read returns one TLS record, and a poll takes at most this many. */
 #define MAX_READS 64
 
@@ -373,10 +370,7 @@ static bool is_useless(synod_client_t *client, const struct link *link)
     if (client->leader)
         return is_forwarded(client, link) || !is_standby(client, link);
     int64_t fruitless_ns = MIN(age_ns(client, link), client->now_ns - client->leader_lost_ns);
-    if (is_forwarded(client, link))
-        return fruitless_ns > client->leader_timeout_ns;
-    return node_of(client, link)->member.id == 0 &&
-           fruitless_ns > ALIAS_TIMEOUTS * client->leader_timeout_ns;
+    return is_forwarded(client, link) && fruitless_ns > client->leader_timeout_ns;
 }
 
 /* Asks a node that leads for admission, or connects to the leader that another node names. */

@@ -1,5 +1,6 @@
 package io.synod.acceptance.conformance;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.Pem;
 import io.synod.net.tls.TlsContext;
@@ -31,6 +32,7 @@ final class ConnectionCases {
     cases.put("failover-to-a-standby", ConnectionCases::standby);
     cases.put("failover-from-a-silent-node", ConnectionCases::silent);
     cases.put("failover-to-a-new-member", ConnectionCases::newMember);
+    cases.put("failover-behind-a-balancer", ConnectionCases::balancer);
     cases.put("forwarding-if-refused", trial -> forwarding(trial, false));
     cases.put("forwarding-if-hanging", trial -> forwarding(trial, true));
     cases.put("keep-alives", ConnectionCases::keepAlives);
@@ -142,6 +144,32 @@ final class ConnectionCases {
     final String follower = cluster.node(2).address.replace("127.0.0.1", "localhost");
     final TestedClient client = trial.start("connect " + cluster.directory(follower));
     SessionCases.expectOnce(cluster, client, client.commands(3));
+  }
+
+  /** The client reaches only a load balancer, which leads to node 1 until that has no leader. */
+  private static void balancer(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
+    for (final ScriptedCluster.Node node : cluster.nodes) {
+      node.address = cluster.closedAddress();
+    }
+    final AtomicReference<ScriptedCluster.Node> ready = new AtomicReference<>(cluster.node(1));
+    final String balancer =
+        Wire.listen(trial, wire -> new ScriptedConnection(cluster, ready.get(), wire).run());
+    final TestedClient client = trial.start("connect " + cluster.directory(balancer));
+    client.roundTrip();
+    cluster.elect(0);
+    cluster.elect(2, 1);
+    ready.set(cluster.node(2));
+    final List<Integer> commands = client.commands(3);
+    trial.await(
+        "After UNAVAILABLE, a client must connect to the load balancer again.",
+        () -> {
+          cluster
+              .open(each -> each.isMember() && each.node.leaderId == 0)
+              .forEach(each -> each.sendLast(Frame.rejected(1, 0, "it knows no leader")));
+          return cluster.appliedThrough > 1;
+        });
+    client.expectEchoes(commands);
   }
 
   private static void keepAlives(final CaseRun trial) throws IOException {

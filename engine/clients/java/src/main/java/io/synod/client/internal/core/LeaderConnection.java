@@ -47,9 +47,6 @@ final class LeaderConnection {
    */
   private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** A load balancer is asked for another node after this many leader timeouts without a leader. */
-  private static final int ALIAS_TIMEOUTS = 3;
-
   /** One poll reads this often if replies keep arriving, so that a late poll delivers them all. */
   private static final int MAX_READS = 16;
 
@@ -320,9 +317,7 @@ final class LeaderConnection {
     if (leader != null) {
       return link.isRelay || !links.isStandby(link);
     }
-    final long timeoutNs = config.leaderTimeoutNs() * (link.isRelay ? 1 : ALIAS_TIMEOUTS);
-    return (link.isRelay || links.isAlias(link))
-        && Math.min(link.ageNs(nowNs), nowNs - leaderLostNs) > timeoutNs;
+    return link.isRelay && Math.min(link.ageNs(nowNs), nowNs - leaderLostNs) > config.leaderTimeoutNs();
   }
 
   /** Opens one link at a time, because every handshake is work for a node. */

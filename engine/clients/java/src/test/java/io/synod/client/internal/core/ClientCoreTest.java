@@ -238,9 +238,12 @@ class ClientCoreTest {
   }
 
   @Test
-  void shouldAskALoadBalancerForAnotherNodeIfItsNodeKnowsNoLeader() {
+  void shouldAskALoadBalancerForAnotherNodeOnlyAfterItsNodeHasSentItAway() {
     final Node first = start("balancer:1").accept(1).name(0, 0);
     run(2000);
+    assertSame(first, nodes.get("balancer:1"));
+    first.reject(RejectCode.UNAVAILABLE, 0);
+    run(500);
     assertNotSame(first, nodes.get("balancer:1"));
   }
 

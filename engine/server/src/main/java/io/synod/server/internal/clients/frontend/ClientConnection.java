@@ -141,6 +141,7 @@ public final class ClientConnection {
     stateSinceNs = nowNs;
     lastHeardNs = nowNs;
     lastFrameNs = nowNs;
+    leaderlessSinceNs = nowNs;
     penaltyEndNs = nowNs;
     heldBackUntilNs = nowNs - BACKLOG_GAP_NS;
   }

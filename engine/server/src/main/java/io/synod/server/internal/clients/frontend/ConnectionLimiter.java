@@ -23,6 +23,9 @@ final class ConnectionLimiter {
   /** The time for which a client can read its rejection before the connection is closed. */
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** A standby connection is made for a failover, so it outlasts this many rounds of an election. */
+  private static final int STANDBY_ELECTIONS = 6;
+
   private final FrontendSettings settings;
   private final ConnectionTable connections;
   private final ControlPublisher control;
@@ -31,6 +34,7 @@ final class ConnectionLimiter {
   private final long sessionTimeoutNs;
   private final long electionTimeoutNs;
   private final long silenceNs;
+  private final long standbyNs;
   private boolean hearsNoClient;
 
   ConnectionLimiter(
@@ -47,6 +51,7 @@ final class ConnectionLimiter {
     sessionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
     silenceNs = Math.min(sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR, MAX_SILENCE_NS);
     electionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
+    standbyNs = Math.min(STANDBY_ELECTIONS * electionTimeoutNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR);
   }
 
   /**
@@ -177,17 +182,20 @@ final class ConnectionLimiter {
   }
 
   /**
-   * An election ends within about one timeout, so after that this node is probably partitioned, and
-   * a read-only client should try another one.
+   * A node that stays without a leader is probably partitioned. It sends away the clients that need
+   * one, because a load balancer chooses another node only for a new connection. A client that has
+   * sent only stale queries is still served.
    */
   private void checkLeader(
       final ClientConnection connection, final boolean hasLeader, final long nowNs) {
-    if (hasLeader) {
+    final boolean isReader = connection.state == State.READ_ONLY;
+    if (hasLeader || (isReader && !connection.needsLeader)) {
       connection.leaderlessSinceNs = nowNs;
-    } else if (connection.state == State.READ_ONLY
-        && connection.needsLeader
-        && nowNs - connection.leaderlessSinceNs >= electionTimeoutNs) {
-      control.reject(connection, RejectCode.UNAVAILABLE, "it knows no leader to confirm reads");
+    } else if (nowNs - connection.leaderlessSinceNs >= (isReader ? electionTimeoutNs : standbyNs)) {
+      control.reject(
+          connection,
+          RejectCode.UNAVAILABLE,
+          "it knows no leader; check that it can reach a majority of the nodes");
     }
   }
 
