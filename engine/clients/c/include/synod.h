@@ -228,7 +228,8 @@ SYNOD_API int synod_client_query(synod_client_t *client, synod_consistency_t con
 
 /**
  * Sends the new requests, runs the callbacks, and maintains the connections. The session expires if
- * the client is not polled for the cluster's `session.timeout.ms`.
+ * the client is not polled for the cluster's `session.timeout.ms`. If the callbacks take more than
+ * about 50 ms, the remaining ones wait for the next poll.
  *
  * @return the amount of work done, or the code that has stopped the client.
  */

@@ -44,6 +44,15 @@ static inline int64_t clock_ns(clockid_t clock)
     return time.tv_sec * SECOND + time.tv_nsec;
 }
 
+/*
+ * A series of callbacks is interrupted after 50 ms, and continues in the next poll. Keep-alives,
+ * deadlines and failovers therefore never wait for a backlog.
+ */
+static inline bool is_slice_over(int64_t start_ns)
+{
+    return clock_ns(CLOCK_MONOTONIC) - start_ns >= 50 * MS;
+}
+
 static inline int timeout_ms_until(int64_t time_ns)
 {
     int64_t delay_ns = time_ns - clock_ns(CLOCK_MONOTONIC);

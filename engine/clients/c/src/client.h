@@ -23,6 +23,7 @@ struct link {
     int failures;
     int64_t max_send_interval_ns;
     int64_t down_ns, retry_ns, sent_ns, heard_ns, quiet_since_ns;
+    int64_t reset_ns; /* When the connection was found reset while frames were waiting, or 0. */
     int64_t opened_ns, asked_ns; /* These two are on the awake clock. */
 };
 
@@ -78,7 +79,7 @@ bool synod_link_on_admitted(synod_client_t *client, struct link *link, int64_t b
 void synod_link_fail(synod_client_t *client, struct link *link, bool is_rejection);
 
 int synod_session_init(synod_client_t *client, synod_error_t *error);
-/* Handles the complete frames that a link has received. Returns their count, or an error. */
+/* Handles the complete frames of a link for one slice. Returns their count, or an error. */
 int synod_session_receive(synod_client_t *client, struct link *link);
 void synod_session_authenticate(synod_client_t *client, struct link *link);
 bool synod_session_connect(synod_client_t *client, struct link *link);
@@ -92,6 +93,7 @@ int synod_requests_send(synod_client_t *client);
 int synod_requests_check(synod_client_t *client);
 /* Returns the time at which one of the two functions above has work to do. */
 int64_t synod_requests_due_ns(synod_client_t *client);
+/* Returns false if the frame is malformed. If it sets is_behind, pass the frame again later. */
 bool synod_requests_on_replies(synod_client_t *client, const struct frame *frame);
 void synod_requests_fail_all(synod_client_t *client);
 /* Stops the client if a command is too long that the session's previous client may have sent. */

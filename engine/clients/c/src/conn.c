@@ -70,6 +70,7 @@ void synod_conn_close(struct conn *conn)
     conn->state = CONN_CLOSED;
     conn->fd = -1;
     conn->tls = NULL;
+    conn->is_behind = false;
     conn->in.start = conn->in.end = conn->out.start = conn->out.end = 0;
 }
 
@@ -293,6 +294,6 @@ void synod_conn_interest(const struct conn *conn, synod_interest_t *interest)
     bool must_write = conn->state == CONN_CONNECTING || has_output(conn);
     interest->fds[interest->count++] =
         (struct pollfd){.fd = conn->fd, .events = must_write ? POLLIN | POLLOUT : POLLIN};
-    if (conn_has_input(conn))
+    if (conn->is_behind || conn_has_input(conn))
         interest->timeout_ms = 0;
 }

@@ -41,6 +41,7 @@ struct conn {
     int wanted_id;      /* The member to which that node forwards, or 0. */
     int64_t history;    /* From the welcome, which TLS has yet to confirm. */
     bool lacks_service; /* The welcome says that the node will not serve this cluster's clients. */
+    bool is_behind;     /* The callbacks have used up the last poll, so frames may be waiting. */
     synod_error_t error;
 };
 

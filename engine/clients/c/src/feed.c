@@ -268,7 +268,8 @@ static bool is_readable(const synod_feed_t *feed, const struct source *source)
 static int handle_frames(synod_feed_t *feed, struct source *source)
 {
     int count = 0;
-    for (; is_readable(feed, source); count++) {
+    source->conn.is_behind = false;
+    for (; is_readable(feed, source) && !source->conn.is_behind; count++) {
         struct frame frame;
         int result = synod_conn_peek(&source->conn, feed_event_sbe_schema_id(), &frame);
         if (result == 0)
@@ -278,6 +279,7 @@ static int handle_frames(synod_feed_t *feed, struct source *source)
         if (feed->stop_code || (source == feed->live && feed->is_live_blocked))
             break;
         conn_consume(&source->conn, &frame);
+        source->conn.is_behind = is_slice_over(feed->now_ns);
     }
     return count;
 }
@@ -312,7 +314,8 @@ static int poll_source(synod_feed_t *feed, struct source *source)
         return 1;
     }
     struct feed_keepAlive message;
-    if (source == feed->live && feed->now_ns - source->sent_ns >= KEEP_ALIVE_NS - TICK_NS &&
+    if ((source == feed->live || source->conn.is_behind) &&
+        feed->now_ns - source->sent_ns >= KEEP_ALIVE_NS - TICK_NS &&
         ENCODE(feed_keepAlive, &message, &source->conn, 0))
         source->sent_ns = feed->now_ns;
     synod_conn_flush(&source->conn);

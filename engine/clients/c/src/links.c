@@ -88,7 +88,7 @@ static void close_link(synod_client_t *client, struct link *link)
     link->failures = MIN(link->failures + 1, MAX_DOUBLINGS);
     link->is_authenticated = link->awaits_admission = link->awaits_answer = false;
     link->leader_id = 0;
-    link->ballot = 0;
+    link->ballot = link->reset_ns = 0;
 }
 
 void synod_links_close(synod_client_t *client)
@@ -207,8 +207,9 @@ static bool is_waiting(const synod_client_t *client, const struct link *link)
 static int64_t keep_alive_due_ns(const synod_client_t *client, const struct link *link)
 {
     int64_t interval_ns = link->max_send_interval_ns;
+    /* While the callbacks are behind, only a write shows that the connection has ended. */
     if (link == client->leader)
-        interval_ns = MIN(interval_ns, IDLE_KEEP_ALIVE_NS);
+        interval_ns = MIN(interval_ns, link->conn.is_behind ? PACE_NS : IDLE_KEEP_ALIVE_NS);
     if (link->awaits_answer)
         return link->sent_ns + interval_ns;
     int64_t due_ns = MIN(link->sent_ns, link->heard_ns) + interval_ns;
@@ -250,12 +251,27 @@ static bool has_timed_out(const synod_client_t *client, const struct link *link)
     return age_ns(client, link) > (is_stale ? 2 : HANDSHAKE_TIMEOUTS) * timeout_ns;
 }
 
+/*
+ * Returns 1, or an error after slow callbacks have had a part of the session's timeout for the last
+ * messages of a connection that has ended. The session needs the rest for a new connection.
+ */
+static int check_backlog(const synod_client_t *client, struct link *link)
+{
+    if (link->reset_ns == 0 && synod_socket_is_reset(link->conn.fd))
+        link->reset_ns = client->now_ns;
+    if (link->reset_ns == 0 || client->now_ns - link->reset_ns <= link->max_send_interval_ns)
+        return 1;
+    return synod_fail(&link->conn.error, E_BROKEN,
+                      "closed the connection while the callbacks were behind");
+}
+
 /* Returns the amount of work done, or the connection's error. */
 static int receive(synod_client_t *client, struct link *link)
 {
     int work = 0;
     for (int reads = 0; reads < MAX_READS; reads++) {
-        ssize_t length = synod_conn_read(&link->conn);
+        ssize_t length =
+            link->conn.is_behind ? check_backlog(client, link) : synod_conn_read(&link->conn);
         if (length <= 0)
             return length < 0 ? (int)length : work;
         link->heard_ns = client->now_ns;
@@ -265,7 +281,7 @@ static int receive(synod_client_t *client, struct link *link)
         if (frames < 0)
             return frames;
         work += MAX(frames, 1);
-        if (!is_open(link) || !conn_has_input(&link->conn))
+        if (!is_open(link) || link->conn.is_behind || !conn_has_input(&link->conn))
             break;
     }
     return work;

@@ -63,6 +63,8 @@ static void give_up(synod_client_t *client, struct request *request)
     const char *cause = client->problem.message;
     if (request->attempts >= MAX_QUERY_ATTEMPTS)
         cause = "the query is not resent, because it may make nodes hang; see the nodes' logs";
+    else if (client->leader && client->leader->conn.is_behind)
+        cause = "the deadline has passed; the callbacks are behind, so shorten their work";
     else if (client->leader)
         cause = "the deadline has passed; the cluster is slow, or lacks a majority";
     fail(client, request, status, cause);
@@ -74,11 +76,13 @@ static int expire(synod_client_t *client, struct queue *queue, int64_t limit_ns)
     if (limit_ns < queue->deadline_ns)
         return 0;
     int work = 0;
+    int64_t start_ns = clock_ns(CLOCK_MONOTONIC);
     queue->deadline_ns = NEVER;
     for (int64_t position = queue->first, end = queue->end; position < end;
          position = MAX(position + 1, queue->first)) {
         struct request *request = queue_at(queue, position);
-        if (request->state == REQUEST_PENDING && request->deadline_ns <= limit_ns) {
+        if (request->state == REQUEST_PENDING && request->deadline_ns <= limit_ns &&
+            (limit_ns == NEVER || !is_slice_over(start_ns))) {
             give_up(client, request);
             work++;
         } else if (request->state == REQUEST_PENDING) {
@@ -191,6 +195,8 @@ static int send_queue(synod_client_t *client, struct queue *queue)
     for (int64_t end = queue->end; queue->unsent < end && can_send(client, queue); work++) {
         if (is_fit(client, queue_at(queue, queue->unsent)))
             send_batch(client, queue);
+        else if (work > 0 && is_slice_over(client->now_ns))
+            break;
         else
             skip_unfit(client, queue);
     }
@@ -253,21 +259,23 @@ int64_t synod_requests_due_ns(synod_client_t *client)
     return MIN(commands_ns, queries_ns);
 }
 
-/* Results may arrive in any order, or twice. */
-static void on_result(synod_client_t *client, int64_t number, synod_reply_t reply)
+/* Results may arrive in any order, or twice. Returns true if this one was awaited. */
+static bool on_result(synod_client_t *client, int64_t number, synod_reply_t reply)
 {
     struct queue *queue = &client->queries;
-    if (number >= queue->first && number < queue->end &&
-        queue_at(queue, number)->state == REQUEST_PENDING)
-        complete(client, queue_at(queue, number), reply);
+    if (number < queue->first || number >= queue->end ||
+        queue_at(queue, number)->state != REQUEST_PENDING)
+        return false;
+    complete(client, queue_at(queue, number), reply);
+    return true;
 }
 
 /* Only the oldest command's reply counts. Any other arrives again, in order. */
-static void on_reply(synod_client_t *client, int64_t sequence, synod_reply_t reply)
+static bool on_reply(synod_client_t *client, int64_t sequence, synod_reply_t reply)
 {
     struct queue *queue = &client->commands;
     if (queue_is_empty(queue) || sequence == 0 || queue_at(queue, queue->first)->number != sequence)
-        return;
+        return false;
     if (reply.status == SYNOD_E_EVICTED || reply.status == SYNOD_E_REPLY_TOO_LONG ||
         (reply.status == SYNOD_E_FAILED && reply.length == 0)) {
         reply.data = synod_strerror(reply.status);
@@ -275,6 +283,7 @@ static void on_reply(synod_client_t *client, int64_t sequence, synod_reply_t rep
     }
     client->confirmed_through = sequence;
     complete(client, queue_at(queue, queue->first), reply);
+    return true;
 }
 
 static int status_of(enum session_replyKind kind)
@@ -317,10 +326,14 @@ bool synod_requests_on_replies(synod_client_t *client, const struct frame *frame
         if (reply.length > frame->length - offset)
             return false;
         offset += ALIGN(reply.length, 4);
-        if (kind == session_replyKind_QUERY || kind == session_replyKind_REJECTED_QUERY)
-            on_result(client, session_reply_sequence(&entry), reply);
-        else
-            on_reply(client, session_reply_sequence(&entry), reply);
+        bool is_new = kind == session_replyKind_QUERY || kind == session_replyKind_REJECTED_QUERY
+                          ? on_result(client, session_reply_sequence(&entry), reply)
+                          : on_reply(client, session_reply_sequence(&entry), reply);
+        /* The next poll reads the frame again, and discards the delivered replies as duplicates. */
+        if (is_new && count > 1 && client->leader && is_slice_over(client->now_ns)) {
+            client->leader->conn.is_behind = true;
+            break;
+        }
     }
     return true;
 }

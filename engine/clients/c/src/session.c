@@ -309,13 +309,19 @@ static bool on_frame(synod_client_t *client, struct link *link, const struct fra
 
 int synod_session_receive(synod_client_t *client, struct link *link)
 {
+    link->conn.is_behind = false;
     for (int count = 0;; count++) {
         struct frame frame;
         int result = synod_conn_peek(&link->conn, session_connect_sbe_schema_id(), &frame);
         if (result <= 0)
             return result < 0 ? result : count;
-        conn_consume(&link->conn, &frame);
         if (!on_frame(client, link, &frame))
             return synod_conn_malformed(&link->conn);
+        if (link->conn.state == CONN_CLOSED || link->conn.is_behind)
+            return count + 1;
+        conn_consume(&link->conn, &frame);
+        link->conn.is_behind = link == client->leader && is_slice_over(client->now_ns);
+        if (link->conn.is_behind)
+            return count + 1;
     }
 }

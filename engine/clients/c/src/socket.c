@@ -55,3 +55,8 @@ size_t synod_socket_write(int fd, const char *data, size_t length)
     ssize_t sent = send(fd, data, length, MSG_NOSIGNAL);
     return sent > 0 ? (size_t)sent : 0;
 }
+
+bool synod_socket_is_reset(int fd)
+{
+    return send(fd, "", 0, MSG_NOSIGNAL) < 0 && !must_retry();
+}

@@ -26,4 +26,7 @@ ssize_t synod_socket_read(int fd, char *data, size_t capacity, synod_error_t *er
  */
 size_t synod_socket_write(int fd, const char *data, size_t length);
 
+/* Returns true if the connection has been reset, even if it still has unread input. */
+bool synod_socket_is_reset(int fd);
+
 #endif

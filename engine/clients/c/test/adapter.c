@@ -31,6 +31,7 @@ struct adapter {
     synod_feed_t *feed;
     synod_error_t error; /* Its code is not 0 after `error` has been printed. */
     bool is_announced;
+    int slow_ms;
     struct backlog commands, queries;
 };
 
@@ -115,6 +116,12 @@ static void print_failure(struct request *request, int status, const char *text,
     print_text(text, length);
 }
 
+static void block(const struct adapter *adapter)
+{
+    if (adapter->slow_ms > 0)
+        poll(NULL, 0, adapter->slow_ms);
+}
+
 static void on_reply(void *user, const synod_reply_t *reply)
 {
     struct adapter *adapter = user;
@@ -127,6 +134,7 @@ static void on_reply(void *user, const synod_reply_t *reply)
         print_failure(request, reply->status, reply->data, reply->length);
     }
     free(request);
+    block(adapter);
 }
 
 static void on_message(void *user, const synod_message_t *message)
@@ -138,6 +146,7 @@ static void on_message(void *user, const synod_message_t *message)
     else
         printf("push %" PRId64 " ", message->number);
     print_bytes(message->data, message->length);
+    block(adapter);
 }
 
 static void on_lost(void *user, int64_t first, int64_t count)
@@ -178,6 +187,8 @@ static void start(struct adapter *adapter, char *line, bool is_feed)
             options.resume = value;
         } else if (strcmp(option, "resume-from") == 0) {
             options.resume_from = next_number(&value);
+        } else if (strcmp(option, "slow") == 0) {
+            adapter->slow_ms = (int)next_number(&value);
         } else if (strcmp(option, "name") == 0) {
             options.name = value;
         }

@@ -52,6 +52,7 @@ class Connection(asyncio.Protocol):
         self.patience = math.inf  # The seconds that may still be spent waiting for the node.
         self.silence_limit = 0.0  # If set, the patience that every received byte restores.
         self.heard_at = self.sent_at = monotonic()
+        self.lost_at = math.inf
         self.writable = True
         self._blocked_writes = 0
         self._dialer = dialer
@@ -62,6 +63,15 @@ class Connection(asyncio.Protocol):
         self._waiter: asyncio.Future[None] | None = None
         self._lost: Failure | None = None
         self._aborted: Failure | None = None
+
+    @property
+    def is_reading(self) -> bool:
+        """It is false if the connection has ended, or if too many frames wait for `receive`."""
+        return bool(self._transport and self._transport.is_reading())
+
+    @property
+    def is_aborted(self) -> bool:
+        return self._aborted is not None
 
     async def open(self) -> None:
         """Connects, greets, and performs the TLS handshake. Raises Failure."""
@@ -136,6 +146,7 @@ class Connection(asyncio.Protocol):
         self.connection_lost(None)
 
     def connection_lost(self, exc: Exception | None) -> None:
+        self.lost_at = min(self.lost_at, monotonic())
         self._lost = Failure(f"closed the connection{f' ({exc})' if exc else ''}")
         self._wake()
 

@@ -6,6 +6,7 @@ from collections import deque
 from typing import Generic, TypeVar
 
 from ._errors import ClosedError, SynodError
+from ._slice import TimeSlice
 
 T = TypeVar("T")
 
@@ -25,6 +26,7 @@ class Inbox(Generic[T]):
         self._end: SynodError | None = None
         self._condition = threading.Condition()
         self._changed = asyncio.Event()
+        self._slice = TimeSlice()
 
     @property
     def full(self) -> bool:
@@ -70,6 +72,8 @@ class Inbox(Generic[T]):
         return self
 
     async def __anext__(self) -> T:
+        if self._items and self._slice.is_over():
+            await self._slice.rest()
         while not self._items and not self._end:
             self._changed.clear()
             await self._changed.wait()

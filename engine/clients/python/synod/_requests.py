@@ -79,12 +79,13 @@ class Lane:
     without leaving a gap.
     """
 
-    def __init__(self, message: wire.Message) -> None:
+    def __init__(self, message: wire.Message, on_expired: Callable[[], None]) -> None:
         self.next = 1
         self.waiting: deque[Request] = deque()
         self.in_flight: dict[int, Request] = {}
         self._unwritten: deque[Request] = deque()  # In flight, but not on this connection.
         self._message = message
+        self._on_expired = on_expired
 
     def number(self, request: Request) -> None:
         """Puts a request in flight."""
@@ -142,7 +143,9 @@ class Lane:
                 if not request.sequence:
                     self.waiting.append(request)
             else:
-                fail(request, why, cause)
+                if request._claim():
+                    fail(request, why, cause)
+                    self._on_expired()
                 if request._kind:  # A command stays in flight, or its sequence would be a gap.
                     self.in_flight.pop(request.sequence, None)
         return earliest

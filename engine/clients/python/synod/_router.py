@@ -67,7 +67,7 @@ class Router(Dialer, ABC):
         """Is called after `link` has been admitted."""
 
     @abstractmethod
-    def on_frame(self, link: Link, frame: wire.Frame) -> None:
+    async def on_frame(self, link: Link, frame: wire.Frame) -> None:
         """Is called for the other frames of the admitted connection."""
 
     def start(self) -> None:
@@ -89,7 +89,13 @@ class Router(Dialer, ABC):
         for link in self._links:
             idle = link.session_timeout / 5
             owed_since = self.waiting_since if link is self._target else inf
-            if link.asked_at > link.heard_at:
+            if not link.is_reading:
+                # Callbacks are behind, so only a write shows that the connection has ended. Its
+                # last messages then get a part of the session's timeout.
+                if now > link.lost_at + idle:
+                    link.abort(Failure("closed the connection while the callbacks were behind"))
+                idle = min(idle, _REPLY_SILENCE)
+            elif link.asked_at > link.heard_at:
                 link.unanswered += step
                 if link.unanswered > self.config.node_timeout * self.slowness:
                     if link is self._target:
@@ -139,7 +145,7 @@ class Router(Dialer, ABC):
             await link.open()
             link.send(wire.AUTHENTICATE.encode(data=self.name))
             while True:
-                self._dispatch(link, await link.receive())
+                await self._dispatch(link, await link.receive())
         except Failure as failure:
             self.report(route, failure)
         finally:
@@ -151,11 +157,11 @@ class Router(Dialer, ABC):
             self._choose()
         return link.useful
 
-    def _dispatch(self, link: Link, frame: wire.Frame) -> None:
+    async def _dispatch(self, link: Link, frame: wire.Frame) -> None:
         message, fields, data = frame
         if message is wire.REJECTED:
             if link is self.link:
-                self.on_frame(link, frame)
+                await self.on_frame(link, frame)
             self._on_rejected(link, fields[0], fields[1], wire.text(data))
         elif message is wire.CLUSTER:
             self._on_cluster(link, fields, data)
@@ -173,7 +179,7 @@ class Router(Dialer, ABC):
             if link is self._target:
                 self._on_connected(link, fields)
         elif link is self.link:
-            self.on_frame(link, frame)
+            await self.on_frame(link, frame)
 
     def _on_cluster(self, link: Link, fields: tuple[int, ...], members: bytes) -> None:
         timeout_ms, configuration, link.node_id = fields

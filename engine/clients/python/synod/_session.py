@@ -11,11 +11,15 @@ from ._errors import ReplyEvictedError, ReplyTooLongError, SessionEndedError, Sy
 from ._inbox import Inbox
 from ._requests import Lane, OutcomeListener, Request, fail
 from ._router import TICK, Link, Router
+from ._slice import TimeSlice
 from ._values import MissedPushes, Push, Reply
 
 _APPLIED, _ANSWERED, _QUERY_REJECTED, _REJECTED, _EVICTED, _TOO_LONG, _FAILED = range(7)
 _CLOSE_TIMEOUT = 2.0
 _TIMER_GRANULARITY = 0.001
+
+# The callbacks of asyncio's futures run in the next turn of the loop, where no slice can end them.
+_FUTURES_PER_TURN = 32
 
 # Like the backlog of a node, the inbox holds a burst of this many bytes.
 _PUSH_CAPACITY = 64 << 20
@@ -51,7 +55,8 @@ class Session(Router):
         self._on_outcome = on_outcome
         self._resumed = resume is not None
         self._highest_ballot = 0
-        self._commands, self._queries = Lane(wire.COMMANDS), Lane(wire.QUERIES)
+        self._commands = Lane(wire.COMMANDS, self._on_expired)
+        self._queries = Lane(wire.QUERIES, self._on_expired)
         self._commands.next = resume_from or 1
         self._replied = self._confirmed = self._commands.next - 1
         # The previous client may have sent the commands up to here, so they cannot be withdrawn.
@@ -62,6 +67,8 @@ class Session(Router):
         self._pushed = self._pushes_reported = 0
         self._push_offset = 0  # Added to the leader's numbers, so that the application's ascend.
         self._flushing = False
+        self._slice = TimeSlice()
+        self._delivered = 0
         self._rtt = self._rtt_variation = self._probe_timeout = 0.0
         self._probe_at, self._expire_at = inf, 0.0
         self._ticked_at = self._wake_at = monotonic()
@@ -145,21 +152,15 @@ class Session(Router):
         self.waiting_since = self._probe_at = inf
         self.on_writable()
 
-    def on_frame(self, link: Link, frame: wire.Frame) -> None:
+    async def on_frame(self, link: Link, frame: wire.Frame) -> None:
         message, fields, data = frame
         if self.error:
             return
         if message is wire.REPLIES:
             instance, count, kind = fields
-            if kind in (_ANSWERED, _QUERY_REJECTED):
-                progress = self._on_results(instance, kind, wire.decode_replies(count, data))
-            elif kind <= _FAILED:
-                progress = self._on_replies(instance, kind, wire.decode_replies(count, data))
-            else:
+            if kind > _FAILED:
                 raise Failure(f"sent replies of the unknown kind {kind}")
-            if progress:
-                link.useful = True
-                self.loop.call_soon(self._settle, self._replied)
+            await self._on_replies(link, instance, kind, wire.decode_replies(count, data))
         elif message is wire.PUSH and (number := fields[0] + self._push_offset) > self._pushed:
             self._on_pushed(number - 1)
             self._pushed = number
@@ -173,35 +174,48 @@ class Session(Router):
             # A node that can send the client away does not hang, so its queries use up no attempt.
             self._queries.rewind()
 
-    def _on_replies(self, instance: int, kind: int, replies: list[tuple[int, bytes]]) -> bool:
-        in_flight, before = self._commands.in_flight, self._replied
-        for sequence, payload in replies:
-            if sequence != self._replied + 1 or sequence not in in_flight:
-                continue
-            outcome: Reply | SynodError
-            outcome = _error(kind, payload) if kind else Reply(payload, instance, sequence)
-            if self._on_outcome:
-                self._on_outcome(sequence, outcome)
-            self._replied = sequence
-            request = in_flight.pop(sequence)
-            if request._claim():
-                if isinstance(outcome, Reply):
-                    request.set_result(outcome)
-                else:
-                    request.set_exception(outcome)
-        return self._replied > before
+    async def _on_replies(
+        self, link: Link, instance: int, kind: int, replies: list[tuple[int, bytes]]
+    ) -> None:
+        deliver = self._on_result if kind in (_ANSWERED, _QUERY_REJECTED) else self._on_reply
+        progress = False
+        for number, payload in replies:
+            self._delivered += 1
+            if self._slice.is_over():
+                await self._slice.rest()
+            elif self._delivered % _FUTURES_PER_TURN == 0:
+                await asyncio.sleep(0)
+            if link.is_aborted or self.error:
+                break
+            progress |= deliver(instance, kind, number, payload)
+        if progress:
+            link.useful = True
+            self.loop.call_soon(self._settle, self._replied)
 
-    def _on_results(self, instance: int, kind: int, results: list[tuple[int, bytes]]) -> bool:
-        in_flight = self._queries.in_flight
-        before = len(in_flight)
-        for number, payload in results:
-            request = in_flight.pop(number, None)
-            if request and request._claim():
-                if kind == _ANSWERED:
-                    request.set_result(Reply(payload, instance, 0))
-                else:
-                    request.set_exception(_error(kind, payload))
-        return len(in_flight) < before
+    def _on_reply(self, instance: int, kind: int, sequence: int, payload: bytes) -> bool:
+        if sequence != self._replied + 1 or sequence not in self._commands.in_flight:
+            return False
+        outcome: Reply | SynodError
+        outcome = _error(kind, payload) if kind else Reply(payload, instance, sequence)
+        if self._on_outcome:
+            self._on_outcome(sequence, outcome)
+        self._replied = sequence
+        request = self._commands.in_flight.pop(sequence)
+        if request._claim():
+            if isinstance(outcome, Reply):
+                request.set_result(outcome)
+            else:
+                request.set_exception(outcome)
+        return True
+
+    def _on_result(self, instance: int, kind: int, number: int, payload: bytes) -> bool:
+        request = self._queries.in_flight.pop(number, None)
+        if request and request._claim():
+            if kind == _ANSWERED:
+                request.set_result(Reply(payload, instance, 0))
+            else:
+                request.set_exception(_error(kind, payload))
+        return request is not None
 
     def _on_pushed(self, through: int) -> None:
         """Reports the pushes up to a number as missed, once the application has made room."""
@@ -282,8 +296,15 @@ class Session(Router):
         else:
             why = f"it timed out while the client was not connected: {self.problem()}"
         earliest = min(self._commands.expire(now, why), self._queries.expire(now, why))
-        # A scan also drops cancelled requests. It may take a fifth of the time at most.
-        self._expire_at = max(min(earliest, now + 1), now + 5 * (monotonic() - now))
+        # A scan also drops cancelled requests. Short scans take a fifth of the time at most.
+        end = monotonic()
+        self._expire_at = max(min(earliest, now + 1), end + min(4 * (end - now), 1))
+
+    def _on_expired(self) -> None:
+        """Keeps the session alive between callbacks, which run at once or in the next turn."""
+        if not self.error:
+            self.keep_alive(monotonic(), 0)
+            self.loop.call_soon(lambda: self.keep_alive(monotonic(), 0))
 
     def _end(self, error: SynodError) -> None:
         if not self.error:

@@ -6,6 +6,7 @@ import contextlib
 import os
 import sys
 import threading
+import time
 from collections.abc import Coroutine
 from functools import partial
 from pathlib import Path
@@ -35,16 +36,23 @@ def emit(*fields: object) -> None:
     OUTPUT.flush()
 
 
+def block(delay: float) -> None:
+    """Blocks the event loop, as a slow application does."""
+    if delay:
+        time.sleep(delay)
+
+
 def unhex(field: str) -> bytes:
     return b"" if field == "-" else bytes.fromhex(field)
 
 
-def report(request_id: str, future: "asyncio.Future[synod.Reply]") -> None:
+def report(request_id: str, delay: float, future: "asyncio.Future[synod.Reply]") -> None:
     """The client runs a future's callbacks before it confirms the reply."""
     if error := future.exception():
         emit("failed", request_id, KINDS[type(error)], error)
     else:
         emit("reply", request_id, future.result().instance, future.result().payload)
+    block(delay)
 
 
 def configure(directory: str, words: list[str]) -> tuple[synod.Config, dict[str, str]]:
@@ -59,6 +67,7 @@ class Adapter:
     def __init__(self) -> None:
         self.client: synod.AsyncClient | None = None
         self.problem = "the adapter is not connected"
+        self.delay = 0.0
         self.tasks: list[asyncio.Task[None]] = []
 
     def spawn(self, work: Coroutine[Any, Any, None]) -> None:
@@ -86,6 +95,7 @@ class Adapter:
     def connect(self, directory: str, words: list[str]) -> None:
         try:
             config, options = configure(directory, words)
+            self.delay = int(options.get("slow", 0)) / 1000
             self.client = synod.AsyncClient(
                 config,
                 window=int(options.get("window", 1024)),
@@ -107,6 +117,7 @@ class Adapter:
                 async for push in client.pushes():
                     if isinstance(push, synod.Push):
                         emit("push", push.number, push.payload)
+                        block(self.delay)
                     else:
                         emit("missed", push.first, push.count)
         error = await client.wait_stopped()
@@ -121,15 +132,17 @@ class Adapter:
             future = self.client.command(payload, timeout=timeout)
         else:
             future = self.client.query(payload, cast(synod.Consistency, args[0]), timeout=timeout)
-        future.add_done_callback(partial(report, request_id))
+        future.add_done_callback(partial(report, request_id, self.delay))
 
     async def subscribe(self, directory: str, start: int, words: list[str]) -> None:
         try:
-            subscriber = synod.AsyncSubscriber(configure(directory, words)[0], start)
+            config, options = configure(directory, words)
+            subscriber = synod.AsyncSubscriber(config, start)
             while True:
                 try:
                     async for event in subscriber:
                         emit("event", event.number, event.time_ns, event.payload)
+                        block(int(options.get("slow", 0)) / 1000)
                 except synod.EventsLostError as lost:
                     emit("lost", lost.first, lost.count)
         except synod.SynodError as error:

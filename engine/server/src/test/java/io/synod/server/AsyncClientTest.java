@@ -3,6 +3,7 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,6 +19,8 @@ import io.synod.client.RejectedException;
 import io.synod.client.SessionEndedException;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.observe.metrics.Metric;
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +31,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -74,6 +79,42 @@ class AsyncClientTest {
             LongStream.range(first, first + COMMANDS).boxed().toList(), threads.get(i).join());
       }
       assertEquals(THREADS * COMMANDS, cluster.machine(1).commands());
+    }
+  }
+
+  /** The first stage closes the port, which the client can only notice in a poll. */
+  @Test
+  void shouldKeepPollingBetweenTheSlowStagesOfManyTimeouts() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0);
+        AsyncClient client =
+            AsyncClient.launch(
+                new ClientContext()
+                    .clusterId(1)
+                    .leaderTimeoutMs(600_000)
+                    .ingressEndpoints("127.0.0.1:" + silent.getLocalPort()))) {
+      final String problem = client.connectionProblem();
+      final List<CompletableFuture<String>> stages = new ArrayList<>();
+      final Runnable sendAll =
+          () -> {
+            for (int i = 0; i < 10; i++) {
+              stages.add(
+                  client
+                      .send(command, 0, 8, Duration.ofNanos(1))
+                      .handle(
+                          (reply, failure) -> {
+                            CloseHelper.quietClose(silent);
+                            LockSupport.parkNanos(2 * SHORT.toNanos());
+                            return client.connectionProblem();
+                          }));
+            }
+          };
+      // Requests from the client's own thread time out in the same duty cycle.
+      client
+          .send(command, 0, 8, Duration.ofSeconds(1))
+          .exceptionally(e -> null)
+          .thenRun(sendAll)
+          .join();
+      assertNotEquals(problem, stages.get(9).join());
     }
   }
 

@@ -353,7 +353,7 @@ class FeedTest {
       assertEquals(List.of(1L, 50L, 7L, 50L), lost);
       assertEquals(11, reader.read(90, new Follower()));
       assertEquals(0, reader.read(101, new Follower()));
-reader.close();
+      reader.close();
     }
   }
 

@@ -1,13 +1,11 @@
 package io.synod.client;
 
 import io.synod.client.internal.feed.EventPages;
-import java.lang.ref.Cleaner;
-import java.lang.ref.Reference;
 
 /**
  * Reads stored events from any position of the feed, for example to serve retransmissions. It needs
- * no session. It keeps its connections for the next read until it is closed. To follow the feed, use
- * {@link FeedSubscriber} instead.
+ * no session. It keeps its connections for the next read until it is closed. To follow the feed,
+ * use {@link FeedSubscriber} instead.
  *
  * <p>This class is not thread-safe.
  */
@@ -46,7 +44,7 @@ public final class FeedReader implements AutoCloseable {
     if (isClosed) {
       throw new IllegalStateException("the reader is closed; create another one");
     }
-      return pages.read(from, new FeedSubscriber.Listener(listener));
+    return pages.read(from, new FeedSubscriber.Listener(listener));
   }
 
   /** Closes the connections. Further calls do nothing. */

@@ -101,7 +101,8 @@ public final class FeedSubscriber implements AutoCloseable {
   }
 
   /**
-   * Delivers the events that have arrived to the listener.
+   * Delivers the events that have arrived to the listener. If that takes more than about a second,
+   * the remaining events wait for the next poll.
    *
    * @return the amount of work done; 0 means that the caller may idle.
    * @throws IllegalStateException if all nodes refuse this subscriber before any has served it, or
@@ -186,7 +187,8 @@ public final class FeedSubscriber implements AutoCloseable {
   }
 
   private boolean onLiveFrame(final FeedFrame frame) {
-    final boolean isTaken = liveFrames < FRAME_LIMIT && take(frame);
+    final boolean hasTime = liveFrames == 0 || System.nanoTime() - polledNs < EventOrder.SLICE_NS;
+    final boolean isTaken = hasTime && liveFrames < FRAME_LIMIT && take(frame);
     liveFrames += isTaken ? 1 : 0;
     return isTaken;
   }
@@ -216,8 +218,8 @@ public final class FeedSubscriber implements AutoCloseable {
     if (answer.isOfFeed() && !order.isMissing() && (live == null || isBehind)) {
       CloseHelper.close(live);
       live = requests.takeConnection();
-      live.request(order.next(), true, nowNs);
-      heardNs = nowNs;
+      heardNs = System.nanoTime();
+      live.request(order.next(), true, heardNs);
       order.ask(false);
     }
   }

@@ -18,8 +18,8 @@ public interface PushListener {
   void onPush(long instance, DirectBuffer buffer, int offset, int length);
 
   /**
-   * Called in place of messages that were lost in a failover, or because the client was polled too
-   * rarely. They are not resent. Use a query to read the current state.
+   * Called in place of messages that were lost in a failover, or because the client has fallen too
+   * far behind. They are not resent. Use a query to read the current state.
    */
   default void onMissed(final long count) {}
 }

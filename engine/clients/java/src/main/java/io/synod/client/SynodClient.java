@@ -97,7 +97,8 @@ public final class SynodClient implements AutoCloseable {
 
   /**
    * Runs one duty cycle without blocking: sends offered commands and queries, calls the listeners,
-   * and maintains the connection. An exception from a listener propagates to the caller.
+   * and maintains the connection. An exception from a listener propagates to the caller. If the
+   * listeners take more than about 50 ms, the remaining messages wait for the next poll.
    *
    * @return the amount of work done; 0 means that the caller may idle.
    * @throws SessionEndedException if the session has ended.

@@ -23,7 +23,8 @@ import org.agrona.CloseHelper;
  * Unless it uses the JDK's TLS, reading and writing allocate nothing.
  *
  * <p>A stream has no timeouts, and it keeps its descriptor until {@link #close}, even after it has
- * ended. It frees its TLS engine as soon as it ends. A caller that waits in a selector must also check {@link #hasBufferedInput}.
+ * ended. It frees its TLS engine as soon as it ends. A caller that waits in a selector must also
+ * check {@link #hasBufferedInput}.
  */
 public final class SocketStream implements ByteStream {
   /** The node or client that a stream belongs to. Any thread may call it. */

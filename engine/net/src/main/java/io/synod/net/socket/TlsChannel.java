@@ -6,10 +6,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
-import java.util.concurrent.TimeUnit;
 import javax.crypto.BadPaddingException;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
 
 /** TLS 1.3 on a non-blocking channel. Every call does a bounded amount of work. */
 final class TlsChannel {

@@ -1,6 +1,5 @@
 package io.synod.net.tls;
 
-import java.lang.ref.Cleaner;
 import javax.net.ssl.SSLException;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.LibraryOption;

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 import javax.net.ssl.SSLException;
 
-/** A party's certificates and key in an {@code SSL_CTX} of OpenSSL. Its owner serialises all calls. */
+/**
+ * A party's certificates and key in an {@code SSL_CTX} of OpenSSL. Its owner serialises all calls.
+ */
 final class OpenSslContext implements AutoCloseable {
   private static final int CTRL_MODE = 33;
   private static final int CTRL_SET_SESSION_CACHE_MODE = 44;

@@ -2,7 +2,6 @@ package io.synod.net.tls;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.lang.ref.Cleaner;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;

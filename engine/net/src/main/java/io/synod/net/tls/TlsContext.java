@@ -1,6 +1,5 @@
 package io.synod.net.tls;
 
-import org.agrona.CloseHelper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,6 +23,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
+import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -210,7 +210,8 @@ public final class TlsContext {
    *
    * @param protocol the name that both sides must agree on in the handshake (ALPN).
    */
-  public synchronized TlsEngine newEngine(final boolean isClient, final String protocol) throws SSLException {
+  public synchronized TlsEngine newEngine(final boolean isClient, final String protocol)
+      throws SSLException {
     reloadIfDue();
     final OpenSslContext context = openSsl();
     return context == null

@@ -77,6 +77,7 @@ public final class ConformanceCommand implements Callable<Integer> {
       final Map<String, CaseRun.Script> cases = new LinkedHashMap<>();
       if (!isReal) {
         SlowNodeCases.addTo(cases);
+        SlowConsumerCases.addTo(cases);
         SessionCases.addTo(cases);
         ConnectionCases.addTo(cases);
         FeedCases.addTo(cases);

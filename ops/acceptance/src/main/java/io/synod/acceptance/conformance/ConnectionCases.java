@@ -1,6 +1,5 @@
 package io.synod.acceptance.conformance;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.Pem;
 import io.synod.net.tls.TlsContext;
@@ -16,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 

@@ -28,6 +28,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -59,6 +60,7 @@ public final class JavaAdapter implements Callable<Integer> {
   private long firstUnsent = Long.MAX_VALUE;
 
   private long pushes;
+  private long slowNs;
 
   /** Does the same as {@code synod adapter}, but starts faster. It takes no arguments. */
   public static void main(final String[] arguments) throws InterruptedException {
@@ -153,6 +155,7 @@ public final class JavaAdapter implements Callable<Integer> {
       case "pushes" -> context.pushListener(listener);
       case "resume" -> context.resume(value);
       case "resume-from" -> context.resumeFrom(Long.parseLong(value));
+      case "slow" -> slowNs = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(value));
       case "name" -> context.name(value);
       default -> throw new IllegalArgumentException("unknown option: " + option);
     }
@@ -260,8 +263,13 @@ public final class JavaAdapter implements Callable<Integer> {
 
   private void reply(final Request request, final long instance, final String bytes) {
     if (request != null) {
-      out.println("reply " + request.id + " " + instance + " " + bytes);
+      deliver("reply " + request.id + " " + instance + " " + bytes);
     }
+  }
+
+  private void deliver(final String line) {
+    out.println(line);
+    LockSupport.parkNanos(slowNs);
   }
 
   private static String hex(final DirectBuffer buffer, final int offset, final int length) {
@@ -318,7 +326,7 @@ public final class JavaAdapter implements Callable<Integer> {
     @Override
     public void onPush(
         final long instance, final DirectBuffer buffer, final int offset, final int length) {
-      out.println("push " + ++pushes + " " + hex(buffer, offset, length));
+      deliver("push " + ++pushes + " " + hex(buffer, offset, length));
     }
 
     @Override
@@ -334,7 +342,7 @@ public final class JavaAdapter implements Callable<Integer> {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      out.println("event " + number + " " + clusterTimeNs + " " + hex(buffer, offset, length));
+      deliver("event " + number + " " + clusterTimeNs + " " + hex(buffer, offset, length));
     }
 
     @Override
@@ -362,6 +370,7 @@ public final class JavaAdapter implements Callable<Integer> {
     @Override
     public void onTimeout(final long number, final String reason) {
       fail(queries.remove(number), "timeout", reason);
+      LockSupport.parkNanos(slowNs);
     }
   }
 }

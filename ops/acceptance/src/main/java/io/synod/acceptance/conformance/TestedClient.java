@@ -93,6 +93,11 @@ final class TestedClient implements AutoCloseable {
     return payloads.get(id - 1);
   }
 
+  /** Returns how many requests have an outcome so far. */
+  int outcomeCount() {
+    return outcomes.size();
+  }
+
   /** Waits for the fields of a request's {@code reply} or {@code failed}. */
   String[] outcome(final int id) {
     trial.await("Request " + id + " must get an outcome.", () -> outcomes.containsKey(id));

@@ -1,8 +1,5 @@
 package io.synod.admin.internal;
 
-import java.nio.channels.SelectionKey;
-import java.nio.channels.SocketChannel;
-import org.eclipse.jetty.io.ManagedSelector;
 import io.synod.admin.internal.console.ConsoleFiles;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.observe.admin.AdminService;
@@ -10,6 +7,8 @@ import io.synod.server.internal.observe.admin.AdminSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import org.agrona.CloseHelper;
+import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;

@@ -27,7 +27,10 @@ final class CallerSocket extends SocketChannelEndPoint {
   private long received;
 
   CallerSocket(
-      final SocketChannel channel, final ManagedSelector selector, final SelectionKey key, final Scheduler scheduler) {
+      final SocketChannel channel,
+      final ManagedSelector selector,
+      final SelectionKey key,
+      final Scheduler scheduler) {
     super(channel, selector, key, scheduler);
   }
 

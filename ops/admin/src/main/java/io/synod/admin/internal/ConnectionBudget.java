@@ -44,7 +44,6 @@ final class ConnectionBudget implements Connection.Listener {
     release(CallerSocket.of(connection));
   }
 
-
   private synchronized void release(final EndPoint socket) {
     charges.remove(socket);
   }

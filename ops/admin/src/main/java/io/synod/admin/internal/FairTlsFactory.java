@@ -1,21 +1,21 @@
 package io.synod.admin.internal;
 
-import jdk.jfr.Event;
-import io.synod.net.tls.RecordLimits;
 import io.synod.net.tls.KeyUpdateLimit;
-import java.nio.ByteBuffer;
-import javax.net.ssl.SSLEngineResult;
-import javax.net.ssl.SSLException;
-import org.eclipse.jetty.io.ssl.SslHandshakeListener;
+import io.synod.net.tls.RecordLimits;
 import io.synod.server.internal.node.runtime.FairShare;
 import io.synod.server.internal.node.runtime.RoundRobin;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
+import jdk.jfr.Event;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.io.ssl.SslHandshakeListener;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -67,7 +67,10 @@ final class FairTlsFactory extends SslConnectionFactory {
     private volatile boolean isHandshaking = true;
 
     LimitedConnection(
-        final Connector connector, final Executor turns, final EndPoint socket, final SSLEngine engine) {
+        final Connector connector,
+        final Executor turns,
+        final EndPoint socket,
+        final SSLEngine engine) {
       super(connector.getByteBufferPool(), turns, getSslContextFactory(), socket, engine);
     }
 
@@ -83,7 +86,8 @@ final class FairTlsFactory extends SslConnectionFactory {
 
     @Override
     protected SSLEngineResult unwrap(
-        final SSLEngine engine, final ByteBuffer records, final ByteBuffer data) throws SSLException {
+        final SSLEngine engine, final ByteBuffer records, final ByteBuffer data)
+        throws SSLException {
       final SSLEngineResult result = KeyUpdateLimit.unwrap(engine, records, data);
       if (result.bytesConsumed() > 0 && result.bytesProduced() == 0) {
         if (isHandshaking) {

@@ -305,7 +305,8 @@ class TlsTest {
     authenticate(operator);
     final Socket inHandshake = plain(NODE_HOST);
     inHandshake.getOutputStream().write(new byte[] {0x16, 3, 3, 0x20, 0});
-    final List<Socket> trickling = new ArrayList<>(List.of(inHandshake, plain(NODE_HOST), tls(browser())));
+    final List<Socket> trickling =
+        new ArrayList<>(List.of(inHandshake, plain(NODE_HOST), tls(browser())));
 
     while (!trickling.isEmpty()) {
       trickling.removeIf(socket -> !accepts(socket, "G"));

@@ -25,7 +25,7 @@ final class Failures {
     return core.withdraw(sequence)
         ? notSent(timeout, OfferResult.describe(OfferResult.BACK_PRESSURED))
         : new OutcomeUnknownException(
-            sequence, "no reply within " + timeout.toMillis() + " ms", null);
+            sequence, "no reply within " + timeout.toMillis() + " ms" + backlog(core), null);
   }
 
   /**
@@ -60,7 +60,13 @@ final class Failures {
             ? "; only a readOnly client can query a node that is not the leader"
             : "";
     return new QueryTimeoutException(
-        "no answer within " + timeout + ": " + reason + advice + "; it is safe to retry the query",
+        "no answer within "
+            + timeout
+            + ": "
+            + reason
+            + advice
+            + backlog(core)
+            + "; it is safe to retry the query",
         null);
   }
 
@@ -69,6 +75,12 @@ final class Failures {
     return core.isConnected()
         ? OfferResult.describe(result)
         : "no node is connected: " + core.connectionProblem();
+  }
+
+  private static String backlog(final ClientCore core) {
+    return core.isBehind()
+        ? "; this client's listeners are behind, so move their work to another thread"
+        : "";
   }
 
   /** Returns the deadline of a call that starts now, by {@link System#nanoTime}. */

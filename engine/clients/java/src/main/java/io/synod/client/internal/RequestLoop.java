@@ -79,7 +79,7 @@ public final class RequestLoop {
   private final Long2ObjectHashMap<Request<?>> queries = new Long2ObjectHashMap<>();
   private final List<Request<?>> overdue = new ArrayList<>();
   private long lastOfferResult = OfferResult.NOT_CONNECTED;
-  private long deadlinesCheckedNs;
+  private long deadlinesCheckedNs = System.nanoTime();
   private volatile long nextSequence;
   private volatile boolean isStopping;
   private volatile boolean isDetaching;
@@ -241,6 +241,10 @@ public final class RequestLoop {
 
   /** Returns false if the request must wait. */
   private boolean offer(final Request<?> request) {
+    if (request.isOverdue(deadlinesCheckedNs)) {
+      // The last check of the deadlines had no time left for this request.
+      return false;
+    }
     final int length = request.bytes.capacity();
     try {
       final long number =
@@ -280,8 +284,9 @@ public final class RequestLoop {
     final int count = overdue.size();
     // Start with the newest, because only the last command can be withdrawn.
     overdue.sort(Comparator.comparingLong((Request<?> request) -> request.number).reversed());
-    for (final Request<?> request : overdue) {
-      expire(request);
+    final long startNs = System.nanoTime();
+    for (int i = 0; i < count && System.nanoTime() - startNs < ClientCore.SLICE_NS; i++) {
+      expire(overdue.get(i));
     }
     overdue.clear();
     return count;

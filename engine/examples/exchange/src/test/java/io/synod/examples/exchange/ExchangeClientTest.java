@@ -139,8 +139,8 @@ class ExchangeClientTest {
     while (lengths.size() < 2) {
       lengths.clear();
       try (FeedReader reader = FeedReader.create(context("taker"))) {
-reader.read(4, (n, timeNs, event, at, length) -> lengths.add(length));
-}
+        reader.read(4, (n, timeNs, event, at, length) -> lengths.add(length));
+      }
     }
     assertEquals(List.of(0, Messages.ITCH_OFFSET + 36), lengths);
   }

@@ -29,6 +29,12 @@ public final class ClientCore {
   /** The timeout of a query whose caller keeps the deadline, and calls {@link #cancelQuery}. */
   public static final long UNTIL_CANCELLED = Long.MAX_VALUE;
 
+  /**
+   * A series of calls into the application is interrupted after this time, and continues in the
+   * next poll. Keep-alives, deadlines and failovers therefore never wait for a backlog.
+   */
+  public static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
   /** The range of a random offset, which separates two clients that skip past the same epoch. */
   private static final long EPOCH_SPREAD = 1L << 32;
 
@@ -86,7 +92,7 @@ public final class ClientCore {
     acceptsPushes = listeners.pushes() != null;
     queryTimeoutNs = config.queryTimeoutNs();
     epoch = token.epoch(TimeUnit.NANOSECONDS.toMicros(wallClock.nanoTime()));
-    connection = new LeaderConnection(config, connector, publisher, new Events(), clock.nanoTime());
+    connection = new LeaderConnection(config, connector, publisher, new Events(), clock);
     commands = new CommandStream(config, connection, publisher);
     queries = new QueryStream(config, connection, publisher, listeners.queries(), clock);
     session = new ClientSessionState(token, config.resumeFrom(), commands);
@@ -202,6 +208,11 @@ public final class ClientCore {
     return connection.isConnected();
   }
 
+  /** Returns true if messages have arrived for which the last poll had no time left. */
+  public boolean isBehind() {
+    return connection.isConnected() && connection.channel().isBackPressured();
+  }
+
   public boolean isRelayed() {
     return connection.isRelayed();
   }
@@ -269,14 +280,22 @@ public final class ClientCore {
 
   private int expireQueries() {
     int count = 0;
+    long startNs = 0;
     while (!isClosed && queries.expireNext()) {
-      count++;
+      if (count++ == 0) {
+        startNs = clock.nanoTime();
+      } else if (clock.nanoTime() - startNs >= SLICE_NS) {
+        break;
+      }
     }
     return count;
   }
 
   private int doWork() {
-    int work = connection.isConnected() ? commands.send() + queries.send() : 0;
+    int work = 0;
+    if (connection.isConnected()) {
+      work = commands.send() + (queries.mayBeOverdue() ? 0 : queries.send());
+    }
     connection.flush();
     final long nowNs = clock.nanoTime();
     work += connection.doWork(nowNs, acceptsPushes || !commands.isIdle() || !queries.isIdle());

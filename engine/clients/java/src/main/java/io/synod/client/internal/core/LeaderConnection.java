@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Finds the leader and keeps the connection to it. For a read-only client, the first node that
@@ -53,6 +54,9 @@ final class LeaderConnection {
   /** For this long, a rejection is reported in preference to less informative problems. */
   private static final long REJECTION_TTL_NS = TimeUnit.SECONDS.toNanos(2);
 
+  /** A clock costs more than a reply, so a fast listener gets this many between two readings. */
+  private static final int REPLIES_PER_CLOCK = 8;
+
   private static final int MIN_READ_LENGTH = 4 << 10;
   private static final int MAX_READ_LENGTH = 64 << 10;
 
@@ -66,6 +70,7 @@ final class LeaderConnection {
   private final Connector connector;
   private final IngressPublisher publisher;
   private final Listener listener;
+  private final NanoClock clock;
   private final NodeLinks links;
   private final FrameChannel.Scratch scratch;
   private final int readLength;
@@ -90,12 +95,13 @@ final class LeaderConnection {
       final Connector connector,
       final IngressPublisher publisher,
       final Listener listener,
-      final long nowNs) {
+      final NanoClock clock) {
     this.config = config;
     this.connector = connector;
     this.publisher = publisher;
     this.listener = listener;
-    this.nowNs = nowNs;
+    this.clock = clock;
+    nowNs = clock.nanoTime();
     links = new NodeLinks(config);
     readLength = Math.min(MAX_READ_LENGTH, Math.max(MIN_READ_LENGTH, config.maxInFlightBytes()));
     scratch = new FrameChannel.Scratch(ByteBuffer.allocateDirect(readLength));
@@ -204,35 +210,63 @@ final class LeaderConnection {
 
   private int poll(final NodeLink link, final boolean isWaiting, final long maxSendIntervalNs) {
     final FrameChannel channel = link.channel();
+    final int result = receive(link, channel);
+    int work = result < 0 ? 1 : result;
+    if (link.channel() == channel) {
+      work += maintain(link, result, isWaiting, maxSendIntervalNs);
+    }
+    if (frames.failure != null) {
+      throw frames.failure;
+    }
+    return work;
+  }
+
+  /** Returns the work count, or the negative result of the last read. */
+  private int receive(final NodeLink link, final FrameChannel channel) {
     int work = 0;
     int result;
     int reads = 0;
-    frames.link = link;
+    frames.begin(link);
     do {
       frames.length = 0;
       result = channel.receive(frames);
-      work += Math.max(0, result);
+      work += result;
+      if (channel.isBackPressured()) {
+        return link.hasLingered(nowNs) ? FrameChannel.END : work + 1;
+      }
     } while (result > 0
         && ++reads < MAX_READS
         && (frames.length > readLength / 2
             || !channel.input().isEmpty()
             || channel.stream().hasBufferedInput()));
-    if (link.channel() != channel) {
-      return work;
-    }
-    if (work > 0) {
+    return result < 0 ? result : work;
+  }
+
+  /** Closes a link that has failed, or keeps it alive. Returns the work count. */
+  private int maintain(
+      final NodeLink link,
+      final int result,
+      final boolean isWaiting,
+      final long maxSendIntervalNs) {
+    if (result > 0) {
       link.onHeard(nowNs);
     }
     if (result < 0 || link.hasTimedOut(nowNs) || isStale(link)) {
       onFailure(link, result);
-      return work + 1;
+      return 1;
     }
-    if (link.pollKeepAlive(isWaiting, maxSendIntervalNs, nowNs)) {
+    // While the listeners are behind, only a write shows that the connection has ended.
+    final FrameChannel channel = link.channel();
+    final long intervalNs =
+        channel.isBackPressured() ? config.keepAliveIntervalNs() : maxSendIntervalNs;
+    final boolean isKeepAliveDue = link.pollKeepAlive(isWaiting, intervalNs, nowNs);
+    if (isKeepAliveDue) {
       publisher.keepAlive(channel);
-      work++;
     }
-    channel.flush();
-    return work;
+    if (channel.flush() == FrameChannel.END) {
+      link.onWriteFailed(nowNs);
+    }
+    return isKeepAliveDue ? 1 : 0;
   }
 
   /**
@@ -317,7 +351,8 @@ final class LeaderConnection {
     if (leader != null) {
       return link.isRelay || !links.isStandby(link);
     }
-    return link.isRelay && Math.min(link.ageNs(nowNs), nowNs - leaderLostNs) > config.leaderTimeoutNs();
+    return link.isRelay
+        && Math.min(link.ageNs(nowNs), nowNs - leaderLostNs) > config.leaderTimeoutNs();
   }
 
   /** Opens one link at a time, because every handshake is work for a node. */
@@ -390,15 +425,61 @@ final class LeaderConnection {
     /** The bytes that the current read has delivered. */
     private int length;
 
+    /** A listener's exception. The channel would drop the rest of a frame if it saw that. */
+    private RuntimeException failure;
+
+    private boolean hasDelivered;
+    private boolean isSliceOver;
+
+    /** The replies of the current frame that an earlier poll has delivered. */
+    private int skippedReplies;
+
+    /** The replies of the current frame that have been skipped or delivered. */
+    private int passedReplies;
+
+    void begin(final NodeLink polled) {
+      link = polled;
+      failure = null;
+      hasDelivered = false;
+      isSliceOver = false;
+    }
+
     @Override
     public boolean onFrame(final DirectBuffer buffer, final int offset, final int frameLength) {
-      length += frameLength;
-      // A listener may throw, and the node has been heard all the same.
-      link.onHeard(nowNs);
-      if (!adapter.onFrame(buffer, offset, frameLength, this)) {
-        onMalformed(link);
+      if (failure != null || (hasDelivered && link == leader && isOutOfTime())) {
+        return false;
       }
-      return true;
+      hasDelivered = true;
+      length += frameLength;
+      passedReplies = 0;
+      skippedReplies = link.deliveredReplies;
+      link.deliveredReplies = 0;
+      link.onHeard(nowNs);
+      try {
+        if (!adapter.onFrame(buffer, offset, frameLength, this)) {
+          onMalformed(link);
+        }
+      } catch (final RuntimeException e) {
+        failure = e;
+      }
+      return !isSliceOver;
+    }
+
+    /** Returns false if a reply of the current frame belongs to an earlier or a later poll. */
+    private boolean takesReply() {
+      final int delivered = passedReplies - skippedReplies;
+      if (!isSliceOver && delivered > 0 && (delivered == 1 || delivered % REPLIES_PER_CLOCK == 0)) {
+        isSliceOver = isOutOfTime();
+      }
+      if (isSliceOver) {
+        link.deliveredReplies = passedReplies;
+        return false;
+      }
+      return passedReplies++ >= skippedReplies;
+    }
+
+    private boolean isOutOfTime() {
+      return clock.nanoTime() - nowNs >= ClientCore.SLICE_NS;
     }
 
     @Override
@@ -491,7 +572,7 @@ final class LeaderConnection {
         final DirectBuffer buffer,
         final int offset,
         final int replyLength) {
-      if (link == leader) {
+      if (link == leader && takesReply()) {
         listener.onReply(kind, number, instance, buffer, offset, replyLength);
       }
     }

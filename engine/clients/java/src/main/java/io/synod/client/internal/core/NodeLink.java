@@ -41,6 +41,9 @@ final class NodeLink {
   /** True if the last connection ended because the two sides do not fit together. */
   boolean isRefused;
 
+  /** How many replies of the next frame an earlier poll has delivered. */
+  int deliveredReplies;
+
   private final ClientConfig config;
   private FrameChannel channel;
   private boolean isAuthenticated;
@@ -54,6 +57,8 @@ final class NodeLink {
   private long quietSinceNs;
   private long keepAliveNs;
   private boolean awaitsAnswer;
+  private boolean isBroken;
+  private long brokenNs;
 
   NodeLink(final ClientConfig config, final String endpoint, final boolean isRelay) {
     this.config = config;
@@ -148,6 +153,22 @@ final class NodeLink {
     sentNs = nowNs;
   }
 
+  void onWriteFailed(final long nowNs) {
+    if (!isBroken) {
+      isBroken = true;
+      brokenNs = nowNs;
+    }
+  }
+
+  /**
+   * Returns true if slow listeners have had a quarter of the session's timeout for the last
+   * messages of a connection that has ended. The session needs the remaining time for a new
+   * connection.
+   */
+  boolean hasLingered(final long nowNs) {
+    return isBroken && nowNs - brokenNs > maxSendIntervalNs;
+  }
+
   /** Excludes a pause of the client from the node's silence. */
   void onStall(final long durationNs) {
     openedNs += durationNs;
@@ -205,6 +226,8 @@ final class NodeLink {
     isAuthenticated = false;
     awaitsAdmission = false;
     awaitsAnswer = false;
+    isBroken = false;
+    deliveredReplies = 0;
     leaderId = 0;
     ballot = 0;
   }

@@ -123,13 +123,18 @@ final class QueryStream extends Retransmitter {
     }
   }
 
+  /** Returns true until {@link #expireNext} has found no further overdue query. */
+  boolean mayBeOverdue() {
+    return !isIdle() && connection.polledNs() - nextDeadlineNs >= 0;
+  }
+
   /**
    * Times out one query that was overdue when the connection was last read, and returns false if
    * there is none. No query may be sent before this has returned false.
    */
   boolean expireNext() {
     final long nowNs = connection.polledNs();
-    if (isIdle() || nowNs - nextDeadlineNs < 0) {
+    if (!mayBeOverdue()) {
       return false;
     }
     long remainingNs = MAX_TIMEOUT_NS;

@@ -27,6 +27,9 @@ public final class EventOrder {
 
   public static final long NONE = Long.MAX_VALUE;
 
+  /** A series of events is interrupted after this time, so that keep-alives are not held up. */
+  public static final long SLICE_NS = TimeUnit.SECONDS.toNanos(1);
+
   private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final EventMessage message = new EventMessage();
@@ -188,7 +191,9 @@ public final class EventOrder {
     final DirectBuffer events = answer.events();
     int at = 0;
     int length = message.wrap(events, 0, events.capacity());
-    while (length > 0 && take()) {
+    final long startNs = System.nanoTime();
+    // The events for which a slow consumer has no time left are requested again.
+    while (length > 0 && take() && (next == before || System.nanoTime() - startNs < SLICE_NS)) {
       at += length;
       length = message.wrap(events, at, events.capacity() - at);
     }

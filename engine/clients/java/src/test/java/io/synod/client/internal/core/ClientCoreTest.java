@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.ReadConsistency;
 import io.synod.client.CommandFailedException;
 import io.synod.client.ConnectionListener;
+import io.synod.client.PushListener;
+import io.synod.client.QueryListener;
 import io.synod.client.QueryTimeoutException;
 import io.synod.client.SessionEndedException;
 import io.synod.codec.client.ClusterEncoder;
@@ -20,6 +22,7 @@ import io.synod.codec.client.KeepAliveDecoder;
 import io.synod.codec.client.LeaderEncoder;
 import io.synod.codec.client.MessageHeaderDecoder;
 import io.synod.codec.client.MessageHeaderEncoder;
+import io.synod.codec.client.PushEncoder;
 import io.synod.codec.client.RejectCode;
 import io.synod.codec.client.RejectedEncoder;
 import io.synod.codec.client.RepliesEncoder;
@@ -37,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,9 @@ class ClientCoreTest {
   private SessionToken token;
   private ClientCore core;
   private long nowNs;
+  private PushListener pushes;
+  private QueryListener results = (number, b, c, d, e) -> answered.add(number);
+  private Runnable afterReply = () -> {};
 
   @Test
   void shouldTryEachNodeInTurnAndReportWhyItFailed() {
@@ -372,6 +379,87 @@ class ClientCoreTest {
     assertTrue(core.tailLossProbes() > 0 && core.tailLossProbes() < 14);
   }
 
+  @Test
+  void shouldKeepItsSessionAndItsDeadlinesDuringABacklogOfPushes() {
+    final List<Long> pushed = new ArrayList<>();
+    pushes =
+        (instance, buffer, offset, length) -> {
+          pushed.add(instance);
+          nowNs += 20 * MS;
+        };
+    final Node leader = start("a:1").lead(1).push(1000);
+    assertThrows(
+        QueryTimeoutException.class,
+        () -> {
+          query();
+          run(1000);
+        });
+    assertTrue(pushed.size() < 520, "the deadline has passed after 500 pushes");
+    assertTrue(Collections.frequency(leader.received, "KeepAlive") >= 4);
+    run(1000);
+    assertEquals(LongStream.rangeClosed(1, 1000).boxed().toList(), pushed);
+    assertTrue(core.isConnected());
+  }
+
+  @Test
+  void shouldLeaveAClosedConnectionBeforeItsBacklogOutlastsTheSession() {
+    pushes = (instance, buffer, offset, length) -> nowNs += 20 * MS;
+    final Node leader = start("a:1").lead(1).push(1000);
+    leader.stream.close();
+    while (core.isConnected()) {
+      core.poll();
+    }
+    assertTrue(nowNs < 5000 * MS);
+  }
+
+  @Test
+  void shouldSpreadOneFrameOfRepliesOverPollsEvenIfTheSlowListenerThrows() {
+    final Node leader = start("a:1").lead(1);
+    while (core.offer(new UnsafeBuffer(new byte[1]), 0, 1) > 0) {}
+    run(1);
+    afterReply =
+        () -> {
+          nowNs += 1000 * MS;
+          throw new ArithmeticException();
+        };
+    leader.channel.send(leader.message, leader.replies(ReplyKind.COMMAND, 1, 16));
+    leader.channel.flush();
+    for (int i = 1; i <= 16; i++) {
+      assertThrows(ArithmeticException.class, core::poll);
+      assertEquals(i, replied.size());
+    }
+    run(1);
+    assertEquals(0, core.duplicateReplies());
+    assertTrue(Collections.frequency(leader.received, "KeepAlive") >= 8);
+  }
+
+  @Test
+  void shouldSpreadSlowTimeoutsOverPollsAndSendNoOverdueQuery() {
+    results =
+        new QueryListener() {
+          @Override
+          public void onResult(
+              final long number,
+              final long instance,
+              final DirectBuffer buffer,
+              final int offset,
+              final int length) {}
+
+          @Override
+          public void onTimeout(final long number, final String reason) {
+            answered.add(number);
+            nowNs += 100 * MS;
+          }
+        };
+    final Node leader = start("a:1").lead(1);
+    while (core.offerQuery(new UnsafeBuffer(new byte[1]), 0, 1, ReadConsistency.STALE, 0) > 0) {}
+    core.poll();
+    assertEquals(2, answered.size());
+    run(16);
+    assertEquals(16, answered.size());
+    assertFalse(leader.received.contains("Queries"));
+  }
+
   private long query() {
     final long number = core.offerQuery(new UnsafeBuffer(new byte[1]), 0, 1, ReadConsistency.STALE);
     run(1);
@@ -403,9 +491,12 @@ class ClientCoreTest {
         };
     final ClientListeners listeners =
         new ClientListeners(
-            (sequence, b, c, d, e) -> replied.add(sequence),
-            (number, b, c, d, e) -> answered.add(number),
-            null,
+            (sequence, b, c, d, e) -> {
+              replied.add(sequence);
+              afterReply.run();
+            },
+            results,
+            pushes,
             ConnectionListener.NONE);
     core = new ClientCore(config, listeners, connector, () -> nowNs, () -> nowNs, new Random(1));
     run(1);
@@ -497,15 +588,31 @@ class ClientCoreTest {
     }
 
     Node reply(final ReplyKind kind, final long sequence) {
-      final int offset =
+      return send(replies(kind, sequence, 1));
+    }
+
+    private int replies(final ReplyKind kind, final long first, final int count) {
+      int limit =
           new RepliesEncoder()
               .wrapAndApplyHeader(message, 0, header)
               .instance(1)
-              .replyCount(1)
+              .replyCount(count)
               .kind(kind)
               .limit();
-      return send(
-          new ReplyEncoder().wrap(message, offset).sequence(sequence).payloadLength(0).limit());
+      for (int i = 0; i < count; i++) {
+        limit =
+            new ReplyEncoder().wrap(message, limit).sequence(first + i).payloadLength(0).limit();
+      }
+      return limit;
+    }
+
+    Node push(final int count) {
+      for (int i = 1; i <= count; i++) {
+        final PushEncoder push = new PushEncoder().wrapAndApplyHeader(message, 0, header);
+        channel.send(message, push.number(i).instance(i).putPayload(new byte[0], 0, 0).limit());
+      }
+      channel.flush();
+      return this;
     }
 
     void fence(final long latestEpoch) {

@@ -218,7 +218,8 @@ public final class GlimpseServer implements Runnable {
     return books.encode();
   }
 
-  private void complete(final BookSnapshot books, final FeedReader feed) throws InterruptedException {
+  private void complete(final BookSnapshot books, final FeedReader feed)
+      throws InterruptedException {
     final long startNs = System.nanoTime();
     while (!books.isComplete()) {
       if (System.nanoTime() - startNs > timeout.toNanos()) {

@@ -96,9 +96,9 @@ public final class RequestServer implements Runnable {
   @Override
   public void run() {
     try (reader) {
- serve();
-}
-}
+      serve();
+    }
+  }
 
   private void serve() {
     while (true) {

@@ -185,10 +185,11 @@ class MarketDataTest {
     final Exception lost =
         assertThrows(
             IllegalStateException.class,
-            () ->
-                { try (FeedReader reader = FeedReader.create(cluster.clientContext())) {
-reader.read(1, (number, timeNs, event, at, length) -> {});
-}});
+            () -> {
+              try (FeedReader reader = FeedReader.create(cluster.clientContext())) {
+                reader.read(1, (number, timeNs, event, at, length) -> {});
+              }
+            });
     assertTrue(lost.getMessage().contains("retains events 1 to"), lost::getMessage);
     final Glimpse glimpse = new Glimpse(serveSnapshots("127.0.0.1", TIMEOUT), "");
     final Subscriber late = join(glimpse, serve(1, "127.0.0.1", 100_000), 1);

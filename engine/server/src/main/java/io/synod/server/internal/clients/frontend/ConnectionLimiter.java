@@ -23,7 +23,9 @@ final class ConnectionLimiter {
   /** The time for which a client can read its rejection before the connection is closed. */
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A standby connection is made for a failover, so it outlasts this many rounds of an election. */
+  /**
+   * A standby connection is made for a failover, so it outlasts this many rounds of an election.
+   */
   private static final int STANDBY_ELECTIONS = 6;
 
   private final FrontendSettings settings;
@@ -51,7 +53,9 @@ final class ConnectionLimiter {
     sessionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
     silenceNs = Math.min(sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR, MAX_SILENCE_NS);
     electionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
-    standbyNs = Math.min(STANDBY_ELECTIONS * electionTimeoutNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR);
+    standbyNs =
+        Math.min(
+            STANDBY_ELECTIONS * electionTimeoutNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR);
   }
 
   /**
@@ -120,6 +124,8 @@ final class ConnectionLimiter {
         evict(connection, "does not read its replies");
       } else if (connection.isBehind(nowNs) && nowNs - connection.heldBackSinceNs > MAX_BEHIND_NS) {
         evict(connection, "sends faster than the application's throttle allows");
+      } else if (mayHaveMissedItsLeader(connection, nowNs)) {
+        connections.close(connection);
       } else if (connection.isAuthenticated()) {
         checkInput(connection, nowNs);
         checkLeader(connection, hasLeader, nowNs);
@@ -149,6 +155,17 @@ final class ConnectionLimiter {
     if (nowNs - connection.stateSinceNs > LINGER_NS && !mayBeReading) {
       connections.close(connection);
     }
+  }
+
+  /**
+   * A client with slow listeners may not read as far as the end of its admission before its session
+   * expires, but it notices a closed connection when it writes. Any other client has moved on, and
+   * only replaces a standby connection.
+   */
+  private boolean mayHaveMissedItsLeader(final ClientConnection connection, final long nowNs) {
+    return connection.state == State.IDLE
+        && connection.replies.hasSentMuch()
+        && nowNs - connection.stateSinceNs > sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR;
   }
 
   private boolean hasTimedOut(final ClientConnection connection, final long nowNs) {

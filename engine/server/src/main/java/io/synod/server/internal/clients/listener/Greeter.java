@@ -355,7 +355,10 @@ final class Greeter extends SelectorLoop {
     linger(caller);
   }
 
-  /** Closing a socket with unread input sends a reset, which can destroy the refusal. If the caller has a stream, that has ended and holds nothing but the socket. */
+  /**
+   * Closing a socket with unread input sends a reset, which can destroy the refusal. If the caller
+   * has a stream, that has ended and holds nothing but the socket.
+   */
   private void linger(final Caller caller) {
     caller.isRefused = true;
     caller.stream = null;

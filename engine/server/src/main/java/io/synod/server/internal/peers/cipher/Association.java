@@ -87,14 +87,17 @@ final class Association {
     return count;
   }
 
-  /** Encrypts a datagram under the next counter of a lane, and returns its new length, or {@link DatagramCipher#UNKNOWN_KEY} if the key has been closed. */
+  /**
+   * Encrypts a datagram under the next counter of a lane, and returns its new length, or {@link
+   * DatagramCipher#UNKNOWN_KEY} if the key has been closed.
+   */
   int encrypt(
       final int laneId, final ByteBuffer plain, final int length, final ByteBuffer encrypted) {
     final Lane lane = lanes[laneId];
     synchronized (lane) {
       if (lane.isClosed) {
- return DatagramCipher.UNKNOWN_KEY;
-}
+        return DatagramCipher.UNKNOWN_KEY;
+      }
       final long counter = (long) laneId << LANE_SHIFT | ++lane.encrypted;
       encrypted.putInt(0, id);
       encrypted.putLong(COUNTER_OFFSET, counter);
@@ -113,8 +116,8 @@ final class Association {
     final Lane lane = lanes[(int) (counter >>> LANE_SHIFT)];
     synchronized (lane) {
       if (lane.isClosed) {
- return DatagramCipher.UNKNOWN_KEY;
-}
+        return DatagramCipher.UNKNOWN_KEY;
+      }
       if (!lane.window.isNew(counter)) {
         return DatagramCipher.REPLAYED;
       }

@@ -74,12 +74,12 @@ public final class CipherLibrary {
     final ByteBuffer plain = buffers.apply(expected.length);
     final int length = expected.length - DatagramCipher.OVERHEAD;
     try (AesGcm gcm = ciphers.apply(new byte[AesGcm.KEY_LENGTH])) {
-    gcm.encrypt(plain, length, encrypted);
-    final boolean isCorrect =
-        encrypted.equals(ByteBuffer.wrap(expected))
-            && gcm.decrypt(encrypted, expected.length, plain) == length;
-    encrypted.put(expected.length - 1, (byte) 0);
-    return isCorrect && gcm.decrypt(encrypted, expected.length, plain) == AesGcm.REJECTED;
+      gcm.encrypt(plain, length, encrypted);
+      final boolean isCorrect =
+          encrypted.equals(ByteBuffer.wrap(expected))
+              && gcm.decrypt(encrypted, expected.length, plain) == length;
+      encrypted.put(expected.length - 1, (byte) 0);
+      return isCorrect && gcm.decrypt(encrypted, expected.length, plain) == AesGcm.REJECTED;
     }
   }
 }

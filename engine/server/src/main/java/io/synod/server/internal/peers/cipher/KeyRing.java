@@ -63,7 +63,7 @@ public final class KeyRing {
       synchronized (KeyRing.this) {
         unconfirmed = derive(own, call, isTrusted);
         outbound = outbound == null ? unconfirmed.outbound : outbound;
-closeUnused();
+        closeUnused();
       }
       return own;
     }
@@ -74,7 +74,7 @@ closeUnused();
       synchronized (KeyRing.this) {
         outbound = derive(own, answer, isTrusted).outbound;
         unconfirmed = null;
-closeUnused();
+        closeUnused();
       }
     }
 
@@ -104,7 +104,7 @@ closeUnused();
         if (outbound != null && !outbound.isTrusted.getAsBoolean()) {
           outbound = unconfirmed == null ? null : unconfirmed.outbound;
         }
-closeUnused();
+        closeUnused();
       }
     }
 
@@ -113,8 +113,8 @@ closeUnused();
     public void close() {
       synchronized (KeyRing.this) {
         links = Arrays.stream(links).filter(link -> link != this).toArray(Link[]::new);
-isClosed = true;
-closeUnused();
+        isClosed = true;
+        closeUnused();
       }
     }
 
@@ -124,8 +124,8 @@ closeUnused();
           new Pair(
               new Association(library, peerId, own, other, isTrusted),
               new Association(library, peerId, other, own, isTrusted));
-owned.add(pair.inbound);
-owned.add(pair.outbound);
+      owned.add(pair.inbound);
+      owned.add(pair.outbound);
       final List<Association> keys = new ArrayList<>(List.of(inbound));
       if (keys.size() == MAX_INBOUND_KEYS) {
         // Answers that get lost must not displace the key that the peer still uses.
@@ -169,7 +169,7 @@ owned.add(pair.outbound);
         if (pair.equals(unconfirmed)) {
           outbound = pair.outbound;
           unconfirmed = null;
-closeUnused();
+          closeUnused();
         }
       }
     }

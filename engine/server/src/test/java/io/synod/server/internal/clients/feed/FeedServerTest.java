@@ -17,6 +17,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedReader;
 import io.synod.client.FeedSubscriber;
+import io.synod.client.internal.feed.EventOrder;
 import io.synod.codec.frame.FeedFrame;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
@@ -343,6 +344,30 @@ class FeedServerTest {
     seen.clear();
     node.port.own(FeedReader.create(context("bob", node))).read(2, listener);
     assertEquals(List.of(2L, 0L), seen.subList(0, 2));
+  }
+
+  /** The first events come in a page, and the later ones are live. */
+  @Test
+  void shouldReturnFromAPollBetweenTheEventsOfASlowListener() throws Exception {
+    final Node node = start(true);
+    publish(node, 1, 4, 8);
+    final List<Long> seen = new ArrayList<>();
+    final FeedListener slow =
+        (number, timeNs, buffer, offset, length) -> {
+          seen.add(number);
+          final long startNs = System.nanoTime();
+          TestPort.await(() -> System.nanoTime() - startNs > EventOrder.SLICE_NS);
+        };
+    try (FeedSubscriber feed = FeedSubscriber.connect(context("ann", node), 1, slow)) {
+      TestPort.await(
+          () -> {
+            final int before = seen.size();
+            feed.poll();
+            assertTrue(seen.size() - before <= 2, "one live event and one of a page");
+            return seen.size() == 4;
+          });
+    }
+    assertEquals(List.of(1L, 2L, 3L, 4L), seen);
   }
 
   @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.cipher;
 
-import io.synod.net.tls.NativeMemory;
 import static io.synod.server.internal.peers.cipher.DatagramCipher.DATA_LANE;
 import static io.synod.server.internal.peers.cipher.DatagramCipher.FEEDBACK_LANE;
 import static io.synod.server.internal.peers.cipher.DatagramCipher.FORGED;
@@ -12,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.net.tls.NativeMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -51,7 +51,8 @@ class DatagramCipherTest {
       link.complete(link.offer(), toSecond.offer(), () -> false);
       link.answer(toSecond.offer(), () -> false);
     }
-    assertTrue(NativeMemory.unclosed() - before <= (KeyRing.MAX_INBOUND_KEYS + 2) * DatagramCipher.LANES);
+    assertTrue(
+        NativeMemory.unclosed() - before <= (KeyRing.MAX_INBOUND_KEYS + 2) * DatagramCipher.LANES);
     link.forgetUntrusted();
     assertTrue(NativeMemory.unclosed() <= before);
 

@@ -45,6 +45,23 @@ class LostLeadershipTest {
     assertFalse(standby.isClosedByNode());
   }
 
+  @Test
+  void shouldCloseABusyConnectionWhoseClientDoesNotAskForAdmissionAgain() {
+    final Client slow = node.admitted(null, 7);
+    final Client quick = node.admitted(null, 8);
+    for (int sequence = 1; sequence <= ScriptedNode.WINDOW; sequence++) {
+      slow.commit(sequence, ScriptedNode.LENGTH);
+      quick.commit(sequence, ScriptedNode.LENGTH);
+    }
+    depose();
+    node.lead();
+    node.choose();
+    quick.connect(8, quick.sessionId(), 1);
+    node.pass(3000, node::choose);
+    assertTrue(slow.isClosedByNode());
+    assertFalse(quick.isClosedByNode());
+  }
+
   private void depose() {
     node.replica.inbox().onReject(2, node.replica.status().ballot(), node.successor());
     node.run();

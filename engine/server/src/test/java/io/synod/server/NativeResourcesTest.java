@@ -1,0 +1,28 @@
+package io.synod.server;
+
+import io.synod.net.tls.Identity.Role;
+import io.synod.net.tls.NativeMemory;
+import io.synod.server.internal.clients.listener.TestPort;
+import io.synod.server.internal.node.host.TestPorts;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a node leaves none of OpenSSL's memory to the garbage collector. */
+@Timeout(180)
+class NativeResourcesTest {
+  private static final int BASE_PORT = TestPorts.reserve();
+
+  @Test
+  void shouldCloseAllEnginesContextsAndKeys(@TempDir final Path directory) {
+    final long before = NativeMemory.unclosed();
+    try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server", "server")) {
+      cluster.useTls();
+      cluster.start(1, true, new EchoMachine());
+      cluster.start(2, true, new EchoMachine());
+      cluster.connect(cluster.clientContext(1).tls(cluster.certificate(Role.CLIENT, "ann")));
+    }
+    TestPort.await(() -> NativeMemory.unclosed() <= before);
+  }
+}
