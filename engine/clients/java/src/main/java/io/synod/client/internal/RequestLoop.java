@@ -10,6 +10,7 @@ import io.synod.client.ReplyEvictedException;
 import io.synod.client.ReplyListener;
 import io.synod.client.ReplyTooLongException;
 import io.synod.client.SessionEndedException;
+import io.synod.client.internal.core.ClientConfig;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
 import io.synod.client.internal.core.OfferResult;
@@ -285,7 +286,7 @@ public final class RequestLoop {
     // Start with the newest, because only the last command can be withdrawn.
     overdue.sort(Comparator.comparingLong((Request<?> request) -> request.number).reversed());
     final long startNs = System.nanoTime();
-    for (int i = 0; i < count && System.nanoTime() - startNs < ClientCore.SLICE_NS; i++) {
+    for (int i = 0; i < count && System.nanoTime() - startNs < ClientConfig.SLICE_NS; i++) {
       expire(overdue.get(i));
     }
     overdue.clear();

@@ -23,6 +23,12 @@ public record ClientConfig(
     long resumeFrom,
     boolean readOnly,
     boolean relay) {
+  /**
+   * A series of calls into the application is interrupted after this time, and continues in the
+   * next poll. Keep-alives, deadlines and failovers therefore never wait for a backlog.
+   */
+  public static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
   private static final long MAX_PACE_NS = TimeUnit.MILLISECONDS.toNanos(400);
 
   /**

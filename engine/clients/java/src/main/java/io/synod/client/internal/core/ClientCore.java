@@ -29,12 +29,6 @@ public final class ClientCore {
   /** The timeout of a query whose caller keeps the deadline, and calls {@link #cancelQuery}. */
   public static final long UNTIL_CANCELLED = Long.MAX_VALUE;
 
-  /**
-   * A series of calls into the application is interrupted after this time, and continues in the
-   * next poll. Keep-alives, deadlines and failovers therefore never wait for a backlog.
-   */
-  public static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(50);
-
   /** The range of a random offset, which separates two clients that skip past the same epoch. */
   private static final long EPOCH_SPREAD = 1L << 32;
 
@@ -284,7 +278,7 @@ public final class ClientCore {
     while (!isClosed && queries.expireNext()) {
       if (count++ == 0) {
         startNs = clock.nanoTime();
-      } else if (clock.nanoTime() - startNs >= SLICE_NS) {
+      } else if (clock.nanoTime() - startNs >= ClientConfig.SLICE_NS) {
         break;
       }
     }

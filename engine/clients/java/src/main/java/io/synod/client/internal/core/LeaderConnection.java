@@ -479,7 +479,7 @@ final class LeaderConnection {
     }
 
     private boolean isOutOfTime() {
-      return clock.nanoTime() - nowNs >= ClientCore.SLICE_NS;
+      return clock.nanoTime() - nowNs >= ClientConfig.SLICE_NS;
     }
 
     @Override

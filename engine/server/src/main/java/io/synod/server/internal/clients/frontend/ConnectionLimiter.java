@@ -23,10 +23,8 @@ final class ConnectionLimiter {
   /** The time for which a client can read its rejection before the connection is closed. */
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /**
-   * A standby connection is made for a failover, so it outlasts this many rounds of an election.
-   */
-  private static final int STANDBY_ELECTIONS = 6;
+  /** A standby connection is made for a failover, so it must outlast an ordinary election. */
+  private static final long MAX_LEADERLESS_NS = TimeUnit.SECONDS.toNanos(1);
 
   private final FrontendSettings settings;
   private final ConnectionTable connections;
@@ -53,9 +51,7 @@ final class ConnectionLimiter {
     sessionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
     silenceNs = Math.min(sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR, MAX_SILENCE_NS);
     electionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
-    standbyNs =
-        Math.min(
-            STANDBY_ELECTIONS * electionTimeoutNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR);
+    standbyNs = Math.min(MAX_LEADERLESS_NS, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR);
   }
 
   /**

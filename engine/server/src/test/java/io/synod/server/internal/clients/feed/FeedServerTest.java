@@ -17,7 +17,6 @@ import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedReader;
 import io.synod.client.FeedSubscriber;
-import io.synod.client.internal.feed.EventOrder;
 import io.synod.codec.frame.FeedFrame;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
@@ -356,7 +355,7 @@ class FeedServerTest {
         (number, timeNs, buffer, offset, length) -> {
           seen.add(number);
           final long startNs = System.nanoTime();
-          TestPort.await(() -> System.nanoTime() - startNs > EventOrder.SLICE_NS);
+          TestPort.await(() -> System.nanoTime() - startNs > 1_100_000_000L);
         };
     try (FeedSubscriber feed = FeedSubscriber.connect(context("ann", node), 1, slow)) {
       TestPort.await(

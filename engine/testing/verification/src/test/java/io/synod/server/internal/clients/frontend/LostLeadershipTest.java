@@ -18,7 +18,7 @@ class LostLeadershipTest {
     final Client standby = node.client(null);
     final Client reader = node.client(null).connectReadOnly();
     depose();
-    node.pass(1000, () -> {});
+    node.pass(800, () -> {});
     final Client late = node.client(null);
     node.pass(600, () -> {});
 
