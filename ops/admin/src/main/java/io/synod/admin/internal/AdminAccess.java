@@ -155,6 +155,14 @@ final class AdminAccess {
         request, FORBIDDEN_403, credential + " does not allow this operation; " + remedy(access));
   }
 
+  /** Returns true if a request has a certificate or a valid token. Without TLS it may need none. */
+  boolean hasCredential(final Request request) {
+    final String authorization = request.getHeaders().get(HttpHeader.AUTHORIZATION);
+    return party(request) != null
+        || isToken(authorization, settings.adminToken())
+        || isToken(authorization, settings.readToken());
+  }
+
   private String remedy(final Access access) {
     final String file =
         access == Access.READ && settings.readToken() != null

@@ -122,7 +122,8 @@ public final class AdminExchange {
     if (answer.status() == HttpStatus.UNAUTHORIZED_401) {
       response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
     }
-    if (!CallerSocket.of(connection).isAuthenticated()) {
+    final CallerSocket socket = CallerSocket.of(connection);
+    if (socket.hasDeadline()) {
       // A further request, such as the next probe, could run into the connection's deadline.
       response.getHeaders().put(HttpHeader.CONNECTION, "close");
     }
@@ -130,7 +131,12 @@ public final class AdminExchange {
     response.write(
         true,
         ByteBuffer.wrap(answer.body()),
-        Callback.from(() -> budget.charge(connection, 0), done));
+        Callback.from(
+            () -> {
+              budget.charge(connection, 0);
+              socket.onResponseSent();
+            },
+            done));
   }
 
   /**

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
@@ -22,9 +23,10 @@ final class CallerSocket extends SocketChannelEndPoint {
   /** This is enough for a handshake and the longest request, whose refusal must still arrive. */
   private static final int MAX_UNAUTHENTICATED_BYTES = 128 * 1024;
 
+  private final AtomicLong received = new AtomicLong();
   private volatile Scheduler.Task deadline = () -> false;
   private volatile boolean isAuthenticated;
-  private long received;
+  private volatile boolean hasDeadline;
 
   CallerSocket(
       final SocketChannel channel,
@@ -40,20 +42,33 @@ final class CallerSocket extends SocketChannelEndPoint {
     return (CallerSocket) (own instanceof EndPoint.Wrapper decrypted ? decrypted.unwrap() : own);
   }
 
-  boolean isAuthenticated() {
-    return isAuthenticated;
+  boolean hasDeadline() {
+    return hasDeadline;
   }
 
-  /** Lifts the deadline and the limit. Each later request is still checked by itself. */
-  void onAuthenticated() {
-    isAuthenticated = true;
+  /**
+   * Lifts the deadline until the response has been sent. A credential lifts both the deadline and
+   * the limit for good. Each later request is still checked by itself.
+   */
+  void onAuthorised(final boolean hasCredential) {
+    if (hasCredential) {
+      isAuthenticated = true;
+    }
+    hasDeadline = false;
     deadline.cancel();
+  }
+
+  /** Gives an authorised caller without a credential new limits for its next request. */
+  void onResponseSent() {
+    if (!isAuthenticated && !hasDeadline && isOpen()) {
+      startLimits();
+    }
   }
 
   @Override
   public void onOpen() {
     super.onOpen();
-    deadline = getScheduler().schedule(this::close, DEADLINE);
+    startLimits();
   }
 
   @Override
@@ -64,13 +79,19 @@ final class CallerSocket extends SocketChannelEndPoint {
 
   @Override
   public int fill(final ByteBuffer buffer) throws IOException {
-    if (!isAuthenticated && received > MAX_UNAUTHENTICATED_BYTES) {
+    if (!isAuthenticated && received.get() > MAX_UNAUTHENTICATED_BYTES) {
       // Jetty may hold a lock here, which a close must not be called with.
       getScheduler().schedule(this::close, Duration.ZERO);
       return -1;
     }
     final int length = super.fill(buffer);
-    received += Math.max(0, length);
+    received.addAndGet(Math.max(0, length));
     return length;
+  }
+
+  private void startLimits() {
+    received.set(0);
+    hasDeadline = true;
+    deadline = getScheduler().schedule(this::close, DEADLINE);
   }
 }

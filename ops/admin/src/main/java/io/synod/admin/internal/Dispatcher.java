@@ -141,7 +141,8 @@ final class Dispatcher extends Handler.Abstract {
     if (refusal != null) {
       return refusal;
     }
-    CallerSocket.of(request.getConnectionMetaData().getConnection()).onAuthenticated();
+    CallerSocket.of(request.getConnectionMetaData().getConnection())
+        .onAuthorised(access.hasCredential(request));
     return node == null ? withoutNode() : null;
   }
 

@@ -11,7 +11,6 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
-import jdk.jfr.Event;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
@@ -80,7 +79,7 @@ final class FairTlsFactory extends SslConnectionFactory {
     }
 
     @Override
-    public void handshakeSucceeded(final Event event) {
+    public void handshakeSucceeded(final SslHandshakeListener.Event event) {
       isHandshaking = false;
     }
 

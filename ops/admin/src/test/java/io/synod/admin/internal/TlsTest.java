@@ -316,6 +316,25 @@ class TlsTest {
   }
 
   @Test
+  void shouldRestartTheLimitsAfterEachResponseToACallerWithoutACredential() throws Exception {
+    final InetAddress own = InetAddress.getAllByName(NODE_HOST)[0];
+    server =
+        new AdminServer(
+            new AdminSettings(own, own, 0, null, null, null, List.of()), audit::add, line -> {});
+    resources.add(server);
+    final Socket polling = plain(NODE_HOST);
+    final Socket trickling = plain(NODE_HOST);
+    authenticate(trickling);
+
+    // Together, these requests exceed both the deadline and the limit on the input.
+    while (accepts(trickling, "G")) {
+      authenticate(polling, "Padding: " + "x".repeat(4000) + "\r\n");
+      Thread.sleep(100);
+    }
+    assertEquals(AUTHORISED, status(polling, READ));
+  }
+
+  @Test
   void shouldAnswerOneRequestOfAStrangerAndNotReadOnForEver() throws Exception {
     start();
     final String probe = "GET /health HTTP/1.1\r\nHost: a\r\n\r\n";
@@ -347,8 +366,11 @@ class TlsTest {
   }
 
   /** Sends an authorised request, reads its whole response, and leaves the connection open. */
-  private static void authenticate(final Socket socket) throws IOException {
-    assertTrue(accepts(socket, READ + " HTTP/1.1\r\nHost: a\r\n\r\n"));
+  private static void authenticate(final Socket socket, final String... headers)
+      throws IOException {
+    assertTrue(
+        accepts(
+            socket, READ + " HTTP/1.1\r\nHost: localhost\r\n" + String.join("", headers) + "\r\n"));
     final StringBuilder head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {
       head.append((char) socket.getInputStream().readNBytes(1)[0]);
