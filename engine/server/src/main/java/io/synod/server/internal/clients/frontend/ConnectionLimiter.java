@@ -24,7 +24,9 @@ final class ConnectionLimiter {
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** A standby connection is made for a failover, so it must outlast an ordinary election. */
-  private static final long MAX_LEADERLESS_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MIN_STANDBY_NS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final int STANDBY_ELECTION_TIMEOUTS = 3;
 
   private final FrontendSettings settings;
   private final ConnectionTable connections;
@@ -51,7 +53,10 @@ final class ConnectionLimiter {
     sessionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
     silenceNs = Math.min(sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR, MAX_SILENCE_NS);
     electionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
-    standbyNs = Math.min(MAX_LEADERLESS_NS, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR);
+    standbyNs =
+        Math.min(
+            Math.max(MIN_STANDBY_NS, STANDBY_ELECTION_TIMEOUTS * electionTimeoutNs),
+            sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR);
   }
 
   /**

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which connections a node keeps after it has stopped leading. */
 class LostLeadershipTest {
-  private final ScriptedNode node = new ScriptedNode(settings -> settings);
+  private ScriptedNode node = new ScriptedNode(settings -> settings);
 
   @Test
   void shouldSendAwayAllButStaleReadersIfItFindsNoLeader() {
@@ -43,6 +43,17 @@ class LostLeadershipTest {
       node.pass(200, () -> {});
     }
     assertFalse(standby.isClosedByNode());
+  }
+
+  @Test
+  void shouldKeepStandbyConnectionsLongerIfElectionsAreSlow() {
+    node = new ScriptedNode(settings -> settings.set("election.timeout.ms", "1000"));
+    final Client standby = node.client(null);
+    depose();
+    node.pass(2200, () -> {});
+    assertFalse(standby.isClosedByNode());
+    node.pass(700, () -> {});
+    assertTrue(standby.isClosedByNode(), "a quarter of the session's timeout is the limit");
   }
 
   @Test
