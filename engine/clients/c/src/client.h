@@ -23,7 +23,8 @@ struct link {
     int failures;
     int64_t max_send_interval_ns;
     int64_t down_ns, retry_ns, sent_ns, heard_ns, quiet_since_ns;
-    int64_t reset_ns; /* When the connection was found reset while frames were waiting, or 0. */
+    int64_t caught_up_ns;        /* The time of the last poll that began without a backlog. */
+    int64_t linger_start_ns;     /* Since when the node has been silent during a backlog, or 0. */
     int64_t opened_ns, asked_ns; /* These two are on the awake clock. */
 };
 
@@ -59,6 +60,7 @@ struct synod_client {
     int last_opened, last_forwarder;
     struct link links[1 + MAX_NODES]; /* The forwarded link, and then one for each node. */
     char *buffers;
+    char *backlog; /* The part of the buffers that one link borrows while it is behind. */
 
     struct cluster cluster;
 };

@@ -71,7 +71,8 @@ void synod_conn_close(struct conn *conn)
     conn->fd = -1;
     conn->tls = NULL;
     conn->is_behind = false;
-    conn->in.start = conn->in.end = conn->out.start = conn->out.end = 0;
+    conn->in = (struct buffer){.data = conn->out.data - INPUT_CAPACITY, .capacity = INPUT_CAPACITY};
+    conn->out.start = conn->out.end = 0;
 }
 
 static int send_hello(struct conn *conn)
@@ -193,6 +194,18 @@ ssize_t synod_conn_read(struct conn *conn)
     conn->cluster->history = conn->history;
     in->end += (size_t)length;
     return length;
+}
+
+bool synod_conn_read_ahead(struct conn *conn, char *backlog)
+{
+    struct buffer *in = &conn->in;
+    size_t waiting = in->end - in->start;
+    memmove(backlog, in->data + in->start, waiting);
+    *in = (struct buffer){.data = backlog, .end = waiting, .capacity = BACKLOG_CAPACITY};
+    while (synod_conn_read(conn) > 0)
+        continue;
+    /* If there is no room for the node's bytes, only a write shows that it has gone. */
+    return in->end == in->capacity ? !synod_socket_is_reset(conn->fd) : in->end > waiting;
 }
 
 int synod_conn_peek(struct conn *conn, uint16_t schema_id, struct frame *frame)

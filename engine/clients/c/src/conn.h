@@ -11,6 +11,9 @@
 #define MAX_FRAME_LENGTH 1052668
 #endif
 #define INPUT_CAPACITY (LENGTH_SIZE + MAX_FRAME_LENGTH)
+#ifndef BACKLOG_CAPACITY
+#define BACKLOG_CAPACITY (8 << 20)
+#endif
 
 enum service {
     SERVICE_SESSION = 1,
@@ -79,6 +82,12 @@ void synod_conn_close(struct conn *conn);
 
 /* Advances the connection. Returns the number of bytes received, or the code of conn->error. */
 ssize_t synod_conn_read(struct conn *conn);
+
+/*
+ * Reads all that has arrived into a buffer of BACKLOG_CAPACITY bytes, which the connection keeps
+ * until it is closed. Returns false if the node is silent, or if the connection has ended.
+ */
+bool synod_conn_read_ahead(struct conn *conn, char *backlog);
 
 /* Returns 1 and the first frame without consuming it, 0 if it is incomplete, or an error. */
 int synod_conn_peek(struct conn *conn, uint16_t schema_id, struct frame *frame);

@@ -65,7 +65,9 @@ bool synod_links_init(synod_client_t *client)
 {
     size_t output = OUTPUT_BATCH_LENGTH + request_size(client->max_length);
     /* Only the pages that a connection uses become resident. */
-    client->buffers = malloc((1 + MAX_NODES) * (INPUT_CAPACITY + output));
+    size_t length = (1 + MAX_NODES) * (INPUT_CAPACITY + output);
+    client->buffers = malloc(length + BACKLOG_CAPACITY);
+    client->backlog = client->buffers ? client->buffers + length : NULL;
     for (size_t i = 0; client->buffers && i <= MAX_NODES; i++)
         synod_conn_init(&client->links[i].conn, &client->cluster, SERVICE_SESSION,
                         client->buffers + i * (INPUT_CAPACITY + output), output);
@@ -88,7 +90,7 @@ static void close_link(synod_client_t *client, struct link *link)
     link->failures = MIN(link->failures + 1, MAX_DOUBLINGS);
     link->is_authenticated = link->awaits_admission = link->awaits_answer = false;
     link->leader_id = 0;
-    link->ballot = link->reset_ns = 0;
+    link->ballot = link->linger_start_ns = 0;
 }
 
 void synod_links_close(synod_client_t *client)
@@ -207,7 +209,7 @@ static bool is_waiting(const synod_client_t *client, const struct link *link)
 static int64_t keep_alive_due_ns(const synod_client_t *client, const struct link *link)
 {
     int64_t interval_ns = link->max_send_interval_ns;
-    /* While the callbacks are behind, only a write shows that the connection has ended. */
+    /* While the callbacks are behind, the keep-alives show whether the connection still works. */
     if (link == client->leader)
         interval_ns = MIN(interval_ns, link->conn.is_behind ? PACE_NS : IDLE_KEEP_ALIVE_NS);
     if (link->awaits_answer)
@@ -251,32 +253,48 @@ static bool has_timed_out(const synod_client_t *client, const struct link *link)
     return age_ns(client, link) > (is_stale ? 2 : HANDSHAKE_TIMEOUTS) * timeout_ns;
 }
 
-/*
- * Returns 1, or an error after slow callbacks have had a part of the session's timeout for the last
- * messages of a connection that has ended. The session needs the rest for a new connection.
- */
-static int check_backlog(const synod_client_t *client, struct link *link)
+static void on_heard(const synod_client_t *client, struct link *link)
 {
-    if (link->reset_ns == 0 && synod_socket_is_reset(link->conn.fd))
-        link->reset_ns = client->now_ns;
-    if (link->reset_ns == 0 || client->now_ns - link->reset_ns <= link->max_send_interval_ns)
-        return 1;
+    link->heard_ns = client->now_ns;
+    link->quiet_since_ns = link->linger_start_ns = 0;
+    link->awaits_answer = false;
+}
+
+/*
+ * Reads while the callbacks are behind, because only new bytes show that the node is alive. Returns
+ * an error after the callbacks have had a part of the session's timeout for the last messages of a
+ * connection that is silent or has ended. The session needs the rest for a new connection.
+ */
+static int read_ahead(synod_client_t *client, struct link *link)
+{
+    FOR_EACH_LINK (other, client)
+        if (other != link && other->conn.in.data == client->backlog)
+            close_link(client, other);
+    if (synod_conn_read_ahead(&link->conn, client->backlog))
+        on_heard(client, link);
+    if (link->linger_start_ns == 0 && link->awaits_answer)
+        link->linger_start_ns = client->now_ns;
+    if (link->linger_start_ns == 0 ||
+        client->now_ns - link->linger_start_ns <= link->max_send_interval_ns)
+        return 0;
     return synod_fail(&link->conn.error, E_BROKEN,
-                      "closed the connection while the callbacks were behind");
+                      "closed the connection or fell silent while the callbacks were behind");
 }
 
 /* Returns the amount of work done, or the connection's error. */
 static int receive(synod_client_t *client, struct link *link)
 {
+    if (link->conn.is_behind) {
+        int result = link == client->leader ? read_ahead(client, link) : 0;
+        return result < 0 ? result : synod_session_receive(client, link);
+    }
+    link->caught_up_ns = client->now_ns;
     int work = 0;
     for (int reads = 0; reads < MAX_READS; reads++) {
-        ssize_t length =
-            link->conn.is_behind ? check_backlog(client, link) : synod_conn_read(&link->conn);
+        ssize_t length = synod_conn_read(&link->conn);
         if (length <= 0)
             return length < 0 ? (int)length : work;
-        link->heard_ns = client->now_ns;
-        link->quiet_since_ns = 0;
-        link->awaits_answer = false;
+        on_heard(client, link);
         int frames = synod_session_receive(client, link);
         if (frames < 0)
             return frames;
@@ -292,7 +310,7 @@ static int poll_link(synod_client_t *client, struct link *link)
     int work = receive(client, link);
     if (!is_open(link))
         return 1;
-    if (work >= 0 && has_timed_out(client, link)) {
+    if (work >= 0 && !link->conn.is_behind && has_timed_out(client, link)) {
         work = synod_conn_timed_out(&link->conn);
         if (link == client->leader && client_has_requests(client))
             client->silent_leaders = MIN(client->silent_leaders + 1, MAX_DOUBLINGS);
@@ -386,7 +404,12 @@ static bool is_useless(synod_client_t *client, const struct link *link)
     if (client->leader)
         return is_forwarded(client, link) || !is_standby(client, link);
     int64_t fruitless_ns = MIN(age_ns(client, link), client->now_ns - client->leader_lost_ns);
-    return is_forwarded(client, link) && fruitless_ns > client->leader_timeout_ns;
+    if (fruitless_ns <= client->leader_timeout_ns)
+        return false;
+    /* Without forwarding, only another choice of a load balancer can lead to the leader. */
+    return is_forwarded(client, link) ||
+           (client->cluster.options.no_forwarding && link->leader_id != 0 &&
+            node_of(client, link)->member.id == 0);
 }
 
 /* Asks a node that leads for admission, or connects to the leader that another node names. */

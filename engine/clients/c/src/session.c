@@ -229,7 +229,7 @@ static bool on_keep_alive_ack(synod_client_t *client, const struct frame *frame)
     if (!DECODE(session_keepAliveAck, &message, frame) ||
         !is_count(session_keepAliveAck_pushedThrough(&message)))
         return false;
-    client->alive_ns = client->now_ns;
+    client->alive_ns = client->leader->caught_up_ns; /* The frame may have waited since then. */
     skip_pushes(client, push_number(client, session_keepAliveAck_pushedThrough(&message)));
     return true;
 }
@@ -320,7 +320,8 @@ int synod_session_receive(synod_client_t *client, struct link *link)
         if (link->conn.state == CONN_CLOSED || link->conn.is_behind)
             return count + 1;
         conn_consume(&link->conn, &frame);
-        link->conn.is_behind = link == client->leader && is_slice_over(client->now_ns);
+        bool has_more = link->conn.in.start < link->conn.in.end || conn_has_input(&link->conn);
+        link->conn.is_behind = has_more && link == client->leader && is_slice_over(client->now_ns);
         if (link->conn.is_behind)
             return count + 1;
     }

@@ -6,7 +6,8 @@ add_library(synod-faked STATIC ${sources} ../src/tls_none.c fake.c)
 target_include_directories(synod-faked PUBLIC ../include ../src)
 target_link_libraries(synod-faked PRIVATE synod-session-codecs synod-feed-codecs)
 # Low limits make the fuzzer fast, and let it fill the buffers.
-target_compile_definitions(synod-faked PUBLIC MAX_NODES=4 MAX_FRAME_LENGTH=300 OUTPUT_BATCH_LENGTH=4200)
+target_compile_definitions(synod-faked PUBLIC MAX_NODES=4 MAX_FRAME_LENGTH=300 OUTPUT_BATCH_LENGTH=4200
+                           BACKLOG_CAPACITY=1024)
 target_compile_options(synod-faked PRIVATE -U_FORTIFY_SOURCE)
 foreach(name socket setsockopt connect send recv close clock_gettime getaddrinfo freeaddrinfo
         malloc calloc realloc)

@@ -372,6 +372,83 @@ static void tries_each_address_of_the_resolver(void)
     CHECK(first + await_peer(1)->ipv4 == 10 + 11 && fake.lookups == 0);
 }
 
+static void asks_a_balancer_again_if_it_may_not_be_forwarded(void)
+{
+    start((synod_options_t){.members = "127.0.0.1:9", .no_forwarding = true});
+    members = "1=127.0.0.1:1/server,2=127.0.0.1:2/server";
+    fake_cluster(await_peer(9), 2, members);
+    run(5);
+    fake_peer(9)->sent_length = 0;
+    for (int i = 0; !has_sent(await_peer(9), "SYND"); i++) {
+        CHECK(i < 2000);
+        if (fake_peer(9)->reads > 0)
+            fake_frame(fake_peer(9), 7002, 18, "8", (int64_t)0);
+        run(1);
+    }
+}
+
+static int64_t pushes;
+
+static void on_slow_push(void *user, const synod_message_t *push)
+{
+    (void)user;
+    CHECK(push->number == ++pushes);
+    fake.now_ns += 500 * MS;
+}
+
+/* Admits a client, and sends it pushes that take half a second each. */
+static struct peer *start_backlog(int64_t count)
+{
+    start((synod_options_t){.on_message = on_slow_push});
+    struct peer *leader = admit(0);
+    pushes = 0;
+    for (int64_t number = 1; number <= count; number++)
+        fake_frame(leader, 7002, 17, "88s", number, number, "");
+    return leader;
+}
+
+static void acknowledge_until(struct peer *leader, int64_t push_count)
+{
+    while (pushes < push_count) {
+        CHECK(synod_client_status(client).is_connected);
+        fake_frame(leader, 7002, 18, "8", (int64_t)0);
+        run(1);
+    }
+}
+
+static void leaves_only_a_silent_leader_during_a_backlog(void)
+{
+    /* At first, this backlog does not fit into the buffer. */
+    acknowledge_until(start_backlog(60), 60);
+    start_backlog(30);
+    while (synod_client_status(client).is_connected)
+        run(1);
+    CHECK(pushes < 10);
+}
+
+static void reads_a_reply_that_arrived_during_the_last_callback(void)
+{
+    struct peer *leader = start_backlog(1);
+    send_command("hello", 1, 100);
+    run(1);
+    fake_reply(leader, 0, 1);
+    run(1);
+    CHECK(replies == 1 && last.status == SYNOD_OK);
+}
+
+static void resends_a_query_after_an_old_acknowledgement(void)
+{
+    struct peer *leader = start_backlog(10);
+    CHECK(synod_client_query(client, SYNOD_STALE, "query", 5, 1, 0) == 0);
+    acknowledge_until(leader, 10);
+    leader->has_ended = true;
+    while (synod_client_status(client).is_connected)
+        run(1);
+    leader = admit(0);
+    run(1);
+    CHECK(replies == 0 && has_sent(leader, "query"));
+}
+
 static void check_invalid(synod_options_t options, const char *cause)
 {
     synod_client_t *none;
@@ -422,6 +499,10 @@ int main(void)
     never_withdraws_a_replayed_command();
     looks_up_names_only_during_an_outage();
     tries_each_address_of_the_resolver();
+    asks_a_balancer_again_if_it_may_not_be_forwarded();
+    leaves_only_a_silent_leader_during_a_backlog();
+    reads_a_reply_that_arrived_during_the_last_callback();
+    resends_a_query_after_an_old_acknowledgement();
     names_the_invalid_option();
     synod_client_close(client);
 }

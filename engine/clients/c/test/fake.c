@@ -105,6 +105,7 @@ int fake_connect(int fd, const struct sockaddr *address, socklen_t length)
 
 int fake_close(int fd)
 {
+    ASAN_UNPOISON_MEMORY_REGION(peer_of(fd)->buffer, peer_of(fd)->buffer_capacity);
     peer_of(fd)->is_open = false;
     return 0;
 }
@@ -126,6 +127,8 @@ ssize_t fake_recv(int fd, void *data, size_t capacity, int flags)
 {
     struct peer *peer = peer_of(fd);
     peer->reads++;
+    peer->buffer = data;
+    peer->buffer_capacity = capacity;
     size_t length = MIN(capacity, peer->inbound_length);
     /* Otherwise the sanitizer would not notice a read beyond the received bytes. */
     ASAN_UNPOISON_MEMORY_REGION(data, length);

@@ -26,6 +26,8 @@ struct peer {
     int port;
     size_t write_limit; /* For each call. */
     int reads, writes;
+    void *buffer; /* Of the last read. */
+    size_t buffer_capacity;
     size_t sent_length, inbound_length;
     char sent[2048];    /* By the client. What does not fit is dropped. */
     char inbound[2048]; /* For the client. */

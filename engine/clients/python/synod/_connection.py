@@ -23,7 +23,7 @@ _RESOLVE_TIMEOUT = 10.0
 _TCP_TIMEOUT = 2.0
 _HANDSHAKE_TIMEOUT = 5.0
 _SLICE = 0.1
-_READ_LIMIT = 256 << 10
+_READ_LENGTH = 256 << 10
 _MAX_BLOCKED_WRITES = 1000
 _MAX_MEMBERS = 256
 _CLEAR, _TLS, _OTHER_CLUSTER, _NOT_OFFERED = 1, 2, 4, 8
@@ -44,6 +44,8 @@ class Route(NamedTuple):
 class Connection(asyncio.Protocol):
     """A TCP connection that carries frames, in TLS or in the clear."""
 
+    read_limit = _READ_LENGTH  # Reading pauses while more bytes than this wait for `receive`.
+
     def __init__(self, dialer: "Dialer", route: Route) -> None:
         self.route = route
         self.node_id = 0
@@ -52,6 +54,7 @@ class Connection(asyncio.Protocol):
         self.patience = math.inf  # The seconds that may still be spent waiting for the node.
         self.silence_limit = 0.0  # If set, the patience that every received byte restores.
         self.heard_at = self.sent_at = monotonic()
+        self.caught_up_at = self.heard_at  # The current frame may have waited since then.
         self.lost_at = math.inf
         self.writable = True
         self._blocked_writes = 0
@@ -118,8 +121,11 @@ class Connection(asyncio.Protocol):
                 return frame
             if data := self._read():
                 self._buffer += data
+                if self._transport and self._incoming.pending <= self.read_limit:
+                    self._transport.resume_reading()
             else:
                 await self._fill()
+                self.caught_up_at = self.heard_at
         raise self._aborted
 
     def abort(self, failure: Failure | None = None) -> None:
@@ -138,7 +144,7 @@ class Connection(asyncio.Protocol):
         self.heard_at = monotonic()
         self.patience = self.silence_limit or self.patience
         self._incoming.write(data)
-        if self._transport and self._incoming.pending > _READ_LIMIT:
+        if self._transport and self._incoming.pending > self.read_limit:
             self._transport.pause_reading()
         self._wake()
 
@@ -236,7 +242,7 @@ class Connection(asyncio.Protocol):
 
     def _read(self) -> bytes:
         if not self._tls:
-            return self._incoming.read()
+            return self._incoming.read(_READ_LENGTH)
         if not self._incoming.pending:
             return b""
         try:

@@ -3,11 +3,13 @@
 import math
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 from time import monotonic
 from typing import Protocol
 
 from . import _wire as wire
 from ._errors import NotSentError, OutcomeUnknownError, QueryTimeoutError, RejectedError, SynodError
+from ._slice import CompletionQueue
 from ._values import Consistency, Reply
 
 Payload = bytes | bytearray | memoryview
@@ -72,6 +74,14 @@ def fail(request: Request, why: str, cause: SynodError | None = None) -> None:
         request.set_exception(error)
 
 
+def _fail_too_long(request: Request, max_length: int) -> None:
+    if request._claim():
+        error = RejectedError if request._kind else NotSentError
+        length = len(request._payload)
+        why = f"the request has {length} bytes, but max.command.length is {max_length}"
+        request.set_exception(error(why))
+
+
 class Lane:
     """The commands or the queries of a client.
 
@@ -79,13 +89,13 @@ class Lane:
     without leaving a gap.
     """
 
-    def __init__(self, message: wire.Message, on_expired: Callable[[], None]) -> None:
+    def __init__(self, message: wire.Message, failures: CompletionQueue) -> None:
         self.next = 1
         self.waiting: deque[Request] = deque()
         self.in_flight: dict[int, Request] = {}
         self._unwritten: deque[Request] = deque()  # In flight, but not on this connection.
         self._message = message
-        self._on_expired = on_expired
+        self._failures = failures
 
     def number(self, request: Request) -> None:
         """Puts a request in flight."""
@@ -107,7 +117,8 @@ class Lane:
             was_held = alive_at - query._sent_at >= _MAX_QUERY_HELD
             if was_held or query._attempts >= _MAX_QUERY_ATTEMPTS:
                 del self.in_flight[query.sequence]
-                fail(query, "it is not resent, because it may make nodes hang; see the nodes' logs")
+                why = "it is not resent, because it may make nodes hang; see the nodes' logs"
+                self._failures.add(partial(fail, query, why))
 
     def encode(self, last: int, max_length: int, confirmed: int) -> bytes:
         """Returns the frames of about 256 KiB of requests, with numbers up to `last`."""
@@ -134,7 +145,7 @@ class Lane:
         return b"".join(frames)
 
     def expire(self, now: float, why: str, cause: SynodError | None = None) -> float:
-        """Fails the requests whose deadline has passed, and returns the next deadline."""
+        """Queues the failures of the overdue requests, and returns the next deadline."""
         earliest = math.inf
         requests, self.waiting = (*self.in_flight.values(), *self.waiting), deque()
         for request in requests:
@@ -144,8 +155,8 @@ class Lane:
                     self.waiting.append(request)
             else:
                 if request._claim():
-                    fail(request, why, cause)
-                    self._on_expired()
+                    request._deadline = math.inf  # The next scan must not queue it again.
+                    self._failures.add(partial(fail, request, why, cause))
                 if request._kind:  # A command stays in flight, or its sequence would be a gap.
                     self.in_flight.pop(request.sequence, None)
         return earliest
@@ -158,8 +169,5 @@ class Lane:
             if len(request._payload) <= max_length:
                 self.number(request)
                 return True
-            error = RejectedError if request._kind else NotSentError
-            length = len(request._payload)
-            why = f"the request has {length} bytes, but max.command.length is {max_length}"
-            request.set_exception(error(why))
+            self._failures.add(partial(_fail_too_long, request, max_length))
         return False

@@ -17,12 +17,15 @@ TICK = 0.025
 _REPLY_SILENCE = 0.1
 _MAX_RELAYS = 8
 _MIN_PAUSE, _MAX_PAUSE = 0.02, 0.5
+_STABLE_AGE = 0.4  # A connection that has lasted this long was not a failed attempt.
 _TOO_LONG, _SESSION_ENDED, _FENCED, _MALFORMED, _NOT_AUTHENTICATED = 2, 3, 5, 6, 7
 
 
 class Link(Connection):
     """A connection of the session service, with what its node has announced."""
 
+    read_limit = 8 << 20  # During a backlog, only new bytes show that the node is alive.
+    authenticated_at = inf
     ballot = 0
     leader_id = 0
     session_timeout = 10.0
@@ -76,8 +79,8 @@ class Router(Dialer, ABC):
             # A read-only client prefers its first endpoint.
             delay = index * self.config.node_timeout * 3 if self.read_only else 0
             self._standbys[address] = self.spawn(self._maintain(address, delay))
-        if self.config.forwarding and not self.read_only:
-            self.spawn(self._forward())
+        if not self.read_only:
+            self.spawn(self._forward() if self.config.forwarding else self._leave_followers())
 
     def token(self) -> str | None:
         """Returns the token, or None if there is no session."""
@@ -90,7 +93,7 @@ class Router(Dialer, ABC):
             idle = link.session_timeout / 5
             owed_since = self.waiting_since if link is self._target else inf
             if not link.is_reading:
-                # Callbacks are behind, so only a write shows that the connection has ended. Its
+                # The backlog is full, so only a write shows that the connection has ended. Its
                 # last messages then get a part of the session's timeout.
                 if now > link.lost_at + idle:
                     link.abort(Failure("closed the connection while the callbacks were behind"))
@@ -138,8 +141,20 @@ class Router(Dialer, ABC):
                     relays[leader] = self.spawn(self._serve(Route(routes[leader], leader)))
             suspects = set(routes)
 
+    async def _leave_followers(self) -> None:
+        """Makes a load balancer choose again, which is the only way on without forwarding."""
+        suspects: set[Link] = set()
+        while True:
+            await asyncio.sleep(self.config.node_timeout)
+            advertised = {member.address for member in self.members}
+            aliases = [link for link in self._links if link.route.address not in advertised]
+            followers = {link for link in aliases if link.leader_id and not self._target}
+            for link in followers & suspects:
+                link.abort(Failure(f"names node {link.leader_id} as the leader; forwarding is off"))
+            suspects = followers
+
     async def _serve(self, route: Route) -> bool:
-        """Runs one connection to its end, and returns whether it has brought replies."""
+        """Runs one connection to its end, and returns whether it has brought replies or lasted."""
         link = Link(self, route)
         try:
             await link.open()
@@ -155,7 +170,7 @@ class Router(Dialer, ABC):
             if link is self._target:
                 self._aim_at(None)
             self._choose()
-        return link.useful
+        return link.useful or monotonic() > link.authenticated_at + _STABLE_AGE
 
     async def _dispatch(self, link: Link, frame: wire.Frame) -> None:
         message, fields, data = frame
@@ -186,7 +201,7 @@ class Router(Dialer, ABC):
         link.session_timeout = timeout_ms / 1000
         self.learn(configuration, members)
         if link not in self._links:
-            link.patience = inf
+            link.patience, link.authenticated_at = inf, monotonic()
             self._links.append(link)
             self.report(link.route, Failure("has not admitted the client"))
             self._choose()

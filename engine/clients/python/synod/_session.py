@@ -11,15 +11,12 @@ from ._errors import ReplyEvictedError, ReplyTooLongError, SessionEndedError, Sy
 from ._inbox import Inbox
 from ._requests import Lane, OutcomeListener, Request, fail
 from ._router import TICK, Link, Router
-from ._slice import TimeSlice
+from ._slice import FUTURES_PER_TURN, CompletionQueue, TimeSlice
 from ._values import MissedPushes, Push, Reply
 
 _APPLIED, _ANSWERED, _QUERY_REJECTED, _REJECTED, _EVICTED, _TOO_LONG, _FAILED = range(7)
 _CLOSE_TIMEOUT = 2.0
 _TIMER_GRANULARITY = 0.001
-
-# The callbacks of asyncio's futures run in the next turn of the loop, where no slice can end them.
-_FUTURES_PER_TURN = 32
 
 # Like the backlog of a node, the inbox holds a burst of this many bytes.
 _PUSH_CAPACITY = 64 << 20
@@ -55,8 +52,9 @@ class Session(Router):
         self._on_outcome = on_outcome
         self._resumed = resume is not None
         self._highest_ballot = 0
-        self._commands = Lane(wire.COMMANDS, self._on_expired)
-        self._queries = Lane(wire.QUERIES, self._on_expired)
+        self._failures = CompletionQueue()
+        self._commands = Lane(wire.COMMANDS, self._failures)
+        self._queries = Lane(wire.QUERIES, self._failures)
         self._commands.next = resume_from or 1
         self._replied = self._confirmed = self._commands.next - 1
         # The previous client may have sent the commands up to here, so they cannot be withdrawn.
@@ -167,8 +165,10 @@ class Session(Router):
             if self._accepts_pushes and not self.pushes.full:
                 self.pushes.put(Push(data, fields[1], number), len(data))
                 self._pushes_reported = number
+            if self._slice.is_over():
+                await self._slice.rest()
         elif message is wire.KEEP_ALIVE_ACK:
-            self._alive_at = link.heard_at
+            self._alive_at = link.caught_up_at
             self._on_pushed(fields[0] + self._push_offset)
         elif message is wire.REJECTED:
             # A node that can send the client away does not hang, so its queries use up no attempt.
@@ -183,7 +183,7 @@ class Session(Router):
             self._delivered += 1
             if self._slice.is_over():
                 await self._slice.rest()
-            elif self._delivered % _FUTURES_PER_TURN == 0:
+            elif self._delivered % FUTURES_PER_TURN == 0:
                 await asyncio.sleep(0)
             if link.is_aborted or self.error:
                 break
@@ -300,12 +300,6 @@ class Session(Router):
         end = monotonic()
         self._expire_at = max(min(earliest, now + 1), end + min(4 * (end - now), 1))
 
-    def _on_expired(self) -> None:
-        """Keeps the session alive between callbacks, which run at once or in the next turn."""
-        if not self.error:
-            self.keep_alive(monotonic(), 0)
-            self.loop.call_soon(lambda: self.keep_alive(monotonic(), 0))
-
     def _end(self, error: SynodError) -> None:
         if not self.error:
             self.error = error
@@ -314,6 +308,7 @@ class Session(Router):
             for lane in (self._commands, self._queries):
                 lane.expire(inf, str(error), error)
                 lane.in_flight.clear()
+            self._failures.flush()
 
 
 def _error(kind: int, payload: bytes) -> SynodError:

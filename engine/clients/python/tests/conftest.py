@@ -73,7 +73,8 @@ class ScriptedNode:
         # The scripted node answers no keep-alives.
         self.config = synod.Config([self.address], 7, node_timeout=PATIENCE)
         self.applied = self.confirmed = 0
-        self.ballot = 2
+        self.ballot = 2  # With 0, the node follows node 2 and admits nobody.
+        self.members = f"1={self.address}"
         self.peers = queue.Queue()
         self._sockets = []
         self._thread = threading.Thread(target=self._accept)
@@ -103,15 +104,16 @@ class ScriptedNode:
     def _admit(self, peer):
         service = peer.read(wire.GREETING.size)[5]
         peer.send(wire.GREETING.pack(b"SYND", 1, 1, 1, 7, 5))
-        members = f"1={self.address}".encode()
+        members = self.members.encode()
         if service == wire.FEED_SERVICE:
             peer.expect(wire.FEED_REQUEST)
             peer.send(wire.FEED_MEMBERS.encode(1, data=members))
             return peer
         peer.expect(wire.AUTHENTICATE)
-        peer.send(
-            wire.CLUSTER.encode(10_000, 1, 1, data=members), wire.LEADER.encode(self.ballot, 1)
-        )
+        leader = wire.LEADER.encode(self.ballot, 1 if self.ballot else 2)
+        peer.send(wire.CLUSTER.encode(10_000, 1, 1, data=members), leader)
+        if not self.ballot:
+            return peer
         peer.expect(wire.CONNECT)
         peer.send(
             wire.CONNECTED.encode(9, self.ballot, self.applied, self.confirmed, 0, 1 << 20, 1024, 1)

@@ -54,6 +54,7 @@ public final class FrameChannel {
   private final ByteQueue output;
   private int maxFrameLength;
   private int work;
+  private long receivedBytes;
   private boolean isBackPressured;
   private boolean isTooLong;
   private boolean isFlushed = true;
@@ -96,6 +97,11 @@ public final class FrameChannel {
     return isBackPressured;
   }
 
+  /** Returns the number of bytes that have been read from the stream, delivered or not. */
+  public long receivedBytes() {
+    return receivedBytes;
+  }
+
   /** Returns true if all frames have been passed on to the network. */
   public boolean isFlushed() {
     return isFlushed;
@@ -112,7 +118,7 @@ public final class FrameChannel {
     isBackPressured = false;
     deliverQueued(handler);
     final int limit = isBackPressured || isTooLong || isClosed ? 0 : readLimit();
-    final int length = limit == 0 ? 0 : stream.read(scratch.bytes.limit(limit).position(0));
+    final int length = limit == 0 ? 0 : read(limit);
     if (length == ByteStream.END) {
       return END;
     }
@@ -129,17 +135,21 @@ public final class FrameChannel {
   }
 
   /**
-   * Moves the available bytes from the stream to the input queue, while that is shorter than the
-   * given length and its budget is ample. They then survive a reset of the stream.
+   * Queues the bytes that have arrived without delivering them, and regardless of the budget. If
+   * the stream has ended, {@link #receive} reports that after the queued frames.
+   *
+   * @return false if the queue has reached {@code maxQueuedBytes}, so that more may have arrived.
    */
-  public void readAhead(final int maxLength) {
-    int length = 1;
-    while (length > 0
-        && input.size() + scratch.bytes.capacity() <= maxLength
-        && input.budget().isAmpleFor(input.growthFor(scratch.bytes.capacity()))) {
-      length = stream.read(scratch.bytes.clear());
-      input.append(scratch.buffer, 0, Math.max(0, length));
+  public boolean readAhead(final int maxQueuedBytes) {
+    while (input.size() < maxQueuedBytes) {
+      final int length =
+          isClosed ? END : read(Math.min(scratch.bytes.capacity(), maxQueuedBytes - input.size()));
+      if (length <= 0) {
+        return true;
+      }
+      input.append(scratch.buffer, 0, length);
     }
+    return false;
   }
 
   /** Queues a frame that starts at offset 0 of a buffer. {@link #flush} sends it. */
@@ -201,6 +211,12 @@ public final class FrameChannel {
     output.remove(output.size());
     input.trim();
     output.trim();
+  }
+
+  private int read(final int limit) {
+    final int length = stream.read(scratch.bytes.limit(limit).position(0));
+    receivedBytes += Math.max(0, length);
+    return length;
   }
 
   /** With a scarce budget, a frame is read only if all of it fits, so that no two can deadlock. */

@@ -76,7 +76,7 @@ final class ClientCoreMutants {
                   "client.internal.core.PushSequencerTest",
                   "shouldDeliverEachMessageOnceAndReportGapsInOrder"),
           mutant("client waits for TCP's timers", "a silent connection is replaced")
-              .edit("LeaderConnection", "result < 0 || link.hasTimedOut(nowNs)", "result < 0")
+              .edit("LeaderConnection", "result < 0 || isLost", "result < 0")
               .needs(Fault.CLIENT_CUT),
           mutant("hung handshake awaited", "a client uses a relay if its handshake hangs")
               .edit("NodeLink", "failures > 0 || hangs(nowNs)", "failures > 0")

@@ -57,6 +57,9 @@ final class LeaderConnection {
   /** A clock costs more than a reply, so a fast listener gets this many between two readings. */
   private static final int REPLIES_PER_CLOCK = 8;
 
+  /** While the listeners are behind, up to this many bytes are read to see if the node is alive. */
+  private static final int MAX_BACKLOG_LENGTH = 8 << 20;
+
   private static final int MIN_READ_LENGTH = 4 << 10;
   private static final int MAX_READ_LENGTH = 64 << 10;
 
@@ -83,6 +86,7 @@ final class LeaderConnection {
   private boolean isPermanentlyRejected;
   private boolean isClosed;
   private long nowNs;
+  private long caughtUpNs;
   private long standbyPolledNs;
   private long nextOpenNs;
   private long leaderLostNs;
@@ -107,6 +111,7 @@ final class LeaderConnection {
     scratch = new FrameChannel.Scratch(ByteBuffer.allocateDirect(readLength));
     idleIntervalNs = Math.max(config.idleKeepAliveIntervalNs(), config.keepAliveIntervalNs());
     nextOpenNs = nowNs;
+    caughtUpNs = nowNs;
     leaderLostNs = nowNs;
     standbyPolledNs = nowNs;
     rejectedNs = nowNs - REJECTION_TTL_NS;
@@ -115,6 +120,14 @@ final class LeaderConnection {
   /** Returns the time of the latest duty cycle. */
   long polledNs() {
     return nowNs;
+  }
+
+  /**
+   * Returns the time of the latest duty cycle that began without a backlog. The frame that is being
+   * delivered may have waited since then.
+   */
+  long caughtUpNs() {
+    return caughtUpNs;
   }
 
   boolean isConnected() {
@@ -210,9 +223,18 @@ final class LeaderConnection {
 
   private int poll(final NodeLink link, final boolean isWaiting, final long maxSendIntervalNs) {
     final FrameChannel channel = link.channel();
+    final long receivedBytes = channel.receivedBytes();
+    if (link == leader && !channel.isBackPressured()) {
+      caughtUpNs = nowNs;
+    }
     final int result = receive(link, channel);
     int work = result < 0 ? 1 : result;
     if (link.channel() == channel) {
+      // A node cannot be blamed for its silence if the client has no room for its bytes.
+      final boolean isFull = channel.isBackPressured() && !channel.readAhead(MAX_BACKLOG_LENGTH);
+      if (isFull || channel.receivedBytes() > receivedBytes) {
+        link.onHeard(nowNs);
+      }
       work += maintain(link, result, isWaiting, maxSendIntervalNs);
     }
     if (frames.failure != null) {
@@ -232,7 +254,7 @@ final class LeaderConnection {
       result = channel.receive(frames);
       work += result;
       if (channel.isBackPressured()) {
-        return link.hasLingered(nowNs) ? FrameChannel.END : work + 1;
+        return work + 1;
       }
     } while (result > 0
         && ++reads < MAX_READS
@@ -248,15 +270,14 @@ final class LeaderConnection {
       final int result,
       final boolean isWaiting,
       final long maxSendIntervalNs) {
-    if (result > 0) {
-      link.onHeard(nowNs);
-    }
-    if (result < 0 || link.hasTimedOut(nowNs) || isStale(link)) {
+    final FrameChannel channel = link.channel();
+    final boolean isLost =
+        channel.isBackPressured() ? link.pollLinger(nowNs) : link.hasTimedOut(nowNs);
+    if (result < 0 || isLost || isStale(link)) {
       onFailure(link, result);
       return 1;
     }
-    // While the listeners are behind, only a write shows that the connection has ended.
-    final FrameChannel channel = link.channel();
+    // While the listeners are behind, the keep-alives show whether the connection still works.
     final long intervalNs =
         channel.isBackPressured() ? config.keepAliveIntervalNs() : maxSendIntervalNs;
     final boolean isKeepAliveDue = link.pollKeepAlive(isWaiting, intervalNs, nowNs);
@@ -264,7 +285,7 @@ final class LeaderConnection {
       publisher.keepAlive(channel);
     }
     if (channel.flush() == FrameChannel.END) {
-      link.onWriteFailed(nowNs);
+      link.onWriteFailed();
     }
     return isKeepAliveDue ? 1 : 0;
   }
@@ -281,7 +302,7 @@ final class LeaderConnection {
     final ByteStream stream = link.channel().stream();
     if (result == FrameChannel.TOO_LONG) {
       onMalformed(link);
-    } else if (result == FrameChannel.END) {
+    } else if (result == FrameChannel.END || link.isBroken()) {
       link.isRefused = stream.isRefused();
       final String reason = "the connection to " + link.endpoint + " failed: " + stream.failure();
       if (link.isRefused && !isPermanentlyRejected) {
@@ -351,7 +372,9 @@ final class LeaderConnection {
     if (leader != null) {
       return link.isRelay || !links.isStandby(link);
     }
-    return link.isRelay
+    // Without a relay, only another choice of a load balancer can lead to the leader.
+    final boolean isDeadEnd = !config.relay() && link.leaderId != 0 && links.isAlias(link);
+    return (link.isRelay || isDeadEnd)
         && Math.min(link.ageNs(nowNs), nowNs - leaderLostNs) > config.leaderTimeoutNs();
   }
 
@@ -454,7 +477,6 @@ final class LeaderConnection {
       passedReplies = 0;
       skippedReplies = link.deliveredReplies;
       link.deliveredReplies = 0;
-      link.onHeard(nowNs);
       try {
         if (!adapter.onFrame(buffer, offset, frameLength, this)) {
           onMalformed(link);

@@ -58,7 +58,8 @@ final class NodeLink {
   private long keepAliveNs;
   private boolean awaitsAnswer;
   private boolean isBroken;
-  private long brokenNs;
+  private boolean isLingering;
+  private long lingerStartNs;
 
   NodeLink(final ClientConfig config, final String endpoint, final boolean isRelay) {
     this.config = config;
@@ -144,6 +145,7 @@ final class NodeLink {
   }
 
   void onHeard(final long nowNs) {
+    isLingering &= isBroken;
     heardNs = nowNs;
     quietSinceNs = nowNs;
     awaitsAnswer = false;
@@ -153,20 +155,25 @@ final class NodeLink {
     sentNs = nowNs;
   }
 
-  void onWriteFailed(final long nowNs) {
-    if (!isBroken) {
-      isBroken = true;
-      brokenNs = nowNs;
-    }
+  void onWriteFailed() {
+    isBroken = true;
+  }
+
+  boolean isBroken() {
+    return isBroken;
   }
 
   /**
-   * Returns true if slow listeners have had a quarter of the session's timeout for the last
-   * messages of a connection that has ended. The session needs the remaining time for a new
-   * connection.
+   * Takes the place of {@link #hasTimedOut} while the listeners are behind. Returns true if they
+   * have had a quarter of the session's timeout for the last messages of a connection that is
+   * silent or has ended. The session needs the remaining time for a new connection.
    */
-  boolean hasLingered(final long nowNs) {
-    return isBroken && nowNs - brokenNs > maxSendIntervalNs;
+  boolean pollLinger(final long nowNs) {
+    if (!isLingering) {
+      isLingering = awaitsAnswer || isBroken;
+      lingerStartNs = nowNs;
+    }
+    return nowNs - lingerStartNs > maxSendIntervalNs;
   }
 
   /** Excludes a pause of the client from the node's silence. */
@@ -227,6 +234,7 @@ final class NodeLink {
     awaitsAdmission = false;
     awaitsAnswer = false;
     isBroken = false;
+    isLingering = false;
     deliveredReplies = 0;
     leaderId = 0;
     ballot = 0;

@@ -81,7 +81,7 @@ final class NodeLinks {
   }
 
   /** Returns true if a link's endpoint is not the advertised address of any member. */
-  private boolean isAlias(final NodeLink link) {
+  boolean isAlias(final NodeLink link) {
     return memberAt(link.endpoint) == null;
   }
 

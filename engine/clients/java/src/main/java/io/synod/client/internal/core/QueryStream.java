@@ -98,7 +98,7 @@ final class QueryStream extends Retransmitter {
   }
 
   void onAlive() {
-    aliveNs = connection.polledNs();
+    aliveNs = connection.caughtUpNs();
   }
 
   /** Charges an attempt to the queries that the previous connection left unanswered. */

@@ -58,6 +58,7 @@ class ClientCoreTest {
   private SessionToken token;
   private ClientCore core;
   private long nowNs;
+  private boolean relay = true;
   private PushListener pushes;
   private QueryListener results = (number, b, c, d, e) -> answered.add(number);
   private Runnable afterReply = () -> {};
@@ -255,6 +256,16 @@ class ClientCoreTest {
   }
 
   @Test
+  void shouldAskALoadBalancerForAnotherNodeIfItMayNotUseAFollowerAsARelay() {
+    relay = false;
+    final Node follower = start("balancer:1").accept(1).name(2, 0);
+    run(1000);
+    assertNotSame(follower, nodes.get("balancer:1"));
+    nodes.get("balancer:1").lead(2);
+    assertTrue(core.isConnected());
+  }
+
+  @Test
   void shouldRaiseItsEpochOnlyBeforeItsFirstAdmission() {
     token = new SessionToken(1, 2, 3, 5, 0);
     final Node first = start("a:1").accept(1).name(1, 10);
@@ -413,6 +424,36 @@ class ClientCoreTest {
   }
 
   @Test
+  void shouldLeaveASilentLeaderBeforeItsBacklogOutlastsTheSession() {
+    pushes = (instance, buffer, offset, length) -> nowNs += 20 * MS;
+    start("a:1").lead(1).push(1000);
+    while (core.isConnected()) {
+      nowNs += MS;
+      core.poll();
+    }
+    assertTrue(nowNs < 5000 * MS);
+  }
+
+  @Test
+  void shouldNotTakeLongCallsOfAListenerForSilence() {
+    pushes = (instance, buffer, offset, length) -> nowNs += 3000 * MS;
+    start("a:1").lead(1).push(20);
+    run(20);
+    assertTrue(core.isConnected());
+  }
+
+  @Test
+  void shouldResendAQueryAfterAnOldAcknowledgementFromABacklog() {
+    pushes = (instance, buffer, offset, length) -> nowNs += 100 * MS;
+    final Node leader = start("a:1").lead(1);
+    query();
+    leader.push(50).send(leader.keepAliveAck()).name(1, 11);
+    run(50);
+    leader.admit(11);
+    assertEquals(2, Collections.frequency(leader.received, "Queries"));
+  }
+
+  @Test
   void shouldSpreadOneFrameOfRepliesOverPollsEvenIfTheSlowListenerThrows() {
     final Node leader = start("a:1").lead(1);
     while (core.offer(new UnsafeBuffer(new byte[1]), 0, 1) > 0) {}
@@ -427,6 +468,7 @@ class ClientCoreTest {
     for (int i = 1; i <= 16; i++) {
       assertThrows(ArithmeticException.class, core::poll);
       assertEquals(i, replied.size());
+      leader.channel.receive(leader);
     }
     run(1);
     assertEquals(0, core.duplicateReplies());
@@ -482,7 +524,7 @@ class ClientCoreTest {
             token,
             0,
             false,
-            true);
+            relay);
     final Connector connector =
         (endpoint, nodeId) -> {
           final Node node = new Node();

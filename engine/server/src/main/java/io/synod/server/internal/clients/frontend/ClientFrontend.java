@@ -342,7 +342,7 @@ public final class ClientFrontend implements AutoCloseable {
     if (!connection.replies.isBlocked()) {
       control.sendDue(connection);
     }
-    if (connection.isPaced) {
+    if (connection.isPaced && connection.quota.input.isAmpleFor(READ_AHEAD_LENGTH)) {
       // The client may have sent its last commands and left, and a write would then lose them.
       connection.channel.readAhead(READ_AHEAD_LENGTH);
     }

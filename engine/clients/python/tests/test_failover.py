@@ -1,0 +1,121 @@
+"""Checks that nothing keeps a client from its next connection."""
+
+import asyncio
+import contextlib
+import time
+
+import pytest
+from conftest import PATIENCE
+
+import synod
+from synod import _requests, _router
+from synod import _wire as wire
+
+BACKLOG = 1000
+ACK = wire.KEEP_ALIVE_ACK.encode(0)
+
+
+def test_a_client_without_forwarding_asks_a_balancer_again(node):
+    node.members = "1=127.0.0.1:1,2=127.0.0.1:2"
+    node.config.forwarding, node.config.node_timeout = False, 0.3
+    with synod.Client(node.config) as client:
+        follower, deadline = node.peer(), time.monotonic() + PATIENCE
+        follower.send(wire.LEADER.encode(0, 2))
+        while node.peers.empty():
+            assert time.monotonic() < deadline
+            with contextlib.suppress(OSError):
+                follower.send(ACK)
+            time.sleep(0.02)
+        client.detach()
+
+
+def test_a_standby_connection_that_has_lasted_ends_the_back_off(node, monkeypatch):
+    pauses, sleep = [], asyncio.sleep
+    monkeypatch.setattr(_router.random, "uniform", lambda low, high: high)
+    monkeypatch.setattr(asyncio, "sleep", lambda delay: pauses.append(delay) or sleep(delay))
+    with synod.Client(node.config) as client:
+        peer, node.ballot = node.peer(), 0
+        for _ in range(3):
+            time.sleep(0.5)
+            peer.socket.close()
+            peer = node.peer()
+        assert pauses[-1] == _router._MIN_PAUSE
+        client.detach()
+
+
+def test_a_backlog_does_not_hide_a_silent_leader(node):
+    with synod.Client(node.config, on_outcome=lambda *_: time.sleep(0.02)) as client:
+        peer = node.peer()
+        futures = [client.submit(b"", timeout=None) for _ in range(BACKLOG)]
+        while not futures[-1].sequence:
+            time.sleep(0.01)
+        node.applied = BACKLOG
+        for sequence in range(1, BACKLOG + 1):
+            peer.reply(sequence)
+        peer.send(*(wire.PUSH.encode(n, n, data=bytes(1000)) for n in range(1, 1000)))
+        node.config.node_timeout = 0.3
+        node.peer()
+        assert not futures[-1].done()
+        client.detach()
+
+
+def test_an_old_acknowledgement_does_not_count_against_a_query(node, monkeypatch):
+    monkeypatch.setattr(_requests, "_MAX_QUERY_HELD", 0.0)
+
+    async def main():
+        client = await synod.AsyncClient(node.config, on_outcome=lambda *_: time.sleep(0.06))
+        peer = node.peer()
+        commands = [client.command(b"") for _ in range(10)]
+        await asyncio.to_thread(peer.command)
+        node.applied = len(commands)
+        for command in commands:
+            peer.reply(command.sequence)
+        peer.send(ACK)
+        await commands[1]
+        query = client.query(b"", timeout=PATIENCE)
+        await asyncio.to_thread(peer.expect, wire.QUERIES)
+        peer.reply(1)
+        await commands[-1]
+        peer.socket.close()
+        await asyncio.to_thread(lambda: node.peer().expect(wire.QUERIES))
+        assert query.cancel()
+        await client.detach()
+
+    asyncio.run(main())
+
+
+@pytest.mark.parametrize("cause", ["deadline", "attempts", "length"])
+def test_slow_callbacks_of_failed_requests_do_not_block_a_failover(node, monkeypatch, cause):
+    monkeypatch.setattr(_requests, "_MAX_QUERY_ATTEMPTS", 1)
+    payload = bytes(2 << 20 if cause == "length" else 0)
+    errors, delay = [], 0.02
+
+    def on_done(future):
+        errors.append(future.exception())
+        time.sleep(delay)
+
+    def fail_over():
+        peer = node.peer()
+        if cause == "attempts":
+            peer.expect(wire.QUERIES)
+            peer.socket.close()
+            peer = node.peer()
+        while not errors:
+            time.sleep(0.01)
+        peer.socket.close()
+        node.peer()
+
+    async def main():
+        nonlocal delay
+        client = await synod.AsyncClient(node.config)
+        timeout = 0.001 if cause == "deadline" else PATIENCE
+        queries = [client.query(payload, timeout=timeout) for _ in range(BACKLOG)]
+        for query in queries:
+            query.add_done_callback(on_done)
+        await asyncio.to_thread(fail_over)
+        assert len(errors) < BACKLOG / 2
+        delay = 0
+        await client.detach()
+        assert all(query.exception() for query in queries)
+
+    asyncio.run(main())
