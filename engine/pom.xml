@@ -17,7 +17,9 @@
     <module>net</module>
     <module>paxos</module>
     <module>clients/java</module>
+    <module>pki</module>
     <module>server</module>
+    <module>warmup</module>
     <module>testing/testkit</module>
     <module>testing/simulator</module>
     <module>aeron-cluster</module>

@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
+      <artifactId>synod-pki</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
       <artifactId>synod-net</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -3,7 +3,7 @@ package io.synod.bench.compare;
 import io.synod.bench.report.PauseMeter;
 import io.synod.bench.report.StealTime;
 import io.synod.bench.run.WorkDirectory;
-import io.synod.server.internal.node.host.CompilerActivity;
+import io.synod.warmup.internal.CompilerActivity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

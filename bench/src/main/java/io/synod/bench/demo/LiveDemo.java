@@ -8,7 +8,7 @@ import io.synod.bench.run.LoadOptions;
 import io.synod.cli.Termination;
 import io.synod.cli.process.LoopbackCluster;
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.synod.bench.run;
 
-import io.synod.server.internal.node.host.CompilerActivity;
+import io.synod.warmup.internal.CompilerActivity;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

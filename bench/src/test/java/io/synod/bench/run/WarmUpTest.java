@@ -3,7 +3,7 @@ package io.synod.bench.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.internal.node.host.CompilerActivity;
+import io.synod.warmup.internal.CompilerActivity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

@@ -17,7 +17,7 @@ import io.synod.codec.frame.FeedFrame;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.pki.TemporaryAuthority;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.peers.transport.TransportException;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.synod.archive.ArchiveException.Kind;
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

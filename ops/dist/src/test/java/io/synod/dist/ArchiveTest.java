@@ -50,7 +50,9 @@ class ArchiveTest {
             "codec",
             "net",
             "paxos",
-            "server")
+            "pki",
+            "server",
+            "warmup")
         .forEach(module -> expected.add("synod-" + module));
 
     assertEquals(expected, shipped, "update ops/dist/src/licenses");

@@ -11,7 +11,7 @@ import io.synod.client.ClientContext;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.pki.TemporaryAuthority;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;

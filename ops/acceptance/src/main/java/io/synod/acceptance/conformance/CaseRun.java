@@ -1,6 +1,6 @@
 package io.synod.acceptance.conformance;
 
-import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.pki.TemporaryAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

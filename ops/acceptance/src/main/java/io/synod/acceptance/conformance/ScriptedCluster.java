@@ -1,7 +1,7 @@
 package io.synod.acceptance.conformance;
 
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

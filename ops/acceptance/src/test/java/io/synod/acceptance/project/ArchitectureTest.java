@@ -69,6 +69,8 @@ class ArchitectureTest {
     "io.synod.server..",
     "io.synod.admin..",
     "io.synod.net..",
+    "io.synod.pki..",
+    "io.synod.warmup..",
     "io.synod.testkit..",
     "io.synod.simulator.."
   };
@@ -85,7 +87,7 @@ class ArchitectureTest {
           "membership frontend snapshot journal",
           "datadir",
           "config",
-          "cipher pki rsm wire metrics latency runtime");
+          "cipher rsm wire metrics latency runtime");
 
   private static final JavaClasses CLASSES = MainCode.CLASSES;
 

@@ -29,18 +29,23 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The public API consists of the packages of seven libraries that have no "internal" in their
+ * The public API consists of the packages of eight libraries that have no "internal" in their
  * names.
  */
 class PublicApiTest {
   private static final Path LISTING = MainCode.PROJECT.resolve("engine/docs/reference/api.txt");
   private static final Pattern LIBRARY =
-      Pattern.compile("io[.]synod[.](admin|aeron|api|client|server|simulator|testkit)([.].*)?");
+      Pattern.compile(
+          "io[.]synod[.](admin|aeron|api|client|server|simulator|testkit|warmup)([.].*)?");
 
   /** The journal's decoders are generated from a schema that any tailer may rely on. */
   private static final DescribedPredicate<JavaClass> NOT_PUBLIC =
       resideInAnyPackage(
-              "io.synod..internal..", "io.synod.codec..", "io.synod.net..", "io.synod.paxos..")
+              "io.synod..internal..",
+              "io.synod.codec..",
+              "io.synod.net..",
+              "io.synod.paxos..",
+              "io.synod.pki..")
           .and(resideOutsideOfPackage("io.synod.codec.journal"));
 
   private static final int MAX_TOP_LEVEL_TYPES = 67;
@@ -76,7 +81,8 @@ class PublicApiTest {
                     describe(type)
                         .lines()
                         .filter(
-                            line -> line.matches(".*[.](internal|synod[.](codec|net|paxos))[.].*"))
+                            line ->
+                                line.matches(".*[.](internal|synod[.](codec|net|paxos|pki))[.].*"))
                         .map(line -> type.getSimpleName() + ":" + line))
             .toList());
   }

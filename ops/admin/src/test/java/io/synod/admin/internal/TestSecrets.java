@@ -1,6 +1,6 @@
 package io.synod.admin.internal;
 
-import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.pki.TemporaryAuthority;
 import java.nio.file.Path;
 import java.util.Map;
 

@@ -9,7 +9,7 @@ import io.synod.cli.CommandRun;
 import io.synod.cli.SumMachine;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.KeyUpdateLimit;
-import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.pki.TemporaryAuthority;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.StoredMembership;
 import java.io.IOException;

@@ -196,7 +196,9 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   private void warmUp() {
     if (config.warmUp() != WarmUpMode.OFF) {
-      WarmUp.run(config, logger, () -> !isRunning, progress -> listen(config, progress));
+      WarmUpProvider.find()
+          .orElseThrow()
+          .run(config, logger, () -> !isRunning, progress -> listen(config, progress));
       listen(config, RECOVERING);
     }
   }

@@ -19,7 +19,7 @@ import io.synod.net.socket.SocketStream;
 import io.synod.net.socket.TestDns;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.node.pki.TemporaryAuthority;
+import io.synod.pki.TemporaryAuthority;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.io.IOException;
 import java.net.ServerSocket;

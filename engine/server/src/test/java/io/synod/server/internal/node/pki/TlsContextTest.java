@@ -13,6 +13,7 @@ import io.synod.client.ClientContext;
 import io.synod.net.tls.Handshakes;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
+import io.synod.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -8,6 +8,7 @@ import io.synod.net.tls.Handshakes;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.net.tls.TlsEngine;
+import io.synod.pki.TemporaryAuthority;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
-package io.synod.server;
+package io.synod.warmup;
 
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.node.host.WarmUp;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.storage.journal.RequiredJvmFlags;
+import io.synod.warmup.internal.WarmUp;
 import java.time.Duration;
 
 /**

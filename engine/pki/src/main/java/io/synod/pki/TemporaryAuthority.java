@@ -1,4 +1,4 @@
-package io.synod.server.internal.node.pki;
+package io.synod.pki;
 
 import io.synod.client.internal.ClientDirectory;
 import io.synod.net.tls.Identity;

@@ -1,4 +1,4 @@
-package io.synod.server.internal.node.host;
+package io.synod.warmup.internal;
 
 import io.synod.client.ClientContext;
 import io.synod.server.common.DriverMode;

@@ -1,2 +1,2 @@
 /** Issues certificates, for {@code synod cert} and for temporary clusters such as the warm-up's. */
-package io.synod.server.internal.node.pki;
+package io.synod.pki;

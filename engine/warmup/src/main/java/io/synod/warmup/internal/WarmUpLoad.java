@@ -1,11 +1,13 @@
-package io.synod.server.internal.node.host;
+package io.synod.warmup.internal;
 
 import io.synod.api.ReadConsistency;
 import io.synod.api.WarmUpWorkload;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
+import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.observe.admin.AdminSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;

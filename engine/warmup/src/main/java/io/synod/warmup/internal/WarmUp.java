@@ -1,4 +1,4 @@
-package io.synod.server.internal.node.host;
+package io.synod.warmup.internal;
 
 import io.synod.api.WarmUpWorkload;
 import io.synod.net.protocol.Endpoint;
@@ -55,7 +55,7 @@ public final class WarmUp {
   private volatile WarmUpLoad load;
   private volatile Throwable failure;
 
-  private WarmUp(
+  WarmUp(
       final NodeConfig config,
       final boolean hasTls,
       final NodeLogger logger,
@@ -68,29 +68,14 @@ public final class WarmUp {
     workload = hasOwn ? config.warmUpWorkload() : new EchoWorkload();
   }
 
-  /**
-   * Blocks until the warm-up has ended, and logs the outcome. An interrupt ends it early, and the
-   * interrupt status is preserved.
-   *
-   * @param config the settings of the real node, with its identity.
-   * @param isCancelled returns true if the node is being closed.
-   * @param progress receives each line of progress that is logged.
-   */
-  public static void run(
-      final NodeConfig config,
-      final NodeLogger logger,
-      final BooleanSupplier isCancelled,
-      final Consumer<String> progress) {
-    new WarmUp(config, config.tls() != null, logger, progress).supervise(isCancelled);
-  }
-
   /** Runs the warm-up of a JVM that has only clients, and so no member's certificate. */
   public static void runForClients(
       final NodeConfig config, final boolean hasTls, final NodeLogger logger) {
     new WarmUp(config, hasTls, logger, progress -> {}).supervise(() -> false);
   }
 
-  private void supervise(final BooleanSupplier isCancelled) {
+  /** An interrupt ends the warm-up early, and the interrupt status is preserved. */
+  void supervise(final BooleanSupplier isCancelled) {
     if (isNeeded()) {
       logger.onInfo(Kind.START, "skips its warm-up, because {}", NO_QUORUM);
       return;

@@ -1,4 +1,4 @@
-package io.synod.server.internal.node.pki;
+package io.synod.pki;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity;

@@ -1,4 +1,4 @@
-package io.synod.server;
+package io.synod.warmup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,15 +9,17 @@ import io.synod.api.Durability;
 import io.synod.api.StateMachine;
 import io.synod.api.WarmUpWorkload;
 import io.synod.net.tls.Identity.Role;
+import io.synod.pki.TemporaryAuthority;
+import io.synod.server.NodeContext;
+import io.synod.server.SynodNode;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.node.host.EchoWorkload;
 import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.node.pki.TemporaryAuthority;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.node.runtime.OwnedDirectory;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.warmup.internal.EchoWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
