@@ -140,7 +140,7 @@ class EmbeddingTest {
   void shouldNameExactlyTheMissingFlagsOfANodeOnTheModulePath() throws Exception {
     final List<String> flags = documentedFlags("Module path");
 
-    assertEquals(flags.subList(1, 5), namedFlags(runEntryPoint(flags.subList(0, 1), true, "node")));
+    assertEquals(flags.subList(1, 6), namedFlags(runEntryPoint(flags.subList(0, 1), true, "node")));
   }
 
   @ParameterizedTest
@@ -202,7 +202,7 @@ class EmbeddingTest {
 
   @Test
   void shouldFailAsDocumentedIfModulesAreNotResolved() throws Exception {
-    final String output = runAsModule(documentedFlags("Module path").subList(1, 5));
+    final String output = runAsModule(documentedFlags("Module path").subList(1, 6));
 
     assertTrue(output.contains("NoClassDefFoundError"), output);
   }

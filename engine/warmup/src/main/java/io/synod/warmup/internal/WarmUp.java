@@ -180,7 +180,7 @@ public final class WarmUp {
       runUntilCompiled();
     } catch (final CancellationException e) {
       // The supervising thread knows the reason.
-    } catch (final IOException | RuntimeException | Error e) {
+    } catch (final Throwable e) {
       failure = e;
     }
   }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.export;
 
+import io.synod.server.internal.node.runtime.NodeThread;
 import static io.synod.server.internal.clients.export.ExportConnection.HEARTBEAT_NS;
 
 import io.synod.api.SnapshotPolicy;
@@ -124,6 +125,9 @@ public final class ExportServer implements AutoCloseable {
       }
     } catch (final IOException e) {
       // The subscriber reports the end of its connection, and tries another node.
+    } catch (final RuntimeException | OutOfMemoryError e) {
+      // The subscriber would repeat its request on every node, so only its connection may fail.
+      NodeThread.print(e);
     } finally {
       threads.remove(thread);
     }

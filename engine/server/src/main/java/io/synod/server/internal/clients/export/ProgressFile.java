@@ -98,7 +98,7 @@ public final class ProgressFile implements AutoCloseable {
   private synchronized void startSaving() {
     if (thread == null && maxLagMs > 0 && !isClosed) {
       thread = new ThreadWorker("synod-archive-progress");
-      thread.start(this::run);
+      thread.startRepeatable(this::run);
     }
   }
 

@@ -244,13 +244,16 @@ public final class EventFeed implements AutoCloseable {
       while (buffer.read(handler, READ_LIMIT) > 0) {
         // Drain the buffer. A restart does not publish the events before the last snapshot again.
       }
-    } catch (final RuntimeException | Error e) {
+    } catch (final Exception | AssertionError | InternalError e) {
+      // Chronicle reports faults of the feed's files in these ways. They could recur after every
+      // restart, so they must not keep the node from voting. Any other error fails the node.
       problem =
           "the event feed stores no more events until the node is restarted: " + e.getMessage();
       logger.onError(problem, e);
-    }
+    } finally {
     hasEnded = true;
     buffer.longestWait(0);
+    }
   }
 
   private int doWork() {

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ record EventFile(int cycle, long first, long next) {
     final int cycle =
         (int) (LocalDateTime.parse(time, NAME).toEpochSecond(ZoneOffset.UTC) / SECONDS);
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        UninterruptibleFiles.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       if (channel.size() == 0) {
         return new EventFile(cycle, 0, 0);
       }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.EOFException;
 import java.io.IOException;
@@ -57,7 +58,7 @@ final class EventSpill implements AutoCloseable {
       }
       if (file == null) {
         file =
-            FileChannel.open(
+            UninterruptibleFiles.open(
                 Files.createTempFile(settings.directory(), "held", ""),
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,

@@ -39,7 +39,7 @@ public abstract class SelectorLoop implements AutoCloseable {
   protected abstract void onClose();
 
   public final void start() {
-    thread.start(this::run);
+    thread.startRepeatable(this::run);
   }
 
   @Override

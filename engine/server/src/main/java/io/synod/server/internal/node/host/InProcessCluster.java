@@ -202,7 +202,7 @@ public class InProcessCluster implements AutoCloseable {
           case OWN_THREADS -> NodeRunner.launch(config, machine);
           case CALLER_THREAD -> NodeRunner.launchOnCallerThread(config, machine, Journal::new);
           case SILENT ->
-              NodeRunner.launchOnCallerThread(config, machine, Journal::new, NodeLogger.silent());
+              NodeRunner.launchOnCallerThread(config, machine, Journal::new, NodeLogger::silent);
         };
     add(id, node);
     return node;

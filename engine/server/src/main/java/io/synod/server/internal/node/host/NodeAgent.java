@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.host;
 
+import io.synod.server.internal.node.runtime.ThreadSupervisor;
 import com.sun.management.ThreadMXBean;
 import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
@@ -103,6 +104,7 @@ public final class NodeAgent implements Agent {
   private final ApplicationMetrics applicationMetrics;
   private final boolean isDurable;
   private final int build;
+  private final ThreadSupervisor threads = ThreadSupervisor.current();
 
   private Journal journal;
   private Founding founding;
@@ -232,7 +234,7 @@ public final class NodeAgent implements Agent {
       metrics.publish();
       listener.serve(Service.SESSION, tcpClients::add);
       isStarted = true;
-    } catch (final RuntimeException | Error e) {
+    } catch (final Throwable e) {
       onFailure(e);
       onClose();
       throw e;
@@ -448,6 +450,7 @@ public final class NodeAgent implements Agent {
     if (watchFailure != null) {
       LangUtil.rethrowUnchecked(watchFailure);
     }
+    threads.check();
     thread = Thread.currentThread();
     progressNs = nowNs;
     recordFounders();

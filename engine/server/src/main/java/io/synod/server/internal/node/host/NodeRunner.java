@@ -1,5 +1,7 @@
 package io.synod.server.internal.node.host;
 
+import io.synod.server.internal.node.runtime.ThreadSupervisor;
+import java.util.function.Supplier;
 import io.synod.api.StateMachine;
 import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity;
@@ -74,6 +76,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private final Map<String, String> settings;
   private final NodeAgent agent;
   private final NodeLogger logger;
+  private final ThreadSupervisor threads = ThreadSupervisor.current();
 
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -121,7 +124,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       logStart();
       NodeWarnings.atStart(PackageSettings.health(config)).forEach(logger::onWarning);
       OverruledSettings.find(config, config.latestConfiguration()).forEach(logger::onWarning);
-    } catch (final RuntimeException | Error e) {
+    } catch (final Throwable e) {
       CloseHelper.quietCloseAll(adminServer, listener, logger);
       throw e;
     }
@@ -268,8 +271,21 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   public static NodeRunner launch(final NodeConfig config, final StateMachine stateMachine) {
-    final NodeRunner node = new NodeRunner(config, stateMachine, Journal::new, new NodeLogger());
-    node.thread = new ThreadWorker("synod-" + node.config.nodeId(), false, UserCode.STACK_LENGTH);
+    return supervised(
+        () -> startOnOwnThread(new NodeRunner(config, stateMachine, Journal::new, new NodeLogger())));
+  }
+
+  private static NodeRunner supervised(final Supplier<NodeRunner> start) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new IllegalStateException(
+          "the node was not started, because the calling thread is interrupted: clear its"
+              + " interrupt status first");
+    }
+    return ThreadSupervisor.supervise(start);
+  }
+
+  private static NodeRunner startOnOwnThread(final NodeRunner node) {
+    node.thread = new ThreadWorker("synod-" + node.config.nodeId(), false);
     node.thread.start(node::run);
     try {
       node.started.get();
@@ -282,7 +298,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       Thread.currentThread().interrupt();
       node.close();
       throw new IllegalStateException("interrupted while starting node " + node.config.nodeId(), e);
-    } catch (final RuntimeException e) {
+    } catch (final Throwable e) {
       node.close();
       throw e;
     }
@@ -292,7 +308,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final NodeConfig config,
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
-    return launchOnCallerThread(config, stateMachine, journals, new NodeLogger());
+    return launchOnCallerThread(config, stateMachine, journals, NodeLogger::new);
   }
 
   /** The node closes the log, even if it cannot start. */
@@ -300,18 +316,22 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       final NodeConfig config,
       final StateMachine stateMachine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals,
-      final NodeLogger logger) {
-    final NodeRunner node = new NodeRunner(config, stateMachine, journals, logger);
+      final Supplier<NodeLogger> logger) {
+    return supervised(
+        () -> startOnCallerThread(new NodeRunner(config, stateMachine, journals, logger.get())));
+  }
+
+  private static NodeRunner startOnCallerThread(final NodeRunner node) {
     try {
       node.agent.onStart();
-    } catch (final RuntimeException | Error e) {
+    } catch (final Throwable e) {
       // The agent has closed itself.
       CloseHelper.quietCloseAll(node.adminServer, node.logger);
       throw e;
     }
     try {
       node.startServices();
-    } catch (final RuntimeException e) {
+    } catch (final Throwable e) {
       node.close();
       throw e;
     }
@@ -328,6 +348,24 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     if (hasLeft) {
       return 0;
     }
+    final ThreadSupervisor previous = ThreadSupervisor.swap(threads);
+    // Aeron and Chronicle refuse to work on an interrupted thread.
+    final boolean wasInterrupted = Thread.interrupted();
+    try {
+      return doCycle();
+    } finally {
+      ThreadSupervisor.swap(previous);
+      restoreInterrupt(wasInterrupted);
+    }
+  }
+
+  private static void restoreInterrupt(final boolean wasInterrupted) {
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private int doCycle() {
     try {
       final int work = agent.doWork();
       if (agent.hasLeft()) {
@@ -335,7 +373,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
         close();
       }
       return work;
-    } catch (final RuntimeException | Error e) {
+    } catch (final Throwable e) {
       if (failure == null) {
         onFailure(e);
         logger.flush();
@@ -513,6 +551,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   @Override
   public void close() {
+    final boolean wasInterrupted = Thread.interrupted();
     try (logger) {
       CloseHelper.closeAll(control, exportServer, search, adminServer);
       final boolean wasRunning = isRunning;
@@ -528,6 +567,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     } finally {
       // The agent closes the listener, unless the start has failed before the agent's.
       CloseHelper.quietClose(listener);
+      restoreInterrupt(wasInterrupted);
     }
   }
 
@@ -541,7 +581,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   /**
-   * An interrupt would close the journal's files, so the thread must end by itself. If it exits the
+   * The thread must end by itself, so that it can close the journal. If it exits the
    * JVM instead, it waits for the shutdown hooks, one of which may be waiting for this method.
    */
   private void awaitThread() {
@@ -567,14 +607,22 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   private void run() {
     try {
       start();
-    } catch (final RuntimeException | Error e) {
+    } catch (final Throwable e) {
       ended.completeExceptionally(e);
       started.completeExceptionally(e);
       return;
     }
     started.complete(null);
-    Throwable failed = null;
     try {
+      runUntilStopped();
+    } catch (final Throwable e) {
+      onFailure(e);
+    } finally {
+      end();
+    }
+  }
+
+  private void runUntilStopped() {
       final IdleStrategy idle = agent.startIdling();
       while (isRunning && !agent.hasLeft()) {
         idle.idle(agent.doWork());
@@ -585,23 +633,27 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
         agent.recordLastHash();
       }
       agent.resign();
-    } catch (final RuntimeException | Error e) {
-      failed = e;
-      onFailure(e);
-    }
+  }
+
+  /** Completes {@link #ended} even if the heap has no room for a line of the log. */
+  private void end() {
+    Throwable failed = failure;
+    // The log is flushed once more, because the process may exit as soon as the node has ended.
     try {
       // A service may exit the JVM when it is stopped.
-      CloseHelper.closeAll(agent::onClose, logger::flush, agent::stopStateMachine);
-    } catch (final RuntimeException | Error e) {
-      failed = failed == null ? e : failed;
+      CloseHelper.closeAll(agent::onClose, logger::flush, agent::stopStateMachine, logger::flush);
+    } catch (final Throwable e) {
+      if (failed == null) {
+        failed = e;
+      }
       logger.onError("did not close cleanly", e);
-    }
-    // The process may exit as soon as the node has ended.
-    logger.flush();
+      logger.flush();
+    } finally {
     if (failed == null) {
       ended.complete(null);
     } else {
       ended.completeExceptionally(failed);
+    }
     }
   }
 

@@ -78,7 +78,7 @@ public final class StorageCheck implements AutoCloseable {
   }
 
   public void start() {
-    thread.start(this::run);
+    thread.startRepeatable(this::run);
   }
 
   /**

@@ -52,7 +52,7 @@ public final class NodeLogger implements ErrorLogger, AutoCloseable {
   NodeLogger(final Logger logger, final long flushTimeoutNs) {
     this.logger = logger;
     this.flushTimeoutNs = flushTimeoutNs;
-    writer.start(this::run);
+    writer.startRepeatable(this::run);
   }
 
   /**
@@ -192,7 +192,7 @@ public final class NodeLogger implements ErrorLogger, AutoCloseable {
         case ERROR -> logger.error(line, entry.cause());
       }
       return true;
-    } catch (final RuntimeException | Error e) {
+    } catch (final Throwable e) {
       return false;
     }
   }

@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A worker with a thread of its own. */
+/** A worker with a {@link NodeThread} of its own. */
 public final class ThreadWorker extends Worker {
   private static final long AWAIT_NS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
   private static final long MIN_THROTTLE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
-  private final Thread thread;
+  private final NodeThread thread;
   private Runnable loop;
 
   /** When the current task began or last slept. Only the worker's thread uses it. */
@@ -21,13 +21,9 @@ public final class ThreadWorker extends Worker {
     this(name, true, 0);
   }
 
-  /**
-   * Creates a worker. Unless it is a daemon, it keeps the JVM alive while it runs.
-   *
-   * @param stackLength in bytes, or 0 for the default.
-   */
-  public ThreadWorker(final String name, final boolean isDaemon, final long stackLength) {
-    thread = new Thread(null, () -> loop.run(), name, stackLength);
+  /** Creates a worker. Unless it is a daemon, it keeps the JVM alive while it runs. */
+  public ThreadWorker(final String name, final boolean isDaemon) {
+    thread = new NodeThread(() -> loop.run(), name);
     thread.setDaemon(isDaemon);
   }
 
@@ -45,6 +41,19 @@ public final class ThreadWorker extends Worker {
   public void start(final Runnable loop) {
     this.loop = loop;
     thread.start();
+  }
+
+  /**
+   * Like {@link #start}, for a loop that can begin again at any point, as it does after an {@link
+   * OutOfMemoryError}. A query that fills the heap for a moment must fail alone.
+   */
+  public void startRepeatable(final Runnable repeatable) {
+    start(
+        () -> {
+          while (!tryRun(repeatable)) {
+            await();
+          }
+        });
   }
 
   @Override
@@ -99,9 +108,9 @@ public final class ThreadWorker extends Worker {
                     && frame.getMethodName().equals("exit"));
   }
 
-  /** Interrupts the thread, which closes any file or socket channel that it is using. */
+  /** Interrupts the thread in order to end it, which may close the channel that it is using. */
   public void interrupt() {
-    thread.interrupt();
+    thread.cancel();
   }
 
   @Override
@@ -135,15 +144,18 @@ public final class ThreadWorker extends Worker {
     }
   }
 
-  /** A task that throws or leaves the thread interrupted must not affect later tasks. */
   @Override
   protected void run(final Runnable task) {
     busySinceNs = System.nanoTime();
+    NodeThread.runTask(task);
+  }
+
+  private boolean tryRun(final Runnable repeatable) {
     try {
-      task.run();
-    } catch (final RuntimeException | Error e) {
-      thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+      repeatable.run();
+      return true;
+    } catch (final OutOfMemoryError e) {
+      return false;
     }
-    Thread.interrupted();
   }
 }

@@ -42,7 +42,7 @@ public final class HiccupMeter implements AutoCloseable {
     this.histograms = histograms;
     this.heap = heap;
     worker = new ThreadWorker("synod-hiccups-" + nodeId);
-    worker.start(this::run);
+    worker.startRepeatable(this::run);
   }
 
   @Override
@@ -54,11 +54,7 @@ public final class HiccupMeter implements AutoCloseable {
 
   private void run() {
     while (isRunning) {
-      try {
-        measure();
-      } catch (final OutOfMemoryError ignored) {
-        // A node survives a query that fills the heap, and must still be watched afterwards.
-      }
+      measure();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.synod.server.internal.observe.metrics;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -65,7 +66,7 @@ public final class CountersFile implements AutoCloseable {
    */
   public static CountersFile create(final Path file) {
     try (FileChannel channel =
-        FileChannel.open(
+        UninterruptibleFiles.open(
             file,
             StandardOpenOption.CREATE,
             StandardOpenOption.READ,
@@ -92,7 +93,7 @@ public final class CountersFile implements AutoCloseable {
    * @throws UncheckedIOException if the file cannot be read.
    */
   public static Map<String, Long> read(final Path file) {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+    try (FileChannel channel = UninterruptibleFiles.open(file, StandardOpenOption.READ)) {
       if (channel.size() != FILE_LENGTH) {
         throw new IllegalArgumentException(
             "not a counters file: file=" + file + " length=" + channel.size());

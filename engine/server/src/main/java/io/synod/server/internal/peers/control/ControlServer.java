@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.control;
 
+import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.node.runtime.FairShare;
@@ -64,7 +65,7 @@ public final class ControlServer implements AutoCloseable {
   /** Starts the thread. */
   public ControlServer(final Handler handler) {
     this.handler = handler;
-    worker.start(this::run);
+    worker.startRepeatable(this::run);
   }
 
   /** Takes over an open connection, without blocking. Any thread may call this. */
@@ -151,9 +152,7 @@ public final class ControlServer implements AutoCloseable {
       return serve(call);
     } catch (final RuntimeException | Error e) {
       call.stream.close();
-      Thread.currentThread()
-          .getUncaughtExceptionHandler()
-          .uncaughtException(Thread.currentThread(), e);
+      NodeThread.print(e);
       return true;
     }
   }

@@ -1,5 +1,7 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.server.internal.node.runtime.NodeThread;
+import java.util.concurrent.ThreadFactory;
 import static java.net.StandardSocketOptions.SO_RCVBUF;
 import static java.net.StandardSocketOptions.SO_SNDBUF;
 
@@ -250,10 +252,12 @@ public final class AeronRuntime implements AutoCloseable {
       final int socketBufferBytes,
       final Path directory,
       final ErrorLogger listener) {
+    final ThreadFactory threads = loop -> new NodeThread(loop, "synod-driver");
     final MediaDriver.Context context =
         new MediaDriver.Context()
             .aeronDirectoryName(directory.toString())
             .threadingMode(threadingMode(settings.driverMode()))
+.conductorThreadFactory(threads).senderThreadFactory(threads).receiverThreadFactory(threads)
             .dirDeleteOnStart(false)
             .dirDeleteOnShutdown(true)
             .warnIfDirectoryExists(false)

@@ -111,7 +111,7 @@ final class PeerMonitor implements AutoCloseable {
   }
 
   void start() {
-    worker.start(this::run);
+    worker.startRepeatable(this::run);
   }
 
   /** The last known route, or null if there has been none. A new object means a change. */

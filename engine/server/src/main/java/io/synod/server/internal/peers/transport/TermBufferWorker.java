@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.server.internal.node.runtime.NodeThread;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,11 +41,7 @@ final class TermBufferWorker implements Executor, AutoCloseable {
     executor =
         new ScheduledThreadPoolExecutor(
             1,
-            loop -> {
-              final Thread thread = new Thread(loop, threadName);
-              thread.setDaemon(true);
-              return thread;
-            });
+            loop -> new NodeThread(loop, threadName));
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     executor.prestartCoreThread();
     factory = guard.logs();
@@ -68,7 +65,7 @@ final class TermBufferWorker implements Executor, AutoCloseable {
   /** Runs a short task that must not run on the node's thread, such as starting another thread. */
   @Override
   public void execute(final Runnable task) {
-    executor.execute(task);
+    executor.execute(() -> NodeThread.runTask(task));
   }
 
   /** Frees all waiting buffers. Call this before the driver closes. */
@@ -121,7 +118,7 @@ final class TermBufferWorker implements Executor, AutoCloseable {
 
   private void later(final Runnable task) {
     try {
-      final var unused = executor.schedule(task, FREE_DELAY_MS, TimeUnit.MILLISECONDS);
+      final var unused = executor.schedule(() -> NodeThread.runTask(task), FREE_DELAY_MS, TimeUnit.MILLISECONDS);
     } catch (final RejectedExecutionException e) {
       task.run();
     }

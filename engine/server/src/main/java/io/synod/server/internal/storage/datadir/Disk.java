@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.datadir;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -26,7 +27,7 @@ public interface Disk {
 
         @Override
         public void sync(final Path path) throws IOException {
-          try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+          try (FileChannel channel = UninterruptibleFiles.open(path, StandardOpenOption.READ)) {
             channel.force(true);
           }
         }

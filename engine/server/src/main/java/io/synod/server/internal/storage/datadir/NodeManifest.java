@@ -168,18 +168,11 @@ public record NodeManifest(
   public void write(final Disk disk, final Path directory) {
 
     final Path file = directory.resolve(FILE_NAME);
-    // A FileChannel closes itself if its thread is interrupted, and a thread that closes a node
-    // often is.
-    final boolean isInterrupted = Thread.interrupted();
     try {
       Directories.replace(disk, file, format());
     } catch (final IOException ex) {
       throw new JournalException(
           "the manifest cannot be written: file=" + file + " reason=" + Directories.reason(ex), ex);
-    } finally {
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 

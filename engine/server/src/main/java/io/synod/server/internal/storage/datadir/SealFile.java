@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.datadir;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.server.internal.node.config.Remedies;
@@ -102,7 +103,7 @@ public final class SealFile {
 
   private void write(final Disk disk, final Configuration configuration, final long target)
       throws IOException {
-    try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
+    try (FileChannel channel = UninterruptibleFiles.open(file.path(), StandardOpenOption.WRITE)) {
       file.write(disk, channel, target, ConfigurationCodec.encode(configuration));
     }
     newest = configuration;

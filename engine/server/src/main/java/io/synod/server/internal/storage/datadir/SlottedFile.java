@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.datadir;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -36,7 +37,7 @@ record SlottedFile(Path path, int slotLength) {
       return null;
     }
     Revision newest = null;
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+    try (FileChannel channel = UninterruptibleFiles.open(path, StandardOpenOption.READ)) {
       for (int slot = 0; slot < SLOTS; slot++) {
         final Revision found = read(channel, slot);
         if (found != null && (newest == null || found.sequence > newest.sequence)) {
@@ -50,7 +51,7 @@ record SlottedFile(Path path, int slotLength) {
   /** Creates or blanks the file, and syncs its directory entry. */
   void create(final Disk disk) throws IOException {
     try (FileChannel channel =
-        FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        UninterruptibleFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       disk.write(path, channel, ByteBuffer.allocate(SLOTS * slotLength), 0);
     }
     disk.sync(path.getParent());

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.datadir;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ public final class SyncWatermarkFile implements AutoCloseable {
       throws IOException {
     this.disk = disk;
     file = SyncWatermark.file(directory);
-    channel = FileChannel.open(file.path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    channel = UninterruptibleFiles.open(file.path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       disk.sync(directory);
       if (found.sequence() > 0) {

@@ -602,16 +602,10 @@ public final class Journal implements LogStore, AutoCloseable {
   }
 
   private void writeSeal(final PreviousSegments.Step write) {
-    // A FileChannel closes itself if its thread is interrupted.
-    final boolean isInterrupted = Thread.interrupted();
     try {
       onDisk(write);
     } catch (final IOException ex) {
       throw failed("the seal cannot be written", ex);
-    } finally {
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 

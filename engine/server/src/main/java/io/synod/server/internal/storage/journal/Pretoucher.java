@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.node.runtime.Libc;
 import io.synod.server.internal.node.runtime.NativeLibraries;
 import io.synod.server.internal.node.runtime.Worker;
@@ -65,7 +66,7 @@ final class Pretoucher implements AutoCloseable {
     length = lengths.allocated();
     address = mapped.addressOffset();
     ready = BitUtil.align(used, PAGE_LENGTH);
-    channel = FileChannel.open(file, StandardOpenOption.WRITE);
+    channel = UninterruptibleFiles.open(file, StandardOpenOption.WRITE);
     // Otherwise the first touch of a page would trigger the disk's full read-ahead.
     libc.madvise(address, length, MADV_RANDOM);
     worker = workers.create("synod-pretouch");

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.DataDirectory;
 import io.synod.server.internal.storage.datadir.Disk;
 import java.io.IOException;
@@ -76,7 +77,7 @@ final class PreviousSegments {
   private boolean end(final Path file, final int offset) throws IOException {
     final ByteBuffer header = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        UninterruptibleFiles.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       channel.read(header, offset);
       if (offset > channel.size() || FrameHeader.isComplete(header.getInt(0))) {
         return false;

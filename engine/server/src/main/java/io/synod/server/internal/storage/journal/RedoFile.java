@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Host;
 import java.io.EOFException;
@@ -145,7 +146,7 @@ public final class RedoFile implements AutoCloseable {
       }
       if (zeroed != null) {
         host.disk().sync(directory);
-        channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+        channel = UninterruptibleFiles.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
         isReady = true;
       }
     } catch (final IOException | RuntimeException | Error ex) {
@@ -160,7 +161,7 @@ public final class RedoFile implements AutoCloseable {
     if (host.freeSpace().freeBytes(directory) - length < reserveBytes) {
       return null;
     }
-    return FileChannel.open(
+    return UninterruptibleFiles.open(
         file,
         StandardOpenOption.CREATE,
         StandardOpenOption.TRUNCATE_EXISTING,

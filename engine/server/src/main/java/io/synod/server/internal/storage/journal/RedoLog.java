@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Host;
@@ -68,7 +69,7 @@ final class RedoLog implements Syncer {
     /** Opens the file. A segment that compaction has already deleted needs no copy. */
     void open() throws IOException {
       try {
-        channel = FileChannel.open(path, StandardOpenOption.READ);
+        channel = UninterruptibleFiles.open(path, StandardOpenOption.READ);
       } catch (final NoSuchFileException ex) {
         channel = null;
       }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class RedoRecovery implements AutoCloseable {
       throws IOException {
     final Path file = directory.resolve(RedoFile.FILE_NAME);
     if (!previous.isCleanShutdown() && Files.exists(file)) {
-      try (FileChannel log = FileChannel.open(file, StandardOpenOption.READ);
+      try (FileChannel log = UninterruptibleFiles.open(file, StandardOpenOption.READ);
           RedoRecovery recovery = new RedoRecovery(disk, segments)) {
         recovery.run(log);
       }
@@ -126,7 +127,7 @@ final class RedoRecovery implements AutoCloseable {
       channel =
           found == null
               ? null
-              : FileChannel.open(found.file(), StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+              : UninterruptibleFiles.open(found.file(), StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.client.internal.ClientJvmFlags;
 import net.openhft.chronicle.core.Jvm;
 
@@ -20,6 +21,7 @@ public final class RequiredJvmFlags {
     ClientJvmFlags.check(
         ClientJvmFlags.missingOpen("java.lang.reflect", Jvm.class),
         ClientJvmFlags.missingExport("sun.nio.ch", Jvm.class),
+        ClientJvmFlags.missingExport("sun.nio.ch", UninterruptibleFiles.class),
         ClientJvmFlags.missingExport("jdk.internal.ref", Jvm.class));
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
@@ -77,7 +78,7 @@ final class SegmentAppender implements AutoCloseable {
     file = directory.resolve(blank.getFileName());
     // Open the channel before the first write. A descriptor that is opened later may not be told
     // about a lost page.
-    channel = FileChannel.open(blank, StandardOpenOption.WRITE);
+    channel = UninterruptibleFiles.open(blank, StandardOpenOption.WRITE);
     final SegmentCycle cycle = new SegmentCycle(segment);
     SingleChronicleQueue newQueue = null;
     ExcerptAppender newAppender = null;

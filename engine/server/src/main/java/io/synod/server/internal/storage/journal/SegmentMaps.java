@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.JournalException;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class SegmentMaps implements AutoCloseable {
         return memories[i];
       }
     }
-    try (FileChannel channel = FileChannel.open(segment.file(), StandardOpenOption.READ)) {
+    try (FileChannel channel = UninterruptibleFiles.open(segment.file(), StandardOpenOption.READ)) {
       final long length = Math.min(channel.size(), MAX_LENGTH);
       final MappedByteBuffer bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, length);
       final SegmentMemory memory = new SegmentMemory();

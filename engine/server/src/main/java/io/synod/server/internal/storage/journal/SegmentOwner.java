@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.codec.journal.RecordDecoder;
 import io.synod.codec.journal.SegmentHeaderDecoder;
 import java.io.IOException;
@@ -26,7 +27,7 @@ public record SegmentOwner(long clusterId, int nodeId, long salt, long highestBe
    */
   public static SegmentOwner read(final Path file) throws IOException {
     final ByteBuffer bytes = ByteBuffer.allocate(MAX_HEADER_END);
-    try (FileChannel channel = FileChannel.open(file)) {
+    try (FileChannel channel = UninterruptibleFiles.open(file)) {
       channel.read(bytes, 0);
     }
     final SegmentMemory page = new SegmentMemory();

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.SyncWatermark;
@@ -60,7 +61,7 @@ final class SegmentRewriter {
   private static void run(final Disk disk, final Path file) throws IOException {
     final ByteBuffer bytes = ByteBuffer.allocateDirect(STEP_LENGTH);
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        UninterruptibleFiles.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       // Skip the unwritten end. It has no page to lose, and writing it would allocate disk blocks.
       final long end = Math.min(channel.size(), Fallocate.endOfData(file));
       long at = 0;

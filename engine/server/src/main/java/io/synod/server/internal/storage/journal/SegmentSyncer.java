@@ -91,8 +91,6 @@ final class SegmentSyncer implements Syncer {
     promisePosition = position;
     marksUntilSynced = MARKS_UNTIL_SYNCED;
     waiting = Thread.currentThread();
-    // A FileChannel closes itself if its thread is interrupted.
-    final boolean isInterrupted = Thread.interrupted();
     try {
       while (failure == null && !tryMark(synced, ballot)) {
         worker.await();
@@ -104,9 +102,6 @@ final class SegmentSyncer implements Syncer {
       fail(ex);
     } finally {
       waiting = null;
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
     return failure == null;
   }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.codec.journal.RecordDecoder;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Fallocate;
@@ -72,7 +73,7 @@ final class TornTail {
       disk.sync(file.getParent());
     }
     final Path file = segments.get(intactSegment).file();
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+    try (FileChannel channel = UninterruptibleFiles.open(file, StandardOpenOption.WRITE)) {
       channel.truncate(intactEnd);
       disk.sync(file, channel);
     }

@@ -1,5 +1,7 @@
 package io.synod.server.internal.storage.snapshot;
 
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.node.runtime.ThreadSupervisor;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
@@ -28,7 +30,10 @@ public interface SnapshotDisk {
 
   default SeekableByteChannel open(final Path file, final OpenOption... options)
       throws IOException {
-    return FileChannel.open(file, options);
+    // A node and a tool interrupt their own threads in order to abandon a long read or write.
+    return ThreadSupervisor.isOnCallerThread()
+        ? UninterruptibleFiles.open(file, options)
+        : FileChannel.open(file, options);
   }
 
   default boolean exists(final Path path) {

@@ -1,0 +1,63 @@
+package io.synod.server.internal.node.runtime;
+
+/**
+ * A thread that belongs to a node. If it ends by a {@link Throwable}, the {@link ThreadSupervisor}
+ * of the thread that created it learns of that.
+ *
+ * <p>It ignores interrupts until its owner calls {@link #cancel}. Applications interrupt whole
+ * thread groups, and their callbacks leave the interrupt status set. Either would close the file
+ * that the thread uses next, or turn each of its waits into a busy loop.
+ */
+public final class NodeThread extends Thread {
+  private final ThreadSupervisor supervisor = ThreadSupervisor.current();
+  private volatile boolean isCancelled;
+
+  /** Creates a daemon thread that is not started yet. */
+  public NodeThread(final Runnable body, final String name) {
+    super(body, name);
+    setDaemon(true);
+    setUncaughtExceptionHandler((thread, thrown) -> fail(thrown));
+  }
+
+  /** Runs one of many tasks. If it throws, the node fails, but the thread remains for its stop. */
+  public static void runTask(final Runnable task) {
+    try {
+      task.run();
+    } catch (final Throwable e) {
+      currentThread().getUncaughtExceptionHandler().uncaughtException(currentThread(), e);
+    }
+  }
+
+  /** Prints a failure as the JVM prints an uncaught one, without failing the node. */
+  public static void print(final Throwable thrown) {
+    currentThread().getThreadGroup().uncaughtException(currentThread(), thrown);
+  }
+
+  @Override
+  public void run() {
+    ThreadSupervisor.swap(supervisor);
+    super.run();
+  }
+
+  /** Has an effect only after {@link #cancel}, so that code can restore the interrupt status. */
+  @Override
+  public void interrupt() {
+    if (isCancelled) {
+      super.interrupt();
+    }
+  }
+
+  /** Interrupts the thread in order to end it. */
+  void cancel() {
+    isCancelled = true;
+    super.interrupt();
+  }
+
+  /** The failure is also printed, because the node may be closing or may have lost its log. */
+  private void fail(final Throwable thrown) {
+    if (supervisor != null) {
+      supervisor.onFailure(this, thrown);
+    }
+    print(thrown);
+  }
+}
