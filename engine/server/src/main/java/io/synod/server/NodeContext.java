@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.server.internal.node.runtime.NodeLibraries;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.EventFilter;
@@ -45,9 +46,10 @@ public final class NodeContext {
   /**
    * Creates a context with the default settings.
    *
-   * @throws IllegalStateException if the JVM lacks flags that a node needs; the message lists them.
+   * @throws IllegalStateException if the JVM lacks flags that a node needs, or has libraries that are too old; the message lists them.
    */
   public NodeContext() {
+    NodeLibraries.check();
     RequiredJvmFlags.check();
     builder = NodeConfig.builder();
   }

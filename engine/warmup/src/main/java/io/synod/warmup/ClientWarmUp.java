@@ -1,5 +1,6 @@
 package io.synod.warmup;
 
+import io.synod.server.internal.node.runtime.NodeLibraries;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.node.runtime.NodeLogger;
@@ -21,7 +22,7 @@ public final class ClientWarmUp {
    *
    * @param timeout from 1 millisecond to 30 minutes.
    * @throws IllegalArgumentException if the timeout is out of range.
-   * @throws IllegalStateException if the JVM lacks flags that a node needs; the message lists them.
+   * @throws IllegalStateException if the JVM lacks flags that a node needs, or has libraries that are too old; the message lists them.
    */
   public static void run(final Duration timeout) {
     run(timeout, false);
@@ -33,6 +34,7 @@ public final class ClientWarmUp {
   }
 
   private static void run(final Duration timeout, final boolean hasTls) {
+    NodeLibraries.check();
     RequiredJvmFlags.check();
     // No node starts with these settings. They only select the defaults for the temporary cluster.
     final NodeConfig config =

@@ -1,5 +1,10 @@
 package io.synod.admin.internal;
 
+import java.io.IOException;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.Strictness;
+import java.io.StringReader;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -32,7 +37,7 @@ final class JsonFields {
   /** Parses the body of a request. An empty body stands for an empty object. */
   static JsonFields parse(final String body) {
     try {
-      final JsonElement element = JsonResponses.GSON.fromJson(body, JsonElement.class);
+      final JsonElement element = parseStrictly(body);
       return new JsonFields(body.isBlank() ? new JsonObject() : element, "the body");
     } catch (final JsonParseException e) {
       final Matcher position = POSITION.matcher(String.valueOf(e.getMessage()));
@@ -102,5 +107,21 @@ final class JsonFields {
       return value;
     }
     throw new BadRequestException("the field " + name + " must be " + type);
+  }
+
+  /** {@code Gson.fromJson} is always lenient before 2.11, and Spring Boot 3.3 selects 2.10. */
+  private static JsonElement parseStrictly(final String text) {
+    final JsonReader reader = new JsonReader(new StringReader(text));
+    try {
+      reader.setStrictness(Strictness.STRICT);
+    } catch (final LinkageError ignored) {
+      // An older reader is already as strict as it can be.
+    }
+    try {
+      final JsonElement element = JsonResponses.GSON.getAdapter(JsonElement.class).read(reader);
+      return reader.peek() == JsonToken.END_DOCUMENT ? element : null;
+    } catch (final IOException e) {
+      throw new JsonParseException(e);
+    }
   }
 }

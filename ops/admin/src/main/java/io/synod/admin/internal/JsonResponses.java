@@ -26,7 +26,6 @@ public final class JsonResponses {
   static final Gson GSON =
       new GsonBuilder()
           .disableHtmlEscaping()
-          .setStrictness(Strictness.STRICT)
           .registerTypeHierarchyAdapter(
               Enum.class,
               (JsonSerializer<Enum<?>>)

@@ -264,7 +264,7 @@ public final class NodeSettings {
           "Whether the node runs a temporary cluster before it starts, so that its first"
               + " commits are as fast as later ones. We recommend auto for production: a start then"
               + " takes up to warm.up.timeout.ms longer, unless the cluster has no quorum without"
-              + " this node. With always, it warms up even then.");
+              + " this node. With always, it warms up even then. An embedded node needs synod-warmup.");
 
   public static final Setting<Long> WARM_UP_TIMEOUT_MS =
       add(

@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.host;
 
+import io.synod.server.internal.node.runtime.NodeLibraries;
 import io.synod.server.internal.node.runtime.ThreadSupervisor;
 import java.util.function.Supplier;
 import io.synod.api.StateMachine;
@@ -198,12 +199,18 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private void warmUp() {
-    if (config.warmUp() != WarmUpMode.OFF) {
-      WarmUpProvider.find()
-          .orElseThrow()
-          .run(config, logger, () -> !isRunning, progress -> listen(config, progress));
-      listen(config, RECOVERING);
+    if (config.warmUp() == WarmUpMode.OFF) {
+      return;
     }
+    final WarmUpProvider provider = WarmUpProvider.find().orElse(null);
+    if (provider == null) {
+      logger.onWarning(
+          "synod-warmup is not on the class path, so this node starts as with warm.up=off and its"
+              + " first commits are slower; add the dependency io.synod:synod-warmup, or set warm.up=off");
+      return;
+    }
+    provider.run(config, logger, () -> !isRunning, progress -> listen(config, progress));
+    listen(config, RECOVERING);
   }
 
   private void logStart() {
@@ -225,13 +232,16 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
         config.dataDirectory());
   }
 
-  /** Checks the admin settings, or turns HTTP off if the module that serves it is missing. */
+  /** Checks the admin settings, or turns HTTP off if the module that serves it cannot run. */
   private NodeConfig withAvailableHttp(final NodeConfig config) {
     final AdminProvider provider = AdminProvider.find().orElse(null);
     if (!config.hasHttp()) {
       return config;
     }
     if (provider != null) {
+      if (!provider.checkLibraries(logger::onWarning)) {
+        return config.withoutHttp();
+      }
       // Before the first start, a fault here is a mistake in the settings.
       if (!StoredMembership.exists(config.dataDirectory())) {
         provider.check(config);
@@ -281,7 +291,12 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
           "the node was not started, because the calling thread is interrupted: clear its"
               + " interrupt status first");
     }
-    return ThreadSupervisor.supervise(start);
+    NodeLibraries.check();
+    try {
+      return ThreadSupervisor.supervise(start);
+    } catch (final LinkageError e) {
+      throw NodeLibraries.explain(e);
+    }
   }
 
   private static NodeRunner startOnOwnThread(final NodeRunner node) {

@@ -61,8 +61,9 @@ public final class SideFunction implements AutoCloseable {
       opener.run();
       problem = "";
       return true;
-    } catch (final RuntimeException e) {
-      final String text = "runs without " + name + ", and keeps trying: " + e.getMessage();
+    } catch (final RuntimeException | LinkageError e) {
+      final String cause = e instanceof LinkageError ? e + "; use the library versions that Synod depends on" : e.getMessage();
+      final String text = "runs without " + name + ", and keeps trying: " + cause;
       if (!text.equals(problem)) {
         problem = text;
         warnings.accept(text);

@@ -1,5 +1,6 @@
 package io.synod.server.internal.observe.admin;
 
+import java.util.function.Consumer;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import java.util.Optional;
@@ -15,6 +16,9 @@ public interface AdminProvider {
     return ServiceLoader.load(AdminProvider.class, AdminProvider.class.getClassLoader())
         .findFirst();
   }
+
+  /** Warns of libraries that are too old, and returns false if the server cannot run at all. */
+  boolean checkLibraries(Consumer<String> warnings);
 
   /**
    * Checks {@code admin.bind.address} without changing anything.

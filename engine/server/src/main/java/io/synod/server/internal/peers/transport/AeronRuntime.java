@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.server.internal.node.runtime.NodeLibraries;
 import io.synod.server.internal.node.runtime.NodeThread;
 import java.util.concurrent.ThreadFactory;
 import static java.net.StandardSocketOptions.SO_RCVBUF;
@@ -132,7 +133,7 @@ public final class AeronRuntime implements AutoCloseable {
               errors);
       return new AeronRuntime(
           settings, socketBufferBytes, directory, guard, tuning, driver, aeron, errors);
-    } catch (final RuntimeException ex) {
+    } catch (final Throwable ex) {
       CloseHelper.quietClose(driver);
       directory.close();
       throw ex;
@@ -285,7 +286,7 @@ public final class AeronRuntime implements AutoCloseable {
     } catch (final LinkageError ex) {
       throw new TransportException(
           "cannot validate datagrams with Aeron "
-              + aeronVersion()
+              + NodeLibraries.DRIVER.found()
               + ": use Aeron "
               + TESTED_VERSION
               + "x, or driver.mode=external",
@@ -303,20 +304,12 @@ public final class AeronRuntime implements AutoCloseable {
     }
   }
 
-  /** The constant is read by reflection, because the compiler would copy it into this class. */
-  private static String aeronVersion() {
-    try {
-      return String.valueOf(MediaDriverVersion.class.getField("VERSION").get(null));
-    } catch (final ReflectiveOperationException | LinkageError e) {
-      return "of an unknown version";
-    }
-  }
 
   private static void checkVersion(final ErrorLogger listener) {
-    if (!aeronVersion().startsWith(TESTED_VERSION)) {
+    if (!NodeLibraries.DRIVER.found().startsWith(TESTED_VERSION)) {
       listener.onWarning(
           "runs Aeron "
-              + aeronVersion()
+              + NodeLibraries.DRIVER.found()
               + ", but its validation of datagrams is tested only with "
               + TESTED_VERSION
               + "x: use that version");
