@@ -4,13 +4,13 @@ package io.synod.server.internal.node.runtime;
  * A thread that belongs to a node. If it ends by a {@link Throwable}, the {@link ThreadSupervisor}
  * of the thread that created it learns of that.
  *
- * <p>It ignores interrupts until its owner calls {@link #cancel}. Applications interrupt whole
- * thread groups, and their callbacks leave the interrupt status set. Either would close the file
- * that the thread uses next, or turn each of its waits into a busy loop.
+ * <p>It ignores interrupts until its owner calls {@link #allowInterrupts}. Applications interrupt
+ * whole thread groups, and their callbacks leave the interrupt status set. Either would close the
+ * file that the thread uses next, or turn each of its waits into a busy loop.
  */
 public final class NodeThread extends Thread {
   private final ThreadSupervisor supervisor = ThreadSupervisor.current();
-  private volatile boolean isCancelled;
+  private volatile boolean isInterruptible;
 
   /** Creates a daemon thread that is not started yet. */
   public NodeThread(final Runnable body, final String name) {
@@ -39,18 +39,17 @@ public final class NodeThread extends Thread {
     super.run();
   }
 
-  /** Has an effect only after {@link #cancel}, so that code can restore the interrupt status. */
+  /** Has an effect only after {@link #allowInterrupts}. */
   @Override
   public void interrupt() {
-    if (isCancelled) {
+    if (isInterruptible) {
       super.interrupt();
     }
   }
 
-  /** Interrupts the thread in order to end it. */
-  void cancel() {
-    isCancelled = true;
-    super.interrupt();
+  /** Lets the owner interrupt the thread in order to end it. */
+  public void allowInterrupts() {
+    isInterruptible = true;
   }
 
   /** The failure is also printed, because the node may be closing or may have lost its log. */

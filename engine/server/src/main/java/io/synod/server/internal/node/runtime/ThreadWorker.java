@@ -110,7 +110,8 @@ public final class ThreadWorker extends Worker {
 
   /** Interrupts the thread in order to end it, which may close the channel that it is using. */
   public void interrupt() {
-    thread.cancel();
+    thread.allowInterrupts();
+    thread.interrupt();
   }
 
   @Override

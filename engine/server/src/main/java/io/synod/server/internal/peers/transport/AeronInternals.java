@@ -1,5 +1,7 @@
 package io.synod.server.internal.peers.transport;
 
+import io.aeron.Aeron;
+import io.aeron.LogBuffers;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
@@ -9,8 +11,11 @@ import io.aeron.driver.Sender;
 import io.aeron.driver.buffer.LogFactory;
 import io.aeron.driver.buffer.RawLog;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntHashSet;
@@ -61,6 +66,10 @@ final class AeronInternals {
   private static final Field SENDER_POSITION =
       requiredField(NetworkPublication.class.getName(), "senderPosition");
 
+  /** If an interrupt closes the file that the client is mapping, its stream never opens. */
+  private static final Field MAPPER =
+      requiredField(Aeron.Context.class.getName(), "logBuffersFactory");
+
   /** Only Aeron 1.51 has this switch for a thread that Synod does not need. */
   private static final String ASYNC_EXECUTOR = "asyncExecutorEnabled";
 
@@ -82,11 +91,29 @@ final class AeronInternals {
   private AeronInternals() {}
 
   static void logFactory(final MediaDriver.Context context, final LogFactory factory) {
+    set(LOG_FACTORY, context, factory);
+  }
+
+  private static void set(final Field field, final Object owner, final Object value) {
     try {
-      LOG_FACTORY.set(context, factory);
+      field.set(owner, value);
     } catch (final IllegalAccessException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Sets how a client maps the log buffer with a file name. Aeron's interface is not public. */
+  static void mapper(final Aeron.Context context, final Function<String, LogBuffers> mapper) {
+    final Class<?> type = MAPPER.getType();
+    final InvocationHandler handler =
+        (proxy, method, arguments) ->
+            method.getDeclaringClass() == type
+                ? mapper.apply((String) arguments[0])
+                : method.invoke(mapper, arguments);
+    set(
+        MAPPER,
+        context,
+        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   /** Returns the image that receives a session's data, or null. */

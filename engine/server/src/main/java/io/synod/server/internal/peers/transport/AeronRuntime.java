@@ -1,14 +1,11 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.server.internal.node.runtime.NodeLibraries;
-import io.synod.server.internal.node.runtime.NodeThread;
-import java.util.concurrent.ThreadFactory;
 import static java.net.StandardSocketOptions.SO_RCVBUF;
 import static java.net.StandardSocketOptions.SO_SNDBUF;
 
 import io.aeron.Aeron;
+import io.aeron.LogBuffers;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.MediaDriverVersion;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.DriverTimeoutException;
@@ -16,7 +13,11 @@ import io.synod.server.common.DriverMode;
 import io.synod.server.internal.node.config.NetworkTap;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent;
+import io.synod.server.internal.node.runtime.NodeLibraries;
+import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.server.internal.node.runtime.OwnedDirectory;
+import io.synod.server.internal.node.runtime.ThreadSupervisor;
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.peers.cipher.CipherLibrary;
@@ -26,11 +27,11 @@ import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.NoOpLock;
 
 /**
@@ -76,7 +77,7 @@ public final class AeronRuntime implements AutoCloseable {
     this.aeron = aeron;
     this.errors = errors;
     worker = new TermBufferWorker(guard, "synod-buffers-" + settings.nodeId());
-    final AgentInvoker conductor = aeron.conductorAgentInvoker();
+    final InvokedAgent conductor = InvokedAgent.of(aeron);
     dutyCycle =
         settings.driverMode() == DriverMode.INVOKER
             ? tuning.newDutyCycle(driver, conductor)
@@ -258,7 +259,9 @@ public final class AeronRuntime implements AutoCloseable {
         new MediaDriver.Context()
             .aeronDirectoryName(directory.toString())
             .threadingMode(threadingMode(settings.driverMode()))
-.conductorThreadFactory(threads).senderThreadFactory(threads).receiverThreadFactory(threads)
+            .conductorThreadFactory(threads)
+            .senderThreadFactory(threads)
+            .receiverThreadFactory(threads)
             .dirDeleteOnStart(false)
             .dirDeleteOnShutdown(true)
             .warnIfDirectoryExists(false)
@@ -304,7 +307,6 @@ public final class AeronRuntime implements AutoCloseable {
     }
   }
 
-
   private static void checkVersion(final ErrorLogger listener) {
     if (!NodeLibraries.DRIVER.found().startsWith(TESTED_VERSION)) {
       listener.onWarning(
@@ -347,6 +349,9 @@ public final class AeronRuntime implements AutoCloseable {
         .clientLock(NoOpLock.INSTANCE)
         .driverTimeoutMs(driverTimeoutMs)
         .errorHandler(errors);
+    if (ThreadSupervisor.isOnCallerThread()) {
+      AeronInternals.mapper(context, file -> UninterruptibleFiles.call(() -> new LogBuffers(file)));
+    }
     if (driver != null && driver.sharedAgentInvoker() != null) {
       context.driverAgentInvoker(driver.sharedAgentInvoker());
     }

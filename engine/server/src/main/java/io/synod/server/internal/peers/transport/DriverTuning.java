@@ -2,7 +2,6 @@ package io.synod.server.internal.peers.transport;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import org.agrona.concurrent.AgentInvoker;
 
 /**
  * Sets up the sockets and the duty cycle of one embedded media driver. If the tuning is off, the
@@ -96,7 +95,7 @@ public final class DriverTuning {
    * @param driver a driver that was launched from the context that {@link #configure} returned.
    * @param conductor runs the conductor of the driver's client.
    */
-  public DriverDutyCycle newDutyCycle(final MediaDriver driver, final AgentInvoker conductor) {
+  public DriverDutyCycle newDutyCycle(final MediaDriver driver, final InvokedAgent conductor) {
     if (sockets != null) {
       try {
         return new TunedDutyCycle(
@@ -107,6 +106,6 @@ public final class DriverTuning {
                 + e.getMessage());
       }
     }
-    return new StockDutyCycle(driver.sharedAgentInvoker(), conductor, MAX_RESPONSES);
+    return new StockDutyCycle(InvokedAgent.of(driver), conductor, MAX_RESPONSES);
   }
 }

@@ -1,11 +1,9 @@
 package io.synod.server.internal.peers.transport;
 
-import org.agrona.concurrent.AgentInvoker;
-
 /** Invokes the media driver and the client conductor through Aeron's public API only. */
 final class StockDutyCycle implements DriverDutyCycle {
-  private final AgentInvoker driver;
-  private final AgentInvoker conductor;
+  private final InvokedAgent driver;
+  private final InvokedAgent conductor;
   private final int maxResponses;
 
   /**
@@ -17,7 +15,7 @@ final class StockDutyCycle implements DriverDutyCycle {
    * @param maxResponses the maximum number of driver responses that one cycle handles.
    */
   public StockDutyCycle(
-      final AgentInvoker driver, final AgentInvoker conductor, final int maxResponses) {
+      final InvokedAgent driver, final InvokedAgent conductor, final int maxResponses) {
     this.driver = driver;
     this.conductor = conductor;
     this.maxResponses = maxResponses;

@@ -10,12 +10,14 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.AeronEvent;
 import io.aeron.exceptions.AeronException;
 import io.synod.server.internal.node.runtime.HostLimits;
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -59,7 +61,7 @@ final class TermBufferFactory implements LogFactory {
     requireSpace(HostLimits.logLength(termLength));
     ReservedTermBuffers log = null;
     try {
-      log = wrap(files().newPublication(correlationId, termLength, true));
+      log = create(factory -> factory.newPublication(correlationId, termLength, true));
       log.reserveAll();
     } catch (final IOException | UncheckedIOException e) {
       if (log != null) {
@@ -77,7 +79,7 @@ final class TermBufferFactory implements LogFactory {
   public RawLog newImage(final long correlationId, final int termLength, final boolean isSparse) {
     requireDescriptors();
     try {
-      newestImage = wrap(files().newImage(correlationId, termLength, true));
+      newestImage = create(factory -> factory.newImage(correlationId, termLength, true));
       return newestImage;
     } catch (final IOException | UncheckedIOException e) {
       throw failure(e);
@@ -99,7 +101,10 @@ final class TermBufferFactory implements LogFactory {
     // The driver frees each log buffer.
   }
 
-  private ReservedTermBuffers wrap(final RawLog sparse) throws IOException {
+  private ReservedTermBuffers create(final Function<LogFactory, RawLog> creation)
+      throws IOException {
+    final LogFactory factory = files();
+    final RawLog sparse = UninterruptibleFiles.call(() -> creation.apply(factory));
     try {
       final ReservedTermBuffers log =
           new ReservedTermBuffers(sparse, OPEN_LOGS::decrementAndGet, this::reportFull, this::free);

@@ -28,6 +28,7 @@ final class TermBufferWorker implements Executor, AutoCloseable {
   private final Queue<Runnable> retired = new ConcurrentLinkedQueue<>();
   private final TermBufferFactory factory;
   private final ScheduledThreadPoolExecutor executor;
+  private volatile NodeThread thread;
 
   /** Names the files. It is negative, so that it differs from Aeron's correlation ids. */
   private long fileId;
@@ -41,7 +42,10 @@ final class TermBufferWorker implements Executor, AutoCloseable {
     executor =
         new ScheduledThreadPoolExecutor(
             1,
-            loop -> new NodeThread(loop, threadName));
+            loop -> {
+              thread = new NodeThread(loop, threadName);
+              return thread;
+            });
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     executor.prestartCoreThread();
     factory = guard.logs();
@@ -71,6 +75,8 @@ final class TermBufferWorker implements Executor, AutoCloseable {
   /** Frees all waiting buffers. Call this before the driver closes. */
   @Override
   public void close() {
+    // The executor wakes its idle thread with an interrupt.
+    thread.allowInterrupts();
     executor.shutdown();
     // A running task updates a counter in the driver's mapped file, so it must end first.
     boolean isInterrupted = false;
@@ -118,7 +124,8 @@ final class TermBufferWorker implements Executor, AutoCloseable {
 
   private void later(final Runnable task) {
     try {
-      final var unused = executor.schedule(() -> NodeThread.runTask(task), FREE_DELAY_MS, TimeUnit.MILLISECONDS);
+      final var unused =
+          executor.schedule(() -> NodeThread.runTask(task), FREE_DELAY_MS, TimeUnit.MILLISECONDS);
     } catch (final RejectedExecutionException e) {
       task.run();
     }

@@ -8,7 +8,6 @@ import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.AgentInvoker;
 
 /**
  * Runs a media driver in invoker mode with less work per cycle than its stock duty cycle.
@@ -50,7 +49,7 @@ final class TunedDutyCycle implements DriverDutyCycle {
   private static final long MAX_FULL_CYCLES_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
   private final TunedSockets sockets;
-  private final AgentInvoker driver;
+  private final InvokedAgent driver;
   private final Agent sender;
   private final StockDutyCycle conductor;
   private final ErrorHandler errors;
@@ -66,7 +65,7 @@ final class TunedDutyCycle implements DriverDutyCycle {
   TunedDutyCycle(
       final MediaDriver driver, final TunedSockets sockets, final StockDutyCycle conductor)
       throws ReflectiveOperationException {
-    this.driver = driver.sharedAgentInvoker();
+    this.driver = InvokedAgent.of(driver);
     sender = AeronInternals.part(this.driver.agent(), Sender.class);
     this.sockets = sockets;
     this.conductor = conductor;

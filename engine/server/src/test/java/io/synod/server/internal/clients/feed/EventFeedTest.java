@@ -2,10 +2,13 @@ package io.synod.server.internal.clients.feed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.internal.clients.listener.TestPort;
 import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.NodeThread;
+import io.synod.server.internal.node.runtime.ThreadSupervisor;
 import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
@@ -19,12 +22,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -119,6 +124,39 @@ class EventFeedTest {
 
     assertEquals(
         LongStream.rangeClosed(1, 2_000).filter(n -> n < 3 || n > 5).boxed().toList(), tail());
+  }
+
+  @Test
+  void shouldFailItsNodeForAnErrorButNotForAFaultOfItsFiles() {
+    failTheThread(new TimeoutException("expected")).check();
+    assertTrue(logged.toString().contains("stores no more events"), logged::toString);
+
+    assertThrows(IllegalStateException.class, failTheThread(new LinkageError("expected"))::check);
+  }
+
+  private ThreadSupervisor failTheThread(final Throwable thrown) {
+    final FreeSpaceProbe failing =
+        ignored -> {
+          if (Thread.currentThread() instanceof NodeThread) {
+            LangUtil.rethrowUnchecked(thrown);
+          }
+          return Long.MAX_VALUE;
+        };
+    return ThreadSupervisor.supervise(
+        () -> {
+          try (EventFeed feed =
+              new EventFeed(
+                  settings(),
+                  port.listener,
+                  admission,
+                  failing,
+                  Disk.SYSTEM,
+                  errorLog(this::log))) {
+            publish(feed.events(), 1, 10);
+            feed.events().sync();
+          }
+          return ThreadSupervisor.current();
+        });
   }
 
   private EventFeed holdingFeed() {

@@ -1,14 +1,18 @@
 package io.synod.server.internal.node.runtime;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayList;
+import java.io.IOException;
+import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.agrona.LangUtil;
 import org.junit.jupiter.api.Test;
 
 class ThreadWorkerTest {
@@ -43,26 +47,44 @@ class ThreadWorkerTest {
   }
 
   @Test
-  void shouldRunLaterTasksAfterOneThrowsAndInterruptsItself() {
-    final List<String> completed = new ArrayList<>();
-    try (ThreadWorker worker = new ThreadWorker("test")) {
+  void shouldReportATaskThatThrowsAndRunLaterOnesUninterrupted() {
+    final IOException undeclared = new IOException("expected");
+    final CompletableFuture<ThreadSupervisor> supervisor = new CompletableFuture<>();
+    final AtomicBoolean isInterrupted = new AtomicBoolean();
+    try (ThreadWorker worker = ThreadSupervisor.supervise(() -> new ThreadWorker("test"))) {
       worker.execute(
           () -> {
-            Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> {});
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("expected");
+            LangUtil.rethrowUnchecked(undeclared);
           });
       worker.execute(
           () -> {
-            final boolean isInterrupted = Thread.currentThread().isInterrupted();
-            worker.complete(() -> completed.add("interrupted=" + isInterrupted));
+            isInterrupted.set(Thread.currentThread().isInterrupted());
+            supervisor.complete(ThreadSupervisor.current());
           });
-      while (worker.doWork() == 0) {
-        worker.await();
-      }
-    }
 
-    assertEquals(List.of("interrupted=false"), completed);
+      assertSame(
+          undeclared,
+          assertThrows(IllegalStateException.class, supervisor.join()::check).getCause());
+      assertFalse(isInterrupted.get());
+      assertNull(ThreadSupervisor.current());
+    }
+  }
+
+  @Test
+  void shouldRepeatALoopOnlyAfterALackOfMemory() {
+    final Error fatal = new LinkageError("expected");
+    final Iterator<Error> errors = List.of(new OutOfMemoryError(), fatal).iterator();
+    final ThreadSupervisor supervisor =
+        ThreadSupervisor.supervise(
+            () -> {
+              final ThreadWorker worker = new ThreadWorker("test");
+              worker.startRepeatable(() -> LangUtil.rethrowUnchecked(errors.next()));
+              worker.join();
+              return ThreadSupervisor.current();
+            });
+
+    assertSame(fatal, assertThrows(IllegalStateException.class, supervisor::check).getCause());
   }
 
   @Test

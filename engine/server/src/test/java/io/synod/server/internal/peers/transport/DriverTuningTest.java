@@ -60,7 +60,7 @@ class DriverTuningTest {
                     .useConductorAgentInvoker(true)
                     .driverAgentInvoker(driver.sharedAgentInvoker()));
         DatagramSocket attacker = new DatagramSocket()) {
-      final DriverDutyCycle cycle = tuning.newDutyCycle(driver, aeron.conductorAgentInvoker());
+      final DriverDutyCycle cycle = tuning.newDutyCycle(driver, InvokedAgent.of(aeron));
       final Subscription subscription = aeron.addSubscription(CHANNEL, 1);
       final Publication publication = aeron.addExclusivePublication(CHANNEL, 1);
       while (subscription.poll((buffer, offset, length, header) -> {}, 1) == 0) {

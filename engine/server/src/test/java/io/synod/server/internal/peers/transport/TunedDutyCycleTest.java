@@ -62,7 +62,11 @@ class TunedDutyCycleTest implements Agent {
                 .driverAgentInvoker(driver.sharedAgentInvoker()));
     final AgentInvoker client = new AgentInvoker(Throwable::printStackTrace, null, this);
     client.start();
-    invoked = new TunedDutyCycle(driver, sockets, new StockDutyCycle(null, client, 16));
+    invoked =
+        new TunedDutyCycle(
+            driver,
+            sockets,
+            new StockDutyCycle(null, new InvokedAgent(client, Throwable::printStackTrace), 16));
     subscription = aeron.addSubscription(CHANNEL, 1);
     publication = aeron.addExclusivePublication(CHANNEL, 1);
     await(() -> publication.offer(message) > 0);
