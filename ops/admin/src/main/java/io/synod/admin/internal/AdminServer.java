@@ -57,6 +57,7 @@ public final class AdminServer implements AdminService {
   private final Set<Thread> busyThreads = ConcurrentHashMap.newKeySet();
   private final TlsContext tls;
   private final Dispatcher dispatcher;
+  private final Relay relay;
   private final HealthRoutes health = new HealthRoutes();
   private final QueuedThreadPool adminThreads;
   private final QueuedThreadPool tlsThreads;
@@ -102,7 +103,8 @@ public final class AdminServer implements AdminService {
     tls = settings.tls();
     new NodeRoutes().addTo(routes);
     health.addTo(routes);
-    new Relay(tls, routes).addRoutes();
+    relay = new Relay(tls, routes);
+    relay.addRoutes();
     ConsoleFiles.addRoutes(routes);
     final String name = "synod-http-" + settings.port();
     adminThreads = newThreads(name + "-admin", 0, MAX_ADMIN_THREADS);
@@ -179,7 +181,7 @@ public final class AdminServer implements AdminService {
     // Jetty cannot wait for its threads if the interrupt flag is set.
     final boolean wasInterrupted = Thread.interrupted();
     endStuckWaits();
-    CloseHelper.quietClose(server::stop);
+    CloseHelper.quietCloseAll(server::stop, relay);
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }

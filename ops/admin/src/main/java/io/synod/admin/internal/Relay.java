@@ -27,6 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import org.agrona.CloseHelper;
 
 /**
  * Passes the console's requests to another member, for a browser that can reach only this node.
@@ -35,7 +36,7 @@ import javax.net.ssl.SSLContext;
  * check the caller's token. The Via header makes the member ignore this node's certificate and
  * address, so the caller gains no rights. With TLS, only a member can receive the token.
  */
-final class Relay {
+final class Relay implements AutoCloseable {
   private static final Pattern READS =
       Pattern.compile("([0-9]{1,9})(/v1/(?:status|events|members|latency/recent))");
   private static final Pattern ACTIONS = Pattern.compile("([0-9]{1,9})(/v1/(?:leader|snapshot))");
@@ -68,6 +69,17 @@ final class Relay {
   void addRoutes() {
     routes.get("/relay/*", Access.READ, exchange -> relay(exchange, "GET", READS));
     routes.post("/relay/*", exchange -> relay(exchange, "POST", ACTIONS));
+  }
+
+  /** Ends the threads. Before Java 21, only the collector ends those of an HTTP client. */
+  @Override
+  public synchronized void close() {
+    threads.shutdownNow();
+    final Object client = http;
+    http = null;
+    if (client instanceof AutoCloseable closeable) {
+      CloseHelper.quietClose(closeable);
+    }
   }
 
   private void relay(final AdminExchange exchange, final String method, final Pattern allowed)

@@ -6,10 +6,13 @@ import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import io.synod.server.internal.storage.datadir.Host;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -18,6 +21,7 @@ import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -154,6 +158,9 @@ final class EventQueue implements AutoCloseable {
     if (failure == null) {
       return;
     }
+    if (isIoError(failure)) {
+      throw new IOException(failure);
+    }
     final List<Path> files =
         cycles.values().stream().map(each -> EventFile.path(settings.directory(), each)).toList();
     for (final Path file : files) {
@@ -175,6 +182,17 @@ final class EventQueue implements AutoCloseable {
             + settings.directory()
             + " because a file is corrupt: "
             + failure);
+  }
+
+  /** Chronicle wraps the system's errors, and reports bad bytes with other subclasses. */
+  private static boolean isIoError(final Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(
+            cause ->
+                cause.getClass() == IOException.class
+                    || cause instanceof FileNotFoundException
+                    || cause instanceof FileSystemException
+                    || cause instanceof ClosedChannelException);
   }
 
   /**
@@ -451,8 +469,9 @@ final class EventQueue implements AutoCloseable {
    */
   private void unlock(final Path metadata) throws IOException {
     try (TableStore<?> table =
-        SingleTableBuilder.binary(metadata, Metadata.NoMeta.INSTANCE).readOnly(false).build()) {
-      new TableStoreWriteLock(table, BusyTimedPauser::new, 0L).forceUnlock();
+            SingleTableBuilder.binary(metadata, Metadata.NoMeta.INSTANCE).readOnly(false).build();
+        TableStoreWriteLock lock = new TableStoreWriteLock(table, BusyTimedPauser::new, 0L)) {
+      lock.forceUnlock();
     } catch (final IllegalStateException e) {
       discardMetadata(e);
     }

@@ -161,6 +161,22 @@ class EventQueueTest {
   }
 
   @Test
+  void shouldNotDiscardAFileThatItCannotOpen() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 10, 10);
+    }
+    EventQueue.doubt(directory);
+    final Path file = files().get(0);
+    try (EventQueue queue = open()) {
+      Files.delete(file);
+      Files.createDirectory(file);
+
+      assertThrows(IllegalStateException.class, () -> queue.open(queue.next()));
+      assertTrue(Files.exists(file));
+    }
+  }
+
+  @Test
   void shouldShowGapsByTheirNumbers() {
     try (EventQueue queue = open()) {
       append(queue, 1, 10, 10);
