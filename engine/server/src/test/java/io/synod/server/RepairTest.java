@@ -115,7 +115,7 @@ class RepairTest {
           "a warning about the corruption",
           () ->
               cluster.node(victim).warnings().stream()
-                  .anyMatch(each -> each.contains("is corrupt from instance")));
+                  .anyMatch(each -> each.contains("or corrupt from instance")));
       for (int id = 1; id <= 3; id++) {
         if (id != victim) {
           cluster.start(id, false, new EchoMachine());

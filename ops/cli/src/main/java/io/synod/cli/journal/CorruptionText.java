@@ -11,7 +11,8 @@ final class CorruptionText {
 
   static String line(final JournalCorruption corruption, final JournalFiles files) {
     return String.format(
-        "CORRUPT %s at %s:%s: %s",
+        "%s %s at %s:%s: %s",
+        corruption.kind() == JournalCorruption.Kind.UNREADABLE ? "I/O ERROR" : "CORRUPT",
         Choice.word(corruption.kind()),
         files.name(corruption.file()),
         corruption.offset(),

@@ -59,6 +59,7 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
   private TaskProgress progress;
   private long corruptionCount;
   private long repairedCount;
+  private boolean hasIoError;
   private long records;
   private long firstRecord;
   private long chosenThrough;
@@ -115,6 +116,7 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
   @Override
   public void onCorruption(final JournalCorruption corruption) {
     newest = corruption;
+    hasIoError |= corruption.kind() == JournalCorruption.Kind.UNREADABLE;
     if (corruptionCount++ < SHOWN) {
       corruptions.add(corruption);
     }
@@ -182,6 +184,9 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
   }
 
   private String state() {
+    if (hasIoError) {
+      return "not verified because of an I/O error; check the disk and the permissions";
+    }
     if (corruptionCount == repairedCount) {
       return corruptionCount == 0
           ? "intact"

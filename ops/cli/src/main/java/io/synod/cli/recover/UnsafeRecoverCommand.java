@@ -113,7 +113,10 @@ public final class UnsafeRecoverCommand implements Callable<Integer> {
     for (final Path file : SnapshotDirectory.list(directory.resolve("snapshots"))) {
       try {
         return SnapshotVerifier.verify(file).instance();
-      } catch (final SnapshotException corrupt) {
+      } catch (final SnapshotException e) {
+        if (e.isIoError()) {
+          throw new UserException(e.getMessage() + "; make it readable, or move it away", e);
+        }
         // An older snapshot may be intact.
       }
     }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     description = "Lists snapshots, newest first. Only their headers are read.",
     exitCodeList = {
       "0:listed",
-      "1:a header is corrupt, or there is no snapshot",
+      "1:a header is corrupt or unreadable, or there is no snapshot",
       "2:invalid arguments"
     })
 final class ListSnapshotsCommand implements Callable<Integer> {
@@ -63,7 +63,7 @@ final class ListSnapshotsCommand implements Callable<Integer> {
       try {
         fields.putAll(SnapshotFiles.fields(SnapshotReader.head(file)));
       } catch (final SnapshotException e) {
-        fields.put("corruption", e.getMessage());
+        fields.put(e.isIoError() ? "ioError" : "corruption", e.getMessage());
         exitCode = SOME_CORRUPT;
       }
       all.add(fields);

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {
       "0:all snapshots are intact, and any rehearsal has passed",
-      "1:a snapshot is corrupt, the rehearsal failed, or there is no snapshot",
+      "1:a snapshot is corrupt or unreadable, the rehearsal failed, or there is no snapshot",
       "2:invalid arguments"
     })
 final class VerifySnapshotCommand implements Callable<Integer> {
@@ -110,9 +110,9 @@ final class VerifySnapshotCommand implements Callable<Integer> {
       }
     } catch (final SnapshotException e) {
       // A running node may have dropped its oldest snapshot meanwhile.
-      if (Files.exists(file)) {
-        fields.put("corruption", e.getMessage());
-        say("CORRUPT: " + e.getMessage());
+      if (!Files.notExists(file)) {
+        fields.put(e.isIoError() ? "ioError" : "corruption", e.getMessage());
+        say((e.isIoError() ? "UNREADABLE: " : "CORRUPT: ") + e.getMessage());
         exitCode = FAILED;
       }
     }

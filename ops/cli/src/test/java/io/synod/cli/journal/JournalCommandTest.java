@@ -172,6 +172,16 @@ class JournalCommandTest {
   }
 
   @Test
+  void shouldNotCallAnUnreadableManifestCorrupt() throws IOException {
+    Files.delete(directory.resolve("manifest"));
+    Files.createDirectory(directory.resolve("manifest"));
+    final CommandRun run = run("verify");
+    assertEquals(1, run.exitCode(), run.out());
+    assertEquals("", run.out());
+    assertContains(run.err(), "cannot be read");
+  }
+
+  @Test
   void shouldSayHowFarTheLogIsChosenWhenVerified() {
     assertContains(run("verify").out(), "chosen through " + CHOSEN + ": intact");
   }

@@ -50,6 +50,12 @@ class SnapshotCommandTest {
     final CommandRun both = CommandRun.of("snapshot", "verify", data.toString(), "--json");
     assertEquals(1, both.exitCode());
     assertEquals(1, both.out().lines().filter(line -> line.contains("\"corruption\"")).count());
+
+    Files.delete(snapshots.file(20));
+    Files.createDirectory(snapshots.file(20));
+    final CommandRun unreadable = CommandRun.of("snapshot", "verify", data.toString());
+    assertEquals(1, unreadable.exitCode());
+    assertTrue(unreadable.out().startsWith("UNREADABLE"), unreadable.out());
   }
 
   @Test

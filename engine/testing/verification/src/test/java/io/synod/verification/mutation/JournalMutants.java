@@ -237,7 +237,8 @@ final class JournalMutants {
               .edit("RedoFile", "host.disk().sync(directory);", ""),
           mutant("redo log not written back", "records in the redo log are recovered")
               .needs(Fault.SLOW_SYNC)
-              .edit("RedoRecovery", "!previous.isCleanShutdown() && Files.exists(file)", "false"),
+              .edit(
+                  "RedoRecovery", "!previous.isCleanShutdown() && !Files.notExists(file)", "false"),
           mutant(
                   "log removed before segments are synced",
                   "the redo log is deleted only after the segments are synced")

@@ -202,9 +202,9 @@ public final class NodeHealth {
 
   /** Describes a corrupt journal for an operator. */
   static String describeCorruption(final long firstCorrupt) {
-    return "its journal is corrupt from instance "
+    return "its journal is unreadable or corrupt from instance "
         + firstCorrupt
-        + " on: it applies nothing from there until it has fetched the missing values from its peers; synod journal verify lists each corrupt record";
+        + " on: it applies nothing from there until it has fetched the missing values from its peers; synod journal verify tells which, for each record";
   }
 
   /** A node that must lead abandons a snapshot, but only the snapshot's next write notices that. */

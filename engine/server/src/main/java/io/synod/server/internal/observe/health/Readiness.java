@@ -52,7 +52,7 @@ public final class Readiness {
     STARTING("has not heard a leader since it started"),
     JOINING("is joining: it is fetching the log up to the change that added it"),
     RECOVERING_VOTES("is recovering its votes from the leader"),
-    CORRUPT("has a corrupt journal, which its peers have yet to repair"),
+    CORRUPT("has an unreadable or corrupt journal, which its peers have yet to repair"),
     LEADER_UNREACHABLE("hears the leader, but the leader does not answer its messages"),
     RESUMING("was out of contact, and does not know yet how far behind it is"),
     BEHIND("is catching up"),

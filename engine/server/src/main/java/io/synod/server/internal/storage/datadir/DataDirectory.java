@@ -72,7 +72,7 @@ public final class DataDirectory {
   /** Lists the segment directories of all incarnations, oldest first. */
   public static List<Path> incarnations(final Path directory) throws IOException {
     final Path segments = directory.resolve(SEGMENTS);
-    if (!Files.exists(segments)) {
+    if (Files.notExists(segments)) {
       return List.of();
     }
     try (Stream<Path> paths = Files.list(segments)) {

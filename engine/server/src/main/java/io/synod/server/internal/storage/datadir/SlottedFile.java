@@ -4,7 +4,8 @@ import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.BitUtil;
@@ -31,19 +32,27 @@ record SlottedFile(Path path, int slotLength) {
   /** The outcome of one write. */
   record Revision(long sequence, ByteBuffer contents) {}
 
-  /** Returns the newest intact revision, or null if the file is missing or has none. */
+  /**
+   * Returns the newest intact revision, or null if the file is missing or has none.
+   *
+   * @throws IOException if a slot cannot be read and its twin cannot take its place.
+   */
   Revision read() throws IOException {
-    if (!Files.exists(path)) {
-      return null;
-    }
     Revision newest = null;
     try (FileChannel channel = UninterruptibleFiles.open(path, StandardOpenOption.READ)) {
       for (int slot = 0; slot < SLOTS; slot++) {
-        final Revision found = read(channel, slot);
+        final Revision found = readSlotOrTwin(channel, slot);
         if (found != null && (newest == null || found.sequence > newest.sequence)) {
           newest = found;
         }
       }
+    } catch (final NoSuchFileException ex) {
+      return null;
+    } catch (final FileSystemException ex) {
+      throw ex;
+    } catch (final IOException ex) {
+      throw new IOException(
+          path + " cannot be read (" + ex + "); check the disk, and try again", ex);
     }
     return newest;
   }
@@ -79,14 +88,22 @@ record SlottedFile(Path path, int slotLength) {
     disk.sync(path, channel);
   }
 
-  /** Returns null if the slot is blank, torn or unreadable. */
-  private Revision read(final FileChannel channel, final int slot) {
-    final ByteBuffer bytes = ByteBuffer.allocate(slotLength);
+  private Revision readSlotOrTwin(final FileChannel channel, final int slot) throws IOException {
     try {
-      channel.read(bytes, (long) slot * slotLength);
+      return read(channel, slot);
     } catch (final IOException ex) {
-      return null;
+      final Revision twin = read(channel, (slot + GENERATIONS) % SLOTS);
+      if (twin == null) {
+        throw ex;
+      }
+      return twin;
     }
+  }
+
+  /** Returns null if the slot is blank or torn. */
+  private Revision read(final FileChannel channel, final int slot) throws IOException {
+    final ByteBuffer bytes = ByteBuffer.allocate(slotLength);
+    channel.read(bytes, (long) slot * slotLength);
     final int length = bytes.getInt(LENGTH_OFFSET);
     if (length < 1
         || length > slotLength - HEADER_LENGTH

@@ -47,7 +47,7 @@ public record TruncationMark(
   public static TruncationMark read(final Path directory) {
     final Path file = directory.resolve(FILE_NAME);
     try {
-      if (!Files.exists(file)) {
+      if (Files.notExists(file)) {
         return NONE;
       }
       final Matcher text =

@@ -231,7 +231,7 @@ public final class JournalDirectory implements AutoCloseable {
 
   private static void checkBootstrap(final JournalSettings settings) throws IOException {
     final Path directory = settings.directory();
-    final boolean hasIdentity = Files.exists(directory.resolve(NodeManifest.FILE_NAME));
+    final boolean hasIdentity = !Files.notExists(directory.resolve(NodeManifest.FILE_NAME));
     if (settings.bootstrap() && hasIdentity) {
       throw new JournalException(
           "bootstrap=true, but the data directory "

@@ -50,7 +50,7 @@ final class RedoRecovery implements AutoCloseable {
       final List<Segment> segments)
       throws IOException {
     final Path file = directory.resolve(RedoFile.FILE_NAME);
-    if (!previous.isCleanShutdown() && Files.exists(file)) {
+    if (!previous.isCleanShutdown() && !Files.notExists(file)) {
       try (FileChannel log = UninterruptibleFiles.open(file, StandardOpenOption.READ);
           RedoRecovery recovery = new RedoRecovery(disk, segments)) {
         recovery.run(log);
@@ -127,7 +127,8 @@ final class RedoRecovery implements AutoCloseable {
       channel =
           found == null
               ? null
-              : UninterruptibleFiles.open(found.file(), StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+              : UninterruptibleFiles.open(
+                  found.file(), StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
     }
   }
 

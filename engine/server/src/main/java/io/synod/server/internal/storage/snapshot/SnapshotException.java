@@ -1,5 +1,7 @@
 package io.synod.server.internal.storage.snapshot;
 
+import java.io.IOException;
+
 /** Thrown if a snapshot cannot be written or read, or is invalid. */
 public final class SnapshotException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -11,5 +13,10 @@ public final class SnapshotException extends RuntimeException {
 
   public SnapshotException(final String message, final Throwable cause) {
     super(message, cause);
+  }
+
+  /** Returns true if the operating system has failed, which says nothing about the file's bytes. */
+  public boolean isIoError() {
+    return getCause() instanceof IOException;
   }
 }

@@ -77,7 +77,7 @@ class SuccessorTest {
     cluster.crash(victim);
     cluster.node(victim).disk().corrupt(cluster.node(leader).appliedThrough());
     cluster.start(victim);
-    assertExcluded("has a corrupt journal");
+    assertExcluded("has an unreadable or corrupt journal");
 
     cluster.network().filter((from, to, message) -> true);
     assertRecovers();

@@ -27,7 +27,6 @@ import io.synod.server.internal.storage.journal.SegmentScanner;
 import io.synod.server.internal.storage.journal.tools.JournalCorruption.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -258,9 +257,12 @@ public final class JournalReader implements AutoCloseable {
     try {
       return walk(index, segment, map(maps, segment));
     } catch (final JournalException ex) {
-      final boolean isMissing = !Files.isReadable(segment.file());
+      final boolean isUnreadable = ex.getCause() instanceof IOException;
       report(
-          isMissing ? Kind.UNREADABLE : Kind.NEWER, segment, scanner.position(), ex.getMessage());
+          isUnreadable ? Kind.UNREADABLE : Kind.NEWER,
+          segment,
+          scanner.position(),
+          ex.getMessage());
     } catch (final InternalError ex) {
       // The JVM reports SIGBUS this way: the disk could not read a mapped page.
       report(Kind.UNREADABLE, segment, scanner.position(), "the disk cannot read these bytes");
@@ -469,7 +471,7 @@ public final class JournalReader implements AutoCloseable {
       salt = read.salt();
       return read;
     } catch (final JournalException ex) {
-      if (ex.getCause() instanceof AccessDeniedException) {
+      if (ex.getCause() instanceof IOException && !Files.notExists(file)) {
         throw ex;
       }
       found.add(
@@ -492,7 +494,7 @@ public final class JournalReader implements AutoCloseable {
       } catch (final JournalException ex) {
         found.add(
             new JournalCorruption(
-                Kind.MANIFEST,
+                ex.getCause() instanceof IOException ? Kind.UNREADABLE : Kind.MANIFEST,
                 directory.resolve(NodeManifest.FILE_NAME),
                 0,
                 "the node would refuse to start: " + ex.getMessage()));
