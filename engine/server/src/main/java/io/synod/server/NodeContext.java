@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.server.internal.node.runtime.NodeLibraries;
 import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.EventFilter;
@@ -12,6 +11,7 @@ import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.node.config.Setting;
+import io.synod.server.internal.node.runtime.NodeLibraries;
 import io.synod.server.internal.storage.journal.RequiredJvmFlags;
 import java.nio.file.Path;
 import java.util.Map;
@@ -46,7 +46,8 @@ public final class NodeContext {
   /**
    * Creates a context with the default settings.
    *
-   * @throws IllegalStateException if the JVM lacks flags that a node needs, or has libraries that are too old; the message lists them.
+   * @throws IllegalStateException if the JVM lacks flags that a node needs, or has libraries that
+   *     are too old; the message lists them.
    */
   public NodeContext() {
     NodeLibraries.check();

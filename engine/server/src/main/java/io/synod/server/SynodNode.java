@@ -27,6 +27,9 @@ import java.util.concurrent.CompletableFuture;
  * futures, so a dependent action that may block must run on an executor. A future fails if the node
  * ends first. A node on the caller's thread serves requests only during {@link #doWork}.
  *
+ * <p>The node's threads ignore interrupts, and the node fails if one of them fails. {@link #doWork}
+ * and {@link #close} work on an interrupted thread, and preserve its status.
+ *
  * <p>A background thread logs the node's start, recovery, elections, roles, quorum, snapshots and
  * membership to this class's SLF4J logger, so a slow appender does not delay the node.
  */

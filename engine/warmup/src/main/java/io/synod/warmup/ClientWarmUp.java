@@ -1,8 +1,8 @@
 package io.synod.warmup;
 
-import io.synod.server.internal.node.runtime.NodeLibraries;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.node.runtime.NodeLibraries;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.storage.journal.RequiredJvmFlags;
 import io.synod.warmup.internal.WarmUp;
@@ -22,7 +22,8 @@ public final class ClientWarmUp {
    *
    * @param timeout from 1 millisecond to 30 minutes.
    * @throws IllegalArgumentException if the timeout is out of range.
-   * @throws IllegalStateException if the JVM lacks flags that a node needs, or has libraries that are too old; the message lists them.
+   * @throws IllegalStateException if the JVM lacks flags that a node needs, or has libraries that
+   *     are too old; the message lists them.
    */
   public static void run(final Duration timeout) {
     run(timeout, false);

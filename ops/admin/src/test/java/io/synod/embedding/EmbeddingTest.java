@@ -123,6 +123,34 @@ class EmbeddingTest {
   }
 
   @Test
+  void shouldRefuseAnOldLibraryOfTheNodeBeforeAnythingElse() throws Exception {
+    final String classPath = withVersion("net.openhft/chronicle-queue", "5.25ea16");
+
+    final String output = run(List.of("-cp", classPath, EntryPoint.class.getName(), "node"));
+
+    assertTrue(output.contains("5.25ea16 (net.openhft:chronicle-queue) is older than"), output);
+  }
+
+  @Test
+  void shouldCommitWithoutHttpIfJettyIsTooOld() throws Exception {
+    final String classPath = withVersion("org.eclipse.jetty/jetty-server", "9.4.53.v20231009");
+    final List<String> arguments = new ArrayList<>(documentedFlags("Class path"));
+    arguments.addAll(List.of("-cp", classPath, HostApplication.class.getName()));
+
+    final String output = run(arguments);
+
+    assertTrue(output.contains(HostApplication.DONE) && output.contains("Jetty 9.4.53"), output);
+  }
+
+  /** Returns a class path on which a library claims another version. */
+  private String withVersion(final String library, final String version) throws Exception {
+    final Path root = directory.resolve("managed");
+    final Path folder = Files.createDirectories(root.resolve("META-INF/maven/" + library));
+    Files.writeString(folder.resolve("pom.properties"), "version=" + version);
+    return root + File.pathSeparator + jars();
+  }
+
+  @Test
   void shouldRunOnTheModulePathWithTheDocumentedFlags() throws Exception {
     assertSucceeds(runAsModule(documentedFlags("Module path")), "io.synod.server");
   }

@@ -10,7 +10,6 @@ import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.node.startup.Discovery;
-import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;

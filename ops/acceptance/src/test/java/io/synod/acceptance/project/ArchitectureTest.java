@@ -22,6 +22,7 @@ import io.synod.api.StateMachine;
 import io.synod.api.Throttle;
 import io.synod.cli.ApplicationLoader;
 import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.server.internal.replica.rsm.SnapshotBytes;
 import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.verification.MainCode;
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -252,6 +254,38 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("software.amazon..", "com.github.luben..")
+        .check(CLASSES);
+  }
+
+  /** Its jars are signed, so an application's shaded jar would not start. */
+  @Test
+  void shouldNotBringBouncyCastleToAnEmbedder() throws IOException {
+    final Pattern required =
+        Pattern.compile(
+            "bouncycastle|synod-(pki|warmup)</artifactId>(?!\\s*<(optional>true|scope>test))");
+    for (final String module :
+        List.of("engine/net", "engine/clients/java", "engine/server", "ops/admin")) {
+      final Path pom = MainCode.PROJECT.resolve(module).resolve("pom.xml");
+      assertFalse(required.matcher(Files.readString(pom)).find(), pom.toString());
+    }
+  }
+
+  /** Any other thread could end unnoticed, and an interrupt could close its files. */
+  @Test
+  void shouldCreateOnlySupervisedThreadsInTheServer() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.synod.server..")
+        .and()
+        .doNotBelongToAnyOf(NodeThread.class)
+        .should()
+        .callConstructorWhere(
+            DescribedPredicate.describe(
+                "the target is a Thread",
+                call -> call.getTargetOwner().isEquivalentTo(Thread.class)))
+        .orShould()
+        .dependOnClassesThat()
+        .belongToAnyOf(Executors.class)
         .check(CLASSES);
   }
 

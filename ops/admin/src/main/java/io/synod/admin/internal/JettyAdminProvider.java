@@ -1,12 +1,12 @@
 package io.synod.admin.internal;
 
-import java.util.function.Consumer;
-import io.synod.server.internal.node.runtime.LibraryVersion;
-import java.util.List;
 import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.node.runtime.LibraryVersion;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.observe.admin.AdminProvider;
 import io.synod.server.internal.observe.admin.AdminService;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** The service through which synod-server finds this module and starts an {@link AdminServer}. */
 public final class JettyAdminProvider implements AdminProvider {
@@ -14,11 +14,17 @@ public final class JettyAdminProvider implements AdminProvider {
   public boolean checkLibraries(final Consumer<String> warnings) {
     final String http =
         LibraryVersion.problem(
-            List.of(jetty("server"), jetty("http"), jetty("io"), jetty("util"),
+            List.of(
+                jetty("server"),
+                jetty("http"),
+                jetty("io"),
+                jetty("util"),
                 LibraryVersion.of("Gson", "com.google.code.gson:gson", "2.10")));
     final String metrics =
         LibraryVersion.problem(
-            List.of(LibraryVersion.of("Prometheus", "io.prometheus:prometheus-metrics-model", "1.3.5")));
+            List.of(
+                LibraryVersion.of(
+                    "Prometheus", "io.prometheus:prometheus-metrics-model", "1.3.5")));
     if (!http.isEmpty()) {
       warnings.accept("runs as with http.port=off, without admin API or metrics, because " + http);
     } else if (!metrics.isEmpty()) {

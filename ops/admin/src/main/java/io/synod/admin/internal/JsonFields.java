@@ -1,14 +1,14 @@
 package io.synod.admin.internal;
 
-import java.io.IOException;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
-import com.google.gson.Strictness;
-import java.io.StringReader;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import java.io.IOException;
+import java.io.StringReader;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,8 +37,7 @@ final class JsonFields {
   /** Parses the body of a request. An empty body stands for an empty object. */
   static JsonFields parse(final String body) {
     try {
-      final JsonElement element = parseStrictly(body);
-      return new JsonFields(body.isBlank() ? new JsonObject() : element, "the body");
+      return new JsonFields(body.isBlank() ? new JsonObject() : parseStrictly(body), "the body");
     } catch (final JsonParseException e) {
       final Matcher position = POSITION.matcher(String.valueOf(e.getMessage()));
       throw new BadRequestException(

@@ -4,7 +4,6 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
-import com.google.gson.Strictness;
 import com.google.gson.stream.JsonWriter;
 import io.synod.server.internal.node.config.Setting;
 import io.synod.server.internal.observe.admin.AdminResponse;

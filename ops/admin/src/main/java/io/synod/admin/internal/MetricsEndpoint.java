@@ -30,7 +30,8 @@ final class MetricsEndpoint implements Routes.Handler {
     exchange.send(new AdminResponse(HttpStatus.OK_200, HEADERS, scrape(exchange.node())));
   }
 
-  @SuppressWarnings("deprecation") // The client that Spring Boot 3.4 selects has only the constructor.
+  @SuppressWarnings(
+      "deprecation") // The client that Spring Boot 3.4 selects has only the constructor.
   synchronized byte[] scrape(final AdminSource node) throws IOException {
     if (metrics == null) {
       writer = new PrometheusTextFormatWriter(false);

@@ -28,7 +28,8 @@ public final class ClientJvmFlags {
         Stream.concat(
                 Stream.of(otherMissing),
                 Stream.of(missingExport("jdk.internal.misc", UnsafeBuffer.class)))
-            .filter(Objects::nonNull).distinct()
+            .filter(Objects::nonNull)
+            .distinct()
             .toList();
     if (!missing.isEmpty()) {
       throw new IllegalStateException(

@@ -251,8 +251,8 @@ public final class EventFeed implements AutoCloseable {
           "the event feed stores no more events until the node is restarted: " + e.getMessage();
       logger.onError(problem, e);
     } finally {
-    hasEnded = true;
-    buffer.longestWait(0);
+      hasEnded = true;
+      buffer.longestWait(0);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.server.internal.node.runtime.ThreadSupervisor;
 import com.sun.management.ThreadMXBean;
 import io.aeron.exceptions.AeronException;
 import io.synod.api.Durability;
@@ -22,6 +21,7 @@ import io.synod.server.internal.node.config.NodeSettings;
 import io.synod.server.internal.node.runtime.AutoIdleStrategy;
 import io.synod.server.internal.node.runtime.NodeEvent.Kind;
 import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.node.runtime.ThreadSupervisor;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.node.startup.CertificateSigner;

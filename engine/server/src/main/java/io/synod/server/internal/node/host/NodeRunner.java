@@ -1,8 +1,5 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.server.internal.node.runtime.NodeLibraries;
-import io.synod.server.internal.node.runtime.ThreadSupervisor;
-import java.util.function.Supplier;
 import io.synod.api.StateMachine;
 import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity;
@@ -16,7 +13,9 @@ import io.synod.server.internal.node.config.OverruledSettings;
 import io.synod.server.internal.node.config.WarmUpMode;
 import io.synod.server.internal.node.runtime.NativeLibraries;
 import io.synod.server.internal.node.runtime.NodeEvent;
+import io.synod.server.internal.node.runtime.NodeLibraries;
 import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.node.runtime.ThreadSupervisor;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.node.startup.ConfigurationSearch;
 import io.synod.server.internal.node.startup.EndpointCheck;
@@ -58,6 +57,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import net.openhft.affinity.Affinity;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
@@ -282,7 +282,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
 
   public static NodeRunner launch(final NodeConfig config, final StateMachine stateMachine) {
     return supervised(
-        () -> startOnOwnThread(new NodeRunner(config, stateMachine, Journal::new, new NodeLogger())));
+        () ->
+            startOnOwnThread(new NodeRunner(config, stateMachine, Journal::new, new NodeLogger())));
   }
 
   private static NodeRunner supervised(final Supplier<NodeRunner> start) {
@@ -596,8 +597,8 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   /**
-   * The thread must end by itself, so that it can close the journal. If it exits the
-   * JVM instead, it waits for the shutdown hooks, one of which may be waiting for this method.
+   * The thread must end by itself, so that it can close the journal. If it exits the JVM instead,
+   * it waits for the shutdown hooks, one of which may be waiting for this method.
    */
   private void awaitThread() {
     boolean hasEnded = false;
@@ -638,16 +639,16 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private void runUntilStopped() {
-      final IdleStrategy idle = agent.startIdling();
-      while (isRunning && !agent.hasLeft()) {
-        idle.idle(agent.doWork());
-      }
-      hasLeft = agent.hasLeft();
-      logStop();
-      if (!hasLeft) {
-        agent.recordLastHash();
-      }
-      agent.resign();
+    final IdleStrategy idle = agent.startIdling();
+    while (isRunning && !agent.hasLeft()) {
+      idle.idle(agent.doWork());
+    }
+    hasLeft = agent.hasLeft();
+    logStop();
+    if (!hasLeft) {
+      agent.recordLastHash();
+    }
+    agent.resign();
   }
 
   /** Completes {@link #ended} even if the heap has no room for a line of the log. */
@@ -664,11 +665,11 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
       logger.onError("did not close cleanly", e);
       logger.flush();
     } finally {
-    if (failed == null) {
-      ended.complete(null);
-    } else {
-      ended.completeExceptionally(failed);
-    }
+      if (failed == null) {
+        ended.complete(null);
+      } else {
+        ended.completeExceptionally(failed);
+      }
     }
   }
 

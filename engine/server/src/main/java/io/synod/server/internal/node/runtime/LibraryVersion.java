@@ -1,22 +1,24 @@
 package io.synod.server.internal.node.runtime;
 
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
-import java.util.stream.Collectors;
-import java.util.Properties;
 import java.util.List;
+import java.util.Properties;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
 /**
- * The version of a library that the application's build has selected, which need not be the one that
- * Synod depends on. Manifests are not used, because a shaded jar has only the application's.
+ * The version of a library that the application's build has selected, which need not be the one
+ * that Synod depends on. Manifests are not used, because a shaded jar has only the application's.
  *
  * @param found the version, or an empty string if the packaging hides it.
  * @param oldest the oldest version that works.
  */
 public record LibraryVersion(String name, String coordinates, String found, String oldest) {
   /** Reads the version that Maven has recorded in the jar of {@code group:artifact}. */
-  public static LibraryVersion of(final String name, final String coordinates, final String oldest) {
+  public static LibraryVersion of(
+      final String name, final String coordinates, final String oldest) {
     final String file = "META-INF/maven/" + coordinates.replace(':', '/') + "/pom.properties";
     final Properties recorded = new Properties();
     try (InputStream in = LibraryVersion.class.getClassLoader().getResourceAsStream(file)) {
@@ -38,13 +40,19 @@ public record LibraryVersion(String name, String coordinates, String found, Stri
             .collect(Collectors.joining(", and "));
     return old.isEmpty()
         ? ""
-        : old + ": select the version that Synod depends on in the application's dependency"
+        : old
+            + ": select the version that Synod depends on in the application's dependency"
             + " management, ahead of any imported BOM";
   }
 
   @Override
   public String toString() {
-    return name + " " + (found.isEmpty() ? "of an unknown version" : found) + " (" + coordinates + ")";
+    return name
+        + " "
+        + (found.isEmpty() ? "of an unknown version" : found)
+        + " ("
+        + coordinates
+        + ")";
   }
 
   private boolean isTooOld() {
@@ -52,7 +60,10 @@ public record LibraryVersion(String name, String coordinates, String found, Stri
   }
 
   private static int[] numbers(final String version) {
-    return Pattern.compile("[0-9]{1,9}").matcher(version).results()
-        .mapToInt(number -> Integer.parseInt(number.group())).toArray();
+    return Pattern.compile("[0-9]{1,9}")
+        .matcher(version)
+        .results()
+        .mapToInt(number -> Integer.parseInt(number.group()))
+        .toArray();
   }
 }

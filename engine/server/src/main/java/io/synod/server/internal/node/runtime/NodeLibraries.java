@@ -1,8 +1,9 @@
 package io.synod.server.internal.node.runtime;
 
-import java.util.regex.Matcher;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 /** Checks the versions of a node's libraries before the node uses any of them. */
 public final class NodeLibraries {
   /** The version of Aeron's media driver. */
@@ -13,7 +14,11 @@ public final class NodeLibraries {
           DRIVER,
           aeron("client", "io.aeron.AeronVersion"),
           agrona(),
-          chronicle("queue"), chronicle("wire"), chronicle("bytes"), chronicle("core"), chronicle("threads"),
+          chronicle("queue"),
+          chronicle("wire"),
+          chronicle("bytes"),
+          chronicle("core"),
+          chronicle("threads"),
           LibraryVersion.of("JNR", "com.github.jnr:jnr-ffi", "2.2"));
 
   private NodeLibraries() {}
@@ -35,7 +40,8 @@ public final class NodeLibraries {
     return new IllegalStateException(
         "a node cannot run, because a class is missing or incompatible: "
             + (error.getCause() == null ? error : error.getCause())
-            + "; use the versions that Synod and the service depend on. This JVM has " + ALL,
+            + "; use the versions that Synod and the service depend on. This JVM has "
+            + ALL,
         error);
   }
 

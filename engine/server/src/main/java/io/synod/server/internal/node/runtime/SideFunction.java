@@ -62,7 +62,10 @@ public final class SideFunction implements AutoCloseable {
       problem = "";
       return true;
     } catch (final RuntimeException | LinkageError e) {
-      final String cause = e instanceof LinkageError ? e + "; use the library versions that Synod depends on" : e.getMessage();
+      final String cause =
+          e instanceof LinkageError
+              ? e + "; use the library versions that Synod depends on"
+              : e.getMessage();
       final String text = "runs without " + name + ", and keeps trying: " + cause;
       if (!text.equals(problem)) {
         problem = text;

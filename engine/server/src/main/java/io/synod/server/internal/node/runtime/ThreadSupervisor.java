@@ -1,8 +1,10 @@
 package io.synod.server.internal.node.runtime;
 
 import java.util.function.Supplier;
+
 /**
- * Keeps the first failure of any thread of one node, so that the node's duty cycle can fail with it.
+ * Keeps the first failure of any thread of one node, so that the node's duty cycle can fail with
+ * it.
  *
  * <p>A {@link NodeThread} inherits the supervisor of the thread that creates it, so no part of a
  * node can forget to register its threads. A {@link ThreadGroup} would also capture the threads

@@ -1,10 +1,10 @@
 package io.synod.server.internal.observe.admin;
 
-import java.util.function.Consumer;
 import io.synod.server.internal.node.config.NodeConfig;
 import io.synod.server.internal.node.runtime.NodeLogger;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 
 /**
  * Starts a node's HTTP server. The module synod-admin implements this service, so an application

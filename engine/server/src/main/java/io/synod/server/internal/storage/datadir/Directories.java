@@ -90,11 +90,12 @@ public final class Directories {
   static void replace(final Disk disk, final Path file, final String text) throws IOException {
     final Path fresh = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel channel =
-        UninterruptibleFiles.protect(FileChannel.open(
-            fresh,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE))) {
+        UninterruptibleFiles.protect(
+            FileChannel.open(
+                fresh,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE))) {
       final ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
       while (bytes.hasRemaining()) {
         channel.write(bytes);

@@ -24,7 +24,8 @@ public final class SyncWatermarkFile implements AutoCloseable {
       throws IOException {
     this.disk = disk;
     file = SyncWatermark.file(directory);
-    channel = UninterruptibleFiles.open(file.path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    channel =
+        UninterruptibleFiles.open(file.path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       disk.sync(directory);
       if (found.sequence() > 0) {

@@ -1,8 +1,8 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.node.runtime.Libc;
 import io.synod.server.internal.node.runtime.NativeLibraries;
+import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import io.synod.server.internal.node.runtime.Worker;
 import java.io.IOException;
 import java.nio.ByteBuffer;

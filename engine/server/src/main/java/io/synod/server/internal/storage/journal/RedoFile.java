@@ -146,7 +146,8 @@ public final class RedoFile implements AutoCloseable {
       }
       if (zeroed != null) {
         host.disk().sync(directory);
-        channel = UninterruptibleFiles.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+        channel =
+            UninterruptibleFiles.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
         isReady = true;
       }
     } catch (final IOException | RuntimeException | Error ex) {
