@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
@@ -30,7 +29,7 @@ class ManyStartsTest {
 
   @ParameterizedTest
   @CsvSource({"OWN_THREADS,false", "CALLER_THREAD,true"})
-  void shouldLeaveNothingBehind(final Mode mode, final boolean hasTls) throws IOException {
+  void shouldLeaveNothingBehind(final Mode mode, final boolean hasTls) {
     try (TestCluster cluster =
         new TestCluster(
             mode,
@@ -56,21 +55,29 @@ class ManyStartsTest {
     }
   }
 
-  private static void startAndClose(final TestCluster cluster, final boolean isFirst)
-      throws IOException {
+  private static void startAndClose(final TestCluster cluster, final boolean isFirst) {
     cluster.start(1, isFirst, new EchoMachine());
     cluster.start(2, isFirst, new EchoMachine());
     cluster.awaitLeader();
     if (cluster.runner(1).config().tls() == null) {
-      final URI relayed = URI.create("http://" + cluster.adminApi(1) + "/relay/2/v1/status");
-      final HttpURLConnection request = (HttpURLConnection) relayed.toURL().openConnection();
-      assertEquals(HttpURLConnection.HTTP_OK, request.getResponseCode());
-      request.disconnect();
+      cluster.await("a relayed answer", () -> relays(cluster));
     }
     cluster.stop(1);
     cluster.stop(2);
     // This start fails after it has opened its ports.
     assertThrows(RuntimeException.class, () -> cluster.start(1, true, new EchoMachine()));
+  }
+
+  private static boolean relays(final TestCluster cluster) {
+    final URI relayed = URI.create("http://" + cluster.adminApi(1) + "/relay/2/v1/status");
+    try {
+      final HttpURLConnection request = (HttpURLConnection) relayed.toURL().openConnection();
+      final int status = request.getResponseCode();
+      request.disconnect();
+      return status == HttpURLConnection.HTTP_OK;
+    } catch (final IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**
