@@ -301,7 +301,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   }
 
   private static NodeRunner startOnOwnThread(final NodeRunner node) {
-    node.thread = new ThreadWorker("synod-" + node.config.nodeId(), false);
+    node.thread = new ThreadWorker("synod-" + node.config.nodeId(), false, UserCode.STACK_LENGTH);
     node.thread.start(node::run);
     try {
       node.started.get();

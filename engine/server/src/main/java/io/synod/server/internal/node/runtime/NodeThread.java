@@ -14,7 +14,11 @@ public final class NodeThread extends Thread {
 
   /** Creates a daemon thread that is not started yet. */
   public NodeThread(final Runnable body, final String name) {
-    super(body, name);
+    this(body, name, 0);
+  }
+
+  NodeThread(final Runnable body, final String name, final long stackLength) {
+    super(null, body, name, stackLength);
     setDaemon(true);
     setUncaughtExceptionHandler((thread, thrown) -> fail(thrown));
   }

@@ -21,9 +21,12 @@ public final class ThreadWorker extends Worker {
     this(name, true, 0);
   }
 
-  /** Creates a worker. Unless it is a daemon, it keeps the JVM alive while it runs. */
-  public ThreadWorker(final String name, final boolean isDaemon) {
-    thread = new NodeThread(() -> loop.run(), name);
+  /** Creates a worker. Unless it is a daemon, it keeps the JVM alive while it runs.
+   *
+   * @param stackLength in bytes, or 0 for the default.
+   */
+  public ThreadWorker(final String name, final boolean isDaemon, final long stackLength) {
+    thread = new NodeThread(() -> loop.run(), name, stackLength);
     thread.setDaemon(isDaemon);
   }
 

@@ -1,5 +1,7 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.server.EchoMachine;
+import io.synod.server.internal.replica.rsm.UserCode;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
