@@ -8,7 +8,6 @@ import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import io.synod.server.internal.storage.datadir.SealFile;
-import io.synod.server.internal.storage.datadir.SyncWatermark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ class UnreadableFileTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {SealFile.FILE_NAME, SyncWatermark.FILE_NAME, NodeManifest.FILE_NAME})
+  @ValueSource(strings = {SealFile.FILE_NAME, NodeManifest.FILE_NAME})
   void shouldReportAnIoErrorAndStartOnceItHasPassed(final String name) throws IOException {
     try (TestCluster cluster = TestCluster.ofServers(directory, TestPorts.reserve(), 1)) {
       cluster.awaitLeader();

@@ -64,6 +64,10 @@ public final class SettingsSources {
   public static NodeConfig ofNode(final Path file) {
     final NodeConfig.Builder builder = read(file);
     final Path data = Path.of(builder.parse(NodeSettings.DATA_DIR));
+    if (!Files.isExecutable(data)) {
+      // The directory is missing, or belongs to another user. A tool can still use the settings.
+      return builder.build();
+    }
     if ((file == null || isInstalled(file)) && StoredMembership.exists(data)) {
       // A supervised node's settings have no id, or that of the node that it has replaced. Only a
       // joining node's settings may omit the id.

@@ -58,6 +58,8 @@ public final class UnsafeRecoverCommand implements Callable<Integer> {
       SafetyStop.check(directory);
     } catch (final SafetyStopException e) {
       throw new UserException("this command cannot undo a safety stop; " + e.getMessage(), e);
+    } catch (final JournalException e) {
+      throw new UserException(e.getMessage(), e);
     }
     try (UnsafeRecovery lost =
         UnsafeRecovery.open(directory, coveredThrough(), RecoveryProgress.NONE)) {
@@ -115,7 +117,12 @@ public final class UnsafeRecoverCommand implements Callable<Integer> {
         return SnapshotVerifier.verify(file).instance();
       } catch (final SnapshotException e) {
         if (e.isIoError()) {
-          throw new UserException(e.getMessage() + "; make it readable, or move it away", e);
+          throw new UserException(
+              e.getMessage()
+                  + "; the snapshot may be intact, so check the disk and the permissions, and try"
+                  + " again. Move it away only if it is permanently unreadable: committed commands"
+                  + " that only this snapshot holds are then lost",
+              e);
         }
         // An older snapshot may be intact.
       }

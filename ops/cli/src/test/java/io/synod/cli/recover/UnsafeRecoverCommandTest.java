@@ -1,5 +1,6 @@
 package io.synod.cli.recover;
 
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -108,6 +109,15 @@ class UnsafeRecoverCommandTest {
     Files.createDirectory(directory.resolve("node-3"));
     assertEquals(1, recover("yes\n"));
     assertTrue(err.toString().contains("manifest"), err.toString());
+  }
+
+  @Test
+  void shouldStateTheLossOfGivingUpAnUnreadableSnapshot() throws IOException {
+    write();
+    Files.createDirectories(SnapshotDirectory.file(data().resolve("snapshots"), 1));
+    assertEquals(1, recover("yes\n"));
+    assertTrue(err.toString().contains("only if it is permanently unreadable"), err::toString);
+    assertTrue(err.toString().contains("are then lost"), err::toString);
   }
 
   private int recover(final String answer, final String... options) {

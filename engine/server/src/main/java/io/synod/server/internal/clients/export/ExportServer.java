@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.export;
 
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import static io.synod.server.internal.clients.export.ExportConnection.HEARTBEAT_NS;
 
 import io.synod.api.SnapshotPolicy;
@@ -11,7 +12,6 @@ import io.synod.server.internal.clients.export.ExportMessage.FilePart;
 import io.synod.server.internal.clients.export.ExportMessage.ReadSnapshot;
 import io.synod.server.internal.clients.export.ExportMessage.ReadValues;
 import io.synod.server.internal.clients.export.ExportMessage.ValueRun;
-import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.peers.control.ControlMessage.Description;
 import io.synod.server.internal.replica.group.LogReaders;
@@ -55,6 +55,7 @@ public final class ExportServer implements AutoCloseable {
   private final Supplier<Description> description;
   private final Function<Identity, String> refusals;
   private final ProgressFile progress;
+  private final ErrorLogger logger;
   private final Set<ThreadWorker> threads = ConcurrentHashMap.newKeySet();
   private volatile boolean isClosed;
 
@@ -69,7 +70,9 @@ public final class ExportServer implements AutoCloseable {
       final Path snapshots,
       final Supplier<Description> description,
       final Function<Identity, String> refusals,
-      final ProgressFile progress) {
+      final ProgressFile progress,
+      final ErrorLogger logger) {
+    this.logger = logger;
     this.group = group;
     this.snapshots = snapshots;
     this.description = description;
@@ -86,9 +89,7 @@ public final class ExportServer implements AutoCloseable {
     } else if (threads.size() >= MAX_CONNECTIONS) {
       ExportConnection.refuse(stream, "it has too many subscribers of its log; try again later");
     } else {
-      final ThreadWorker thread = new ThreadWorker("synod-log-server");
-      threads.add(thread);
-      thread.start(() -> run(stream, thread));
+      startThread(stream);
     }
   }
 
@@ -116,6 +117,17 @@ public final class ExportServer implements AutoCloseable {
     return refusals.apply(peer);
   }
 
+  private void startThread(final SocketStream stream) {
+    final ThreadWorker thread = new ThreadWorker("synod-log-server");
+    try {
+      threads.add(thread);
+      thread.startRepeatable(() -> run(stream, thread));
+    } catch (final OutOfMemoryError e) {
+      threads.remove(thread);
+      ExportConnection.refuse(stream, "it cannot start another thread; try again later");
+    }
+  }
+
   private void run(final SocketStream stream, final ThreadWorker thread) {
     try (ExportConnection connection = new ExportConnection(stream, MAX_REQUEST_LENGTH)) {
       try {
@@ -127,7 +139,8 @@ public final class ExportServer implements AutoCloseable {
       // The subscriber reports the end of its connection, and tries another node.
     } catch (final RuntimeException | OutOfMemoryError e) {
       // The subscriber would repeat its request on every node, so only its connection may fail.
-      NodeThread.print(e);
+      stream.close();
+      logger.onError("could not serve a subscriber of its log, and has closed its connection", e);
     } finally {
       threads.remove(thread);
     }

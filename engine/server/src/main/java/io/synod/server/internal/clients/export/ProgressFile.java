@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.export;
 
+import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.replica.group.ArchiveProgress;
@@ -49,7 +50,7 @@ public final class ProgressFile implements AutoCloseable {
     try {
       if (maxLagMs == 0) {
         Files.deleteIfExists(file);
-      } else if (Files.exists(file)) {
+      } else if (Directories.exists(file)) {
         // A crash may have left the file empty. Zeros then show a lag until the next report.
         final ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(Files.readAllBytes(file), LENGTH));
         final long archivedThrough = Math.max(0, bytes.getLong());

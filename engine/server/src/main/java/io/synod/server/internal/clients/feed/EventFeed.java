@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
 import io.synod.client.internal.feed.FeedAccess;
@@ -70,6 +71,8 @@ public final class EventFeed implements AutoCloseable {
   private final SideFunction storage;
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
+  private final Runnable faultReporter = NodeThread.repeatable(this::reportFault);
+  private Throwable fault;
   private EventQueue queue;
   private volatile EventOrder order;
   private volatile FeedServer server;
@@ -130,7 +133,7 @@ public final class EventFeed implements AutoCloseable {
   private void open(final FeedSettings settings, final FreeSpaceProbe freeSpace) {
     try {
       queue = new EventQueue(settings, freeSpace, logger::onWarning);
-    } catch (final RuntimeException e) {
+    } catch (final Exception | AssertionError | InternalError e) {
       buffer.longestWait(0);
       throw new IllegalStateException(
           e.getMessage() + "; repair or delete " + settings.directory(), e);
@@ -244,16 +247,21 @@ public final class EventFeed implements AutoCloseable {
       while (buffer.read(handler, READ_LIMIT) > 0) {
         // Drain the buffer. A restart does not publish the events before the last snapshot again.
       }
-    } catch (final Exception | AssertionError | InternalError e) {
-      // Chronicle reports faults of the feed's files in these ways. They could recur after every
-      // restart, so they must not keep the node from voting. Any other error fails the node.
-      problem =
-          "the event feed stores no more events until the node is restarted: " + e.getMessage();
-      logger.onError(problem, e);
+    } catch (final Exception | AssertionError | InternalError | OutOfMemoryError e) {
+      // Neither a fault of the feed's files nor a full heap may keep the node from voting. The loop
+      // cannot begin again, because an event may be half written. Any other error fails the node.
+      fault = e;
+      faultReporter.run();
     } finally {
       hasEnded = true;
       buffer.longestWait(0);
     }
+  }
+
+  private void reportFault() {
+    problem =
+        "the event feed stores no more events until the node is restarted: " + fault.getMessage();
+    logger.onError(problem, fault);
   }
 
   private int doWork() {

@@ -184,12 +184,13 @@ final class EventQueue implements AutoCloseable {
             + failure);
   }
 
-  /** Chronicle wraps the system's errors, and reports bad bytes with other subclasses. */
+  /** Chronicle wraps the system's errors, and reports bad bytes with other subclasses. The JVM reports an unreadable mapped page as an {@link InternalError}. */
   private static boolean isIoError(final Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(
             cause ->
                 cause.getClass() == IOException.class
+                    || cause instanceof InternalError
                     || cause instanceof FileNotFoundException
                     || cause instanceof FileSystemException
                     || cause instanceof ClosedChannelException);
@@ -222,7 +223,7 @@ final class EventQueue implements AutoCloseable {
     try {
       build();
       return null;
-    } catch (final Exception | AssertionError e) {
+    } catch (final Exception | AssertionError | InternalError e) {
       close();
       queue = null;
       return e;
@@ -403,14 +404,14 @@ final class EventQueue implements AutoCloseable {
     final Path directory = settings.directory();
     final Path boot = directory.resolve(BOOT);
     final boolean hostDied =
-        !Files.exists(boot)
+        !Directories.exists(boot)
             || Host.mayHaveRebooted(
                 Files.readString(boot, StandardCharsets.ISO_8859_1), Host.systemBootId());
     final Path metadata = metadata();
     if (hostDied) {
       // No process has this file open, and if it is corrupt, Chronicle would block for a long time.
       Files.deleteIfExists(metadata);
-    } else if (Files.exists(metadata)) {
+    } else if (Directories.exists(metadata)) {
       unlock(metadata);
     }
     final List<Path> files;
@@ -437,7 +438,7 @@ final class EventQueue implements AutoCloseable {
 
   /** If the salt is lost, older events are dropped like corrupt ones. */
   private static long readOrCreateSalt(final Path file) throws IOException {
-    if (!Files.exists(file) || Files.size(file) != Long.BYTES) {
+    if (!Directories.exists(file) || Files.size(file) != Long.BYTES) {
       final byte[] fresh = new byte[Long.BYTES];
       new SecureRandom().nextBytes(fresh);
       Files.write(file, fresh);

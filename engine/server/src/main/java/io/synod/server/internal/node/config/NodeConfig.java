@@ -244,7 +244,7 @@ public final class NodeConfig {
     final String path = get(NodeSettings.DATA_DIR);
     return path != null
         && Setting.checkPath(path) == null
-        && Files.exists(Path.of(path, NodeSettings.MANIFEST_FILE_NAME));
+        && !Files.notExists(Path.of(path, NodeSettings.MANIFEST_FILE_NAME));
   }
 
   private NodeConfig(final NodeConfig other) {

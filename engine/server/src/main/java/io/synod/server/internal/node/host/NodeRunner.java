@@ -746,14 +746,15 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     final MemberService service =
         new MemberService(
             config, agent.founding(), watch(), agent.peers(), () -> notReadyReason().isEmpty());
-    control = new ControlServer(service);
+    control = new ControlServer(service, logger);
     exportServer =
         new ExportServer(
             agent.group(),
             config.dataDirectory().resolve(SnapshotManager.DIRECTORY),
             service::describe,
             agent.feed().admission()::refusal,
-            agent.archiveProgress());
+            agent.archiveProgress(),
+            logger);
     listener.serve(Service.EXPORT, exportServer::accept);
     listener.serve(Service.MEMBER, control::accept);
     if (config.hasHttp()) {

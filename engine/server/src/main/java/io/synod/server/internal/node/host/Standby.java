@@ -66,7 +66,7 @@ public final class Standby {
     final Discovery discovery = new Discovery(config);
     long remindedNs = System.nanoTime() - REMINDER_INTERVAL_NS;
     try (NodeLogger logger = new NodeLogger();
-        ControlServer control = new ControlServer(member);
+        ControlServer control = new ControlServer(member, logger);
         Listener listener = NodeListener.open(bootstrapConfig, logger);
         AdminService http =
             hasHttp ? AdminProvider.find().orElseThrow().start(config, logger) : null) {

@@ -1,5 +1,7 @@
 package io.synod.server.internal.node.runtime;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 /**
  * A thread that belongs to a node. If it ends by a {@link Throwable}, the {@link ThreadSupervisor}
  * of the thread that created it learns of that.
@@ -9,6 +11,8 @@ package io.synod.server.internal.node.runtime;
  * file that the thread uses next, or turn each of its waits into a busy loop.
  */
 public final class NodeThread extends Thread {
+  private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final ThreadSupervisor supervisor = ThreadSupervisor.current();
   private volatile boolean isInterruptible;
 
@@ -32,9 +36,20 @@ public final class NodeThread extends Thread {
     }
   }
 
-  /** Prints a failure as the JVM prints an uncaught one, without failing the node. */
-  public static void print(final Throwable thrown) {
-    currentThread().getThreadGroup().uncaughtException(currentThread(), thrown);
+
+  /**
+   * Wraps a step that can begin again at any point, so that it does so after an {@link
+   * OutOfMemoryError}. A query that fills the heap for a moment must fail alone. After an
+   * interrupt, the step gets one last attempt.
+   */
+  public static Runnable repeatable(final Runnable step) {
+    return () -> {
+      boolean isLast = false;
+      while (!tryRun(step) && !isLast) {
+        LockSupport.parkNanos(RETRY_NS);
+        isLast = currentThread().isInterrupted();
+      }
+    };
   }
 
   @Override
@@ -56,11 +71,20 @@ public final class NodeThread extends Thread {
     isInterruptible = true;
   }
 
+  private static boolean tryRun(final Runnable step) {
+    try {
+      step.run();
+      return true;
+    } catch (final OutOfMemoryError e) {
+      return false;
+    }
+  }
+
   /** The failure is also printed, because the node may be closing or may have lost its log. */
   private void fail(final Throwable thrown) {
     if (supervisor != null) {
       supervisor.onFailure(this, thrown);
     }
-    print(thrown);
+    getThreadGroup().uncaughtException(this, thrown);
   }
 }

@@ -158,7 +158,7 @@ public final class OwnedDirectory implements AutoCloseable {
   @Override
   public void close() {
     delete(path);
-    if (Files.exists(path)) {
+    if (!Files.notExists(path)) {
       // A thread or a child process is still writing there. Keep the lock file, so that the next
       // start tries again.
       unlock();

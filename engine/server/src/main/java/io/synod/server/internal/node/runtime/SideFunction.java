@@ -61,7 +61,7 @@ public final class SideFunction implements AutoCloseable {
       opener.run();
       problem = "";
       return true;
-    } catch (final RuntimeException | LinkageError e) {
+    } catch (final RuntimeException | LinkageError | InternalError e) {
       final String cause =
           e instanceof LinkageError
               ? e + "; use the library versions that Synod depends on"

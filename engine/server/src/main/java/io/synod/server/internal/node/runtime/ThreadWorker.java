@@ -46,18 +46,6 @@ public final class ThreadWorker extends Worker {
     thread.start();
   }
 
-  /**
-   * Like {@link #start}, for a loop that can begin again at any point, as it does after an {@link
-   * OutOfMemoryError}. A query that fills the heap for a moment must fail alone.
-   */
-  public void startRepeatable(final Runnable repeatable) {
-    start(
-        () -> {
-          while (!tryRun(repeatable)) {
-            await();
-          }
-        });
-  }
 
   @Override
   public void wake() {
@@ -154,12 +142,8 @@ public final class ThreadWorker extends Worker {
     NodeThread.runTask(task);
   }
 
-  private boolean tryRun(final Runnable repeatable) {
-    try {
-      repeatable.run();
-      return true;
-    } catch (final OutOfMemoryError e) {
-      return false;
-    }
+  @Override
+  protected Runnable repeatable(final Runnable step) {
+    return NodeThread.repeatable(step);
   }
 }

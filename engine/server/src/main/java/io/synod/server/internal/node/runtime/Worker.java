@@ -25,6 +25,11 @@ public abstract class Worker implements AutoCloseable {
   /** Runs the loop on the worker's thread, which ends when the loop returns. Call at most once. */
   public abstract void start(Runnable loop);
 
+  /** Like {@link #start}, for a loop that is {@linkplain NodeThread#repeatable repeatable}. */
+  public final void startRepeatable(final Runnable loop) {
+    start(repeatable(loop));
+  }
+
   /** Makes the current or next call of {@link #idle} return. Any thread may call this. */
   public abstract void wake();
 
@@ -57,6 +62,11 @@ public abstract class Worker implements AutoCloseable {
     }
     tasks.add(task);
     wake();
+  }
+
+  /** Like {@link #execute}, for a task that is {@linkplain NodeThread#repeatable repeatable}. */
+  public final void executeRepeatable(final Runnable task) {
+    execute(repeatable(task));
   }
 
   /** Queues a completion that the owner runs in {@link #doWork}. Tasks report results this way. */
@@ -93,6 +103,11 @@ public abstract class Worker implements AutoCloseable {
   /** Runs one task on the worker's thread. */
   protected void run(final Runnable task) {
     task.run();
+  }
+
+  /** Wraps a repeatable step. Only a worker with a real thread can wait for free memory. */
+  protected Runnable repeatable(final Runnable step) {
+    return step;
   }
 
   /** Runs the oldest queued task on the calling thread. Returns false if there is none. */

@@ -56,6 +56,8 @@ public final class ConfigurationSearch implements AutoCloseable {
   /** The warnings about the ignored nodes. */
   private final Map<Endpoint, String> strangers = new ConcurrentHashMap<>();
 
+  private volatile boolean isClosed;
+
   /** Starts the thread, which runs until the node has ended or this object is closed. */
   public ConfigurationSearch(
       final NodeConfig config,
@@ -82,18 +84,22 @@ public final class ConfigurationSearch implements AutoCloseable {
 
   @Override
   public void close() {
-    worker.interrupt();
-    worker.join();
+    isClosed = true;
+    worker.close();
+  }
+
+  private boolean isRunning() {
+    return !isClosed && !hasEnded.getAsBoolean();
   }
 
   private void run() {
     final Discovery discovery = new Discovery(config, founding::historyId);
     try {
       found(discovery);
-      while (!hasEnded.getAsBoolean()) {
+      while (isRunning()) {
         // This must not allocate in a healthy cluster, and Thread.sleep does on newer JVMs.
         LockSupport.parkNanos(MembershipWatch.ASK_INTERVAL_NS);
-        if (Thread.interrupted()) {
+        if (isClosed) {
           return;
         }
         final List<Member> members = group.membership().nextToAsk(group.health().contact().down());
@@ -110,7 +116,7 @@ public final class ConfigurationSearch implements AutoCloseable {
   private void found(final Discovery discovery) throws InterruptedException {
     final long startNs = System.nanoTime();
     String reported = "";
-    while (!hasEnded.getAsBoolean() && !hasHistory()) {
+    while (isRunning() && !hasHistory()) {
       founding.onAnswers(search(discovery, group.membership().view().latest().peers()));
       final boolean isLate = System.nanoTime() - startNs >= FOUNDING_GRACE_NS;
       if (isLate && founding.toRecord() == null && !reported.equals(founding.obstacle())) {

@@ -253,14 +253,9 @@ public final class RestoredData {
   }
 
   private static boolean isEmpty(final Path directory) {
-    if (!Files.exists(directory)) {
-      return true;
-    }
-    if (!Files.isDirectory(directory)) {
-      return false;
-    }
     try {
-      return Directories.contents(directory).isEmpty();
+      return !Directories.exists(directory)
+          || (Directories.isDirectory(directory) && Directories.contents(directory).isEmpty());
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,9 +1,9 @@
 package io.synod.server.internal.peers.control;
 
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.node.runtime.FairShare;
-import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.peers.control.ControlMessage.Link;
 import io.synod.server.internal.peers.control.ControlMessage.Refusal;
@@ -55,6 +55,7 @@ public final class ControlServer implements AutoCloseable {
   }
 
   private final Handler handler;
+  private final ErrorLogger logger;
   private final ThreadWorker worker = new ThreadWorker("synod-control");
 
   /** Guarded by this server's lock, which the handler is never called with. */
@@ -63,7 +64,8 @@ public final class ControlServer implements AutoCloseable {
   private volatile boolean isClosed;
 
   /** Starts the thread. */
-  public ControlServer(final Handler handler) {
+  public ControlServer(final Handler handler, final ErrorLogger logger) {
+    this.logger = logger;
     this.handler = handler;
     worker.startRepeatable(this::run);
   }
@@ -152,7 +154,7 @@ public final class ControlServer implements AutoCloseable {
       return serve(call);
     } catch (final RuntimeException | Error e) {
       call.stream.close();
-      NodeThread.print(e);
+      logger.onError("could not answer a control request, and has closed its connection", e);
       return true;
     }
   }

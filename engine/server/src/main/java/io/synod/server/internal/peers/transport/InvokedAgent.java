@@ -24,7 +24,7 @@ record InvokedAgent(AgentInvoker owner, ErrorHandler errors) {
     return owner.agent();
   }
 
-  /** Runs one cycle of the agent, and returns the amount of work done. */
+  /** Runs one cycle of the agent, and returns the amount of work done. An error is rethrown. */
   int invoke() {
     try {
       return owner.isClosed() ? 0 : agent().doWork();
@@ -33,6 +33,9 @@ record InvokedAgent(AgentInvoker owner, ErrorHandler errors) {
       owner.close();
     } catch (final Throwable e) {
       errors.onError(e);
+      if (e instanceof Error error) {
+        throw error;
+      }
     }
     return 0;
   }

@@ -22,6 +22,8 @@ final class TermBufferWorker implements Executor, AutoCloseable {
    */
   private static final long FREE_DELAY_MS = 5_000;
 
+  private static final long RETRY_DELAY_MS = 1_000;
+
   private record Prepared(ReservedTermBuffers log, boolean isSparse) {}
 
   private final Queue<Prepared> prepared = new ConcurrentLinkedQueue<>();
@@ -43,7 +45,7 @@ final class TermBufferWorker implements Executor, AutoCloseable {
         new ScheduledThreadPoolExecutor(
             1,
             loop -> {
-              thread = new NodeThread(loop, threadName);
+              thread = new NodeThread(() -> runLoop(loop), threadName);
               return thread;
             });
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -66,10 +68,14 @@ final class TermBufferWorker implements Executor, AutoCloseable {
         : CompletableFuture.runAsync(() -> create(termLength, isSparse), executor);
   }
 
-  /** Runs a short task that must not run on the node's thread, such as starting another thread. */
+  /**
+   * Runs a short task that must not run on the node's thread, such as starting another thread. The
+   * task is repeated after an {@link OutOfMemoryError}. A limit on threads causes that error too
+   * and may last, so other tasks run meanwhile.
+   */
   @Override
   public void execute(final Runnable task) {
-    executor.execute(() -> NodeThread.runTask(task));
+    executor.execute(supervised(task));
   }
 
   /** Frees all waiting buffers. Call this before the driver closes. */
@@ -123,11 +129,39 @@ final class TermBufferWorker implements Executor, AutoCloseable {
   }
 
   private void later(final Runnable task) {
-    try {
-      final var unused =
-          executor.schedule(() -> NodeThread.runTask(task), FREE_DELAY_MS, TimeUnit.MILLISECONDS);
-    } catch (final RejectedExecutionException e) {
+    if (!trySchedule(task, FREE_DELAY_MS)) {
       task.run();
+    }
+  }
+
+  /** Returns false if this worker is closed. */
+  private boolean trySchedule(final Runnable task, final long delayMs) {
+    try {
+      final var unused = executor.schedule(supervised(task), delayMs, TimeUnit.MILLISECONDS);
+      return true;
+    } catch (final RejectedExecutionException e) {
+      return false;
+    }
+  }
+
+  private Runnable supervised(final Runnable task) {
+    final Runnable attempt = NodeThread.repeatable(() -> runOrPostpone(task));
+    return () -> NodeThread.runTask(attempt);
+  }
+
+  private void runOrPostpone(final Runnable task) {
+    try {
+      task.run();
+    } catch (final OutOfMemoryError e) {
+      trySchedule(task, RETRY_DELAY_MS);
+    }
+  }
+
+  private static void runLoop(final Runnable loop) {
+    try {
+      loop.run();
+    } catch (final OutOfMemoryError e) {
+      // Waiting for a task allocates. The executor replaces its thread, and loses no task.
     }
   }
 

@@ -20,6 +20,25 @@ public final class DataDirectory {
 
   private DataDirectory() {}
 
+  /**
+   * Returns true if a data directory has a file of the given name.
+   *
+   * @throws JournalException if the file system cannot tell.
+   */
+  public static boolean has(final Path directory, final String name) {
+    try {
+      return Directories.exists(directory.resolve(name));
+    } catch (final IOException ex) {
+      throw new JournalException(
+          "the data directory "
+              + directory
+              + " cannot be read: "
+              + Directories.reason(ex)
+              + "; check the disk, and the owner and mode of the volume",
+          ex);
+    }
+  }
+
   /** Refuses a directory without a manifest that has other files, or that cannot be listed. */
   public static void checkEmpty(final Path directory, final int nodeId) throws IOException {
     if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {

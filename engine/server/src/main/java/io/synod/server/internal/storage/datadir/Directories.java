@@ -1,5 +1,8 @@
 package io.synod.server.internal.storage.datadir;
 
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import java.nio.file.attribute.BasicFileAttributes;
 import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,12 +32,36 @@ public final class Directories {
 
   private Directories() {}
 
+  /** Unlike {@link Files#exists}, this throws if the file system cannot tell. */
+  public static boolean exists(final Path path) throws IOException {
+    return attributes(path).isPresent();
+  }
+
+  /** Unlike {@link Files#isDirectory}, this throws if the file system cannot tell. */
+  public static boolean isDirectory(final Path path) throws IOException {
+    return attributes(path).filter(BasicFileAttributes::isDirectory).isPresent();
+  }
+
+  private static Optional<BasicFileAttributes> attributes(final Path path) throws IOException {
+    try {
+      return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+    } catch (final NoSuchFileException ex) {
+      return Optional.empty();
+    } catch (final IOException ex) {
+      // Nothing exists below a regular file, but that error has no exception of its own.
+      if (path.getParent() == null || isDirectory(path.getParent())) {
+        throw ex;
+      }
+      return Optional.empty();
+    }
+  }
+
   /**
    * Returns the sorted names in a directory, without the entries that a fresh volume has, such as
    * {@code lost+found}. A missing directory is empty.
    */
   public static List<String> contents(final Path directory) throws IOException {
-    if (!Files.exists(directory)) {
+    if (!exists(directory)) {
       return List.of();
     }
     try (Stream<Path> files = Files.list(directory)) {
@@ -111,7 +138,7 @@ public final class Directories {
     if (entry.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       Files.setPosixFilePermissions(
           entry,
-          PosixFilePermissions.fromString(Files.isDirectory(entry) ? "rwx------" : "rw-------"));
+          PosixFilePermissions.fromString(isDirectory(entry) ? "rwx------" : "rw-------"));
     }
     Files.move(entry, target.resolve(entry.getFileName()));
   }
@@ -177,7 +204,7 @@ public final class Directories {
    * removes dangling links, which a data directory has.
    */
   public static void delete(final Path root) throws IOException {
-    if (!Files.exists(root)) {
+    if (!exists(root)) {
       return;
     }
     final List<Path> paths;

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -104,7 +103,7 @@ public final class DirectoryLock implements AutoCloseable {
     if (HELD.contains(directory.toRealPath())) {
       throw inUse(directory);
     }
-    if (!Files.exists(file)) {
+    if (!Directories.exists(file)) {
       return () -> {};
     }
     final FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);

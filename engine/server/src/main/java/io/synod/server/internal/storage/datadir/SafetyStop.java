@@ -71,11 +71,11 @@ public final class SafetyStop implements AutoCloseable {
   /** Like {@link #check()}, for tools that work on the data directory of a stopped node. */
   public static void check(final Path directory) {
     final Path file = directory.resolve(FILE_NAME);
-    if (Files.exists(file)) {
+    if (DataDirectory.has(directory, FILE_NAME)) {
       throw refusal(file);
     }
     final Path reserveFile = directory.resolve(RESERVE_FILE_NAME);
-    if (Files.exists(reserveFile) && !read(reserveFile).isEmpty()) {
+    if (DataDirectory.has(directory, RESERVE_FILE_NAME) && !read(reserveFile).isEmpty()) {
       throw refusal(reserveFile);
     }
   }

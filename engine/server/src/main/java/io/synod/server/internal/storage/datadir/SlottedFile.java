@@ -32,20 +32,20 @@ record SlottedFile(Path path, int slotLength) {
   /** The outcome of one write. */
   record Revision(long sequence, ByteBuffer contents) {}
 
+  /** Reads the file's bytes at a position. */
+  @FunctionalInterface
+  interface Source {
+    void read(ByteBuffer target, long position) throws IOException;
+  }
+
   /**
    * Returns the newest intact revision, or null if the file is missing or has none.
    *
-   * @throws IOException if a slot cannot be read and its twin cannot take its place.
+   * @throws IOException if a slot cannot be read and its twin is neither intact nor unused.
    */
   Revision read() throws IOException {
-    Revision newest = null;
     try (FileChannel channel = UninterruptibleFiles.open(path, StandardOpenOption.READ)) {
-      for (int slot = 0; slot < SLOTS; slot++) {
-        final Revision found = readSlotOrTwin(channel, slot);
-        if (found != null && (newest == null || found.sequence > newest.sequence)) {
-          newest = found;
-        }
-      }
+      return read(channel::read);
     } catch (final NoSuchFileException ex) {
       return null;
     } catch (final FileSystemException ex) {
@@ -53,6 +53,30 @@ record SlottedFile(Path path, int slotLength) {
     } catch (final IOException ex) {
       throw new IOException(
           path + " cannot be read (" + ex + "); check the disk, and try again", ex);
+    }
+  }
+
+  Revision read(final Source source) throws IOException {
+    Revision newest = null;
+    IOException besideBlank = null;
+    for (int slot = 0; slot < SLOTS; slot++) {
+      try {
+        final Revision found = decode(readSlot(source, slot));
+        if (found != null && (newest == null || found.sequence > newest.sequence)) {
+          newest = found;
+        }
+      } catch (final IOException ex) {
+        final ByteBuffer twin = readSlot(source, (slot + GENERATIONS) % SLOTS);
+        if (twin.equals(ByteBuffer.allocate(slotLength))) {
+          besideBlank = ex;
+        } else if (decode(twin) == null) {
+          throw ex;
+        }
+      }
+    }
+    // Only the first write leaves slots unused. Later, a blank slot has lost its contents.
+    if (besideBlank != null && (newest == null || newest.sequence > 1)) {
+      throw besideBlank;
     }
     return newest;
   }
@@ -88,22 +112,14 @@ record SlottedFile(Path path, int slotLength) {
     disk.sync(path, channel);
   }
 
-  private Revision readSlotOrTwin(final FileChannel channel, final int slot) throws IOException {
-    try {
-      return read(channel, slot);
-    } catch (final IOException ex) {
-      final Revision twin = read(channel, (slot + GENERATIONS) % SLOTS);
-      if (twin == null) {
-        throw ex;
-      }
-      return twin;
-    }
+  private ByteBuffer readSlot(final Source source, final int slot) throws IOException {
+    final ByteBuffer bytes = ByteBuffer.allocate(slotLength);
+    source.read(bytes, (long) slot * slotLength);
+    return bytes.clear();
   }
 
   /** Returns null if the slot is blank or torn. */
-  private Revision read(final FileChannel channel, final int slot) throws IOException {
-    final ByteBuffer bytes = ByteBuffer.allocate(slotLength);
-    channel.read(bytes, (long) slot * slotLength);
+  private Revision decode(final ByteBuffer bytes) {
     final int length = bytes.getInt(LENGTH_OFFSET);
     if (length < 1
         || length > slotLength - HEADER_LENGTH

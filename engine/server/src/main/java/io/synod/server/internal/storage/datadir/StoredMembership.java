@@ -24,14 +24,18 @@ public record StoredMembership(
     Enrollment enrollment,
     Configuration sealed,
     boolean isRemoved) {
-  /** Returns true if a node has created its data in this directory. */
+  /**
+   * Returns true if a node has created its data in this directory.
+   *
+   * @throws JournalException if the file system cannot tell.
+   */
   public static boolean exists(final Path directory) {
-    return Files.exists(directory.resolve(NodeManifest.FILE_NAME));
+    return DataDirectory.has(directory, NodeManifest.FILE_NAME);
   }
 
   /**
    * Checks that a node could create its data in this directory, and writes nothing. A missing
-   * manifest does not prove that a node has no data: it may be lost, or hidden by permissions.
+   * manifest does not prove that a node has no data: it may be lost.
    *
    * @param nodeId the id that an error message names.
    * @throws JournalException if the directory has files, or cannot be read, written or created.

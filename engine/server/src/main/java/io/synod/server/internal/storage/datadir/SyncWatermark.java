@@ -25,7 +25,9 @@ public record SyncWatermark(long sequence, long position, long promised) {
   /** The watermark of a new directory. */
   public static final SyncWatermark NONE = new SyncWatermark(0, 0, 0);
 
-  private static final SyncWatermark UNKNOWN = new SyncWatermark(-1, 0, 0);
+  /** Stands for a watermark that is lost. */
+  public static final SyncWatermark UNKNOWN = new SyncWatermark(-1, 0, 0);
+
   private static final int LENGTH = 3 * Long.BYTES;
   private static final long FORMAT = 1;
 

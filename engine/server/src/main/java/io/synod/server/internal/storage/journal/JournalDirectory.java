@@ -40,6 +40,7 @@ public final class JournalDirectory implements AutoCloseable {
   private final HistoryDirectory history;
   private NodeManifest manifest;
   private SyncWatermark synced;
+  private boolean replacesWatermark;
 
   /** Validates a directory that the caller has locked. */
   private JournalDirectory(
@@ -51,7 +52,7 @@ public final class JournalDirectory implements AutoCloseable {
     directory = settings.directory();
     previous = previous(settings, host);
     truncated = TruncationMark.read(directory);
-    synced = previous.segment() == 0 ? SyncWatermark.NONE : SyncWatermark.read(directory);
+    synced = previous.segment() == 0 ? SyncWatermark.NONE : readSyncWatermark();
     checkPromiseIsKnown(directory, previous, synced, bootId);
     segments = segments(directory, previous, truncated);
     checkSalts(segments, previous);
@@ -206,7 +207,25 @@ public final class JournalDirectory implements AutoCloseable {
 
   /** Opens the sync watermark file, and creates it if it is missing. */
   SyncWatermarkFile openSyncWatermark() throws IOException {
+    if (replacesWatermark) {
+      // If an old slot became readable again, its higher sequence would hide a new watermark.
+      Files.deleteIfExists(directory.resolve(SyncWatermark.FILE_NAME));
+      replacesWatermark = false;
+    }
     return new SyncWatermarkFile(disk, directory, synced);
+  }
+
+  /** After a clean shutdown, the manifest holds the position and the promise too. */
+  private SyncWatermark readSyncWatermark() throws IOException {
+    try {
+      return SyncWatermark.read(directory);
+    } catch (final IOException ex) {
+      if (!previous.isCleanShutdown()) {
+        throw ex;
+      }
+      replacesWatermark = true;
+      return SyncWatermark.UNKNOWN;
+    }
   }
 
   /** Returns the segments of all earlier incarnations, oldest first. */
@@ -231,7 +250,7 @@ public final class JournalDirectory implements AutoCloseable {
 
   private static void checkBootstrap(final JournalSettings settings) throws IOException {
     final Path directory = settings.directory();
-    final boolean hasIdentity = !Files.notExists(directory.resolve(NodeManifest.FILE_NAME));
+    final boolean hasIdentity = Directories.exists(directory.resolve(NodeManifest.FILE_NAME));
     if (settings.bootstrap() && hasIdentity) {
       throw new JournalException(
           "bootstrap=true, but the data directory "

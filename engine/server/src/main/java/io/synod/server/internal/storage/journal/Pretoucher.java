@@ -80,7 +80,7 @@ final class Pretoucher implements AutoCloseable {
       CloseHelper.quietClose(channel);
       throw ex;
     }
-    worker.start(this::prepareAhead);
+    worker.startRepeatable(this::prepareAhead);
   }
 
   /**

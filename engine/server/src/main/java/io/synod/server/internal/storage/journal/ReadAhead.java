@@ -71,8 +71,8 @@ final class ReadAhead implements AutoCloseable {
           read(i, maps.map(segments.get(i)));
         }
       }
-    } catch (final JournalException | InternalError ex) {
-      // Recovery will hit the same problem and report it.
+    } catch (final JournalException | InternalError | OutOfMemoryError ex) {
+      // If the problem lasts, recovery will hit it too and report it.
     }
   }
 

@@ -97,7 +97,7 @@ final class SegmentPreallocator implements AutoCloseable {
     earlier.stream()
         .skip(Math.max(0, earlier.size() - 2))
         .forEach(each -> release(() -> Fallocate.releaseUnwritten(each.file())));
-    worker.start(this::run);
+    worker.startRepeatable(this::run);
     return first;
   }
 

@@ -1,5 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
+import java.util.ArrayList;
+import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.DataDirectory;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.JournalException;
@@ -64,7 +66,7 @@ public final class Truncation implements LogSpace.Deletion {
       mark.write(disk, directory);
       moveToHistory();
       for (final Path file : files) {
-        if (Files.exists(file) && !pool.offer(file)) {
+        if (Directories.exists(file) && !pool.offer(file)) {
           Files.deleteIfExists(file);
         }
       }
@@ -82,9 +84,12 @@ public final class Truncation implements LogSpace.Deletion {
     if (!history.isEnabled()) {
       return;
     }
-    final List<Path> left = files.stream().filter(Files::exists).toList();
-    for (final Path file : left) {
-      syncOrDelete(file);
+    final List<Path> left = new ArrayList<>();
+    for (final Path file : files) {
+      if (Directories.exists(file)) {
+        syncOrDelete(file);
+        left.add(file);
+      }
     }
     history.addSegments(left, mark.through());
     if (Files.isReadable(history.directory())) {
@@ -122,7 +127,7 @@ public final class Truncation implements LogSpace.Deletion {
   }
 
   private static void deleteIfUnused(final Path incarnation) throws IOException {
-    if (!Files.exists(incarnation)) {
+    if (!Directories.exists(incarnation)) {
       return;
     }
     final List<Path> left;

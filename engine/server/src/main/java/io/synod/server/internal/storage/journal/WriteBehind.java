@@ -32,6 +32,10 @@ final class WriteBehind implements AutoCloseable {
   private volatile boolean isClosed;
   private Written current;
 
+  // Only the background thread uses these two fields.
+  private Written older;
+  private Written newest;
+
   /**
    * Starts the thread.
    *
@@ -42,7 +46,7 @@ final class WriteBehind implements AutoCloseable {
     this.piece = piece;
     this.pageCache = pageCache;
     worker = workers.create("synod-writeback");
-    worker.start(this::run);
+    worker.startRepeatable(this::run);
   }
 
   /**
@@ -70,8 +74,6 @@ final class WriteBehind implements AutoCloseable {
   }
 
   private void run() {
-    Written older = null;
-    Written newest = null;
     while (!isClosed) {
       if (newest != null && newest.writeOut()) {
         newest.drop(newest.writtenOut - KEPT_LENGTH);

@@ -166,7 +166,7 @@ final class LogCompactor {
     if (pendingDeletion != null) {
       final LogSpace.Deletion truncation = pendingDeletion;
       isDeleting = true;
-      worker.execute(() -> delete(truncation));
+      worker.executeRepeatable(() -> delete(truncation));
     }
   }
 

@@ -144,7 +144,7 @@ public final class SnapshotDirectory {
           }
         }
       }
-    } catch (final IOException | SnapshotException ignored) {
+    } catch (final IOException | SnapshotException | OutOfMemoryError ignored) {
       // The node then keeps its log until it has newer snapshots.
     }
   }

@@ -36,8 +36,9 @@ public interface SnapshotDisk {
         : FileChannel.open(file, options);
   }
 
+  /** Returns false only if the path is certainly missing. Using it reveals any other fault. */
   default boolean exists(final Path path) {
-    return Files.exists(path);
+    return !Files.notExists(path);
   }
 
   /** Creates a directory that only its owner can access. */
@@ -47,7 +48,7 @@ public interface SnapshotDisk {
 
   /** Lists a directory in any order. A missing directory is empty. */
   default List<Path> list(final Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (!Directories.isDirectory(directory)) {
       return List.of();
     }
     try (Stream<Path> files = Files.list(directory)) {

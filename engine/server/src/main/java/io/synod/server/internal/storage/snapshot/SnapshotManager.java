@@ -174,7 +174,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         loader.start(directory.newest());
       }
       if (task.isOnRequest()) {
-        worker.execute(this::verifyOlder);
+        worker.executeRepeatable(this::verifyOlder);
       }
     }
   }

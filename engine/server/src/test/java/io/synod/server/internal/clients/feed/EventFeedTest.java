@@ -1,5 +1,7 @@
 package io.synod.server.internal.clients.feed;
 
+import java.lang.reflect.Proxy;
+import java.lang.reflect.InvocationHandler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -134,6 +136,12 @@ class EventFeedTest {
     assertThrows(IllegalStateException.class, failTheThread(new LinkageError("expected"))::check);
   }
 
+  @Test
+  void shouldNotFailItsNodeIfTheHeapIsFull() {
+    failTheThread(new OutOfMemoryError("expected")).check();
+    assertTrue(logged.toString().contains("stores no more events"), logged::toString);
+  }
+
   private ThreadSupervisor failTheThread(final Throwable thrown) {
     final FreeSpaceProbe failing =
         ignored -> {
@@ -245,6 +253,23 @@ class EventFeedTest {
     try (EventQueue recovered = new EventQueue(settings(), FreeSpaceProbe.SYSTEM, logged::add)) {
       assertTrue(recovered.isInDoubt());
       assertEquals(MANY / 2 + 1, recovered.next());
+    }
+  }
+
+  @Test
+  void shouldStartWithoutItsFilesIfAMappedPageIsUnreadable() {
+    final Path real = directory;
+    final InvocationHandler unreadable =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("getFileSystem")) {
+            throw new InternalError("a fault occurred in an unsafe memory access");
+          }
+          return method.invoke(real, arguments);
+        };
+    directory = (Path) Proxy.newProxyInstance(null, new Class<?>[] {Path.class}, unreadable);
+
+    try (EventFeed feed = holdingFeed()) {
+      assertTrue(feed.problem().contains("memory access; repair or delete"), feed::problem);
     }
   }
 

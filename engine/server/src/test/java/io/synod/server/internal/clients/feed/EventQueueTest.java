@@ -395,6 +395,18 @@ class EventQueueTest {
     }
   }
 
+  @Test
+  void shouldNotTakeAFileThatItCannotExamineForMissing() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 10, 10);
+    }
+    final Path boot = directory.resolve("boot");
+    Files.delete(boot);
+    Files.createSymbolicLink(boot, boot);
+
+    assertThrows(IllegalStateException.class, this::open);
+  }
+
   private EventQueue open() {
     return open(directory);
   }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.runtime;
 
+import java.util.concurrent.TimeUnit;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -103,5 +104,18 @@ class ThreadWorkerTest {
 
     assertFalse(hasRun.get());
     assertThrows(IllegalStateException.class, () -> worker.execute(() -> {}));
+  }
+
+  @Test
+  void shouldRepeatATaskThatLacksMemoryUntilItIsClosed() throws InterruptedException {
+    final CountDownLatch attempts = new CountDownLatch(3);
+    try (ThreadWorker worker = new ThreadWorker("test")) {
+      worker.executeRepeatable(
+          () -> {
+            attempts.countDown();
+            throw new OutOfMemoryError();
+          });
+      assertTrue(attempts.await(1, TimeUnit.MINUTES));
+    }
   }
 }

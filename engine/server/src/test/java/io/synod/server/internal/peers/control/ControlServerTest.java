@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.control;
 
+import io.synod.server.internal.peers.transport.RecordingListener;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -73,7 +74,7 @@ class ControlServerTest {
     final TlsContext member = hasTls ? authority.context(Role.MEMBER, "a:1") : null;
     final TlsContext client = hasTls ? authority.context(Role.CLIENT, "eve") : null;
     try (TestPort port = new TestPort(1, member, TestPort.ROOMY);
-        ControlServer server = new ControlServer((request, caller) -> ANSWER)) {
+        ControlServer server = new ControlServer((request, caller) -> ANSWER, new RecordingListener())) {
       final BlockingStream honest = port.own(TestService.connect(port.endpoint(), member));
       honest.awaitOpen(TIMEOUT_MS);
       final List<SocketStream> calls = new ArrayList<>(List.of(port.take()));
@@ -111,6 +112,7 @@ class ControlServerTest {
       assertThrows(
           IOException.class, () -> TestService.ask(faulty.endpoint(), null, Describe.ANONYMOUS));
       assertEquals(ANSWER, TestService.ask(faulty.endpoint(), null, Describe.ANONYMOUS));
+      assertEquals(1, faulty.errors().size());
     }
   }
 

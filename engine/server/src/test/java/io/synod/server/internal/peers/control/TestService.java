@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.control;
 
+import java.util.List;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
@@ -8,13 +9,13 @@ import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.clients.listener.ListenerLimits;
-import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.transport.RecordingListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** A real TCP port that offers the service for members, without a node. */
 public final class TestService implements AutoCloseable {
+  private final RecordingListener logger = new RecordingListener();
   private final Listener listener;
   private final ControlServer server;
 
@@ -29,13 +30,12 @@ public final class TestService implements AutoCloseable {
       final long clusterId,
       final TlsContext tls,
       final ControlServer.Handler handler) {
-    final ErrorLogger logger = new RecordingListener();
     try {
       listener = new Listener(address, tls, ListenerLimits.of(1024, 10_000), 0, logger);
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
     }
-    server = new ControlServer(handler);
+    server = new ControlServer(handler, logger);
     listener.identify(0, clusterId);
     listener.serve(Service.MEMBER, server::accept);
   }
@@ -57,6 +57,10 @@ public final class TestService implements AutoCloseable {
             Greeting.hello(Service.MEMBER, Greeting.ANY_NODE, Greeting.ANY_CLUSTER),
             tls,
             SocketStream.Owner.NONE));
+  }
+
+  List<String> errors() {
+    return logger.errors();
   }
 
   public int port() {

@@ -13,7 +13,7 @@ public final class RecordingListener implements ErrorLogger {
     return warnings;
   }
 
-  List<String> errors() {
+  public List<String> errors() {
     return errors;
   }
 

@@ -1,5 +1,9 @@
 package io.synod.server.internal.storage.journal;
 
+import java.nio.file.StandardCopyOption;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import java.util.List;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.settings;
 import static io.synod.server.internal.storage.journal.Held.vote;
@@ -101,6 +105,40 @@ class KeptPromiseTest {
       journal.promise(HIGHER);
       assertTrue(Thread.interrupted());
       assertEquals(HIGHER, SyncWatermark.read(crash()).promised());
+    }
+  }
+
+  @Test
+  void shouldReplaceAnUnreadableWatermarkAfterACleanShutdown() throws IOException {
+    try (Journal journal = Held.bootstrap(temp)) {
+      journal.promise(HIGHER);
+    }
+    Files.delete(temp.resolve(SyncWatermark.FILE_NAME));
+    Files.createDirectory(temp.resolve(SyncWatermark.FILE_NAME));
+
+    assertEquals(List.of(), JournalFiles.corruptions(temp));
+    try (Journal journal = reopen(temp)) {
+      assertEquals(HIGHER, journal.promised());
+      assertFalse(journal.mayHaveLostVotes());
+    }
+    assertEquals(HIGHER, SyncWatermark.read(temp).promised());
+  }
+
+  @Test
+  void shouldWaitForAnUnreadableWatermarkAfterACrash() throws IOException {
+    final Path left = crashBehindAPromise();
+    final Path mark = left.resolve(SyncWatermark.FILE_NAME);
+    final Path intact = Files.move(mark, temp.resolve("intact"));
+    Files.createDirectory(mark);
+
+    assertInstanceOf(
+        IOException.class, assertThrows(JournalException.class, () -> reopen(left)).getCause());
+    final String found = JournalFiles.corruptions(left).toString();
+    assertTrue(found.contains("UNREADABLE") && !found.contains("replace"), found);
+
+    Files.move(intact, mark, StandardCopyOption.REPLACE_EXISTING);
+    try (Journal journal = reopen(left)) {
+      assertEquals(HIGHER, journal.promised());
     }
   }
 

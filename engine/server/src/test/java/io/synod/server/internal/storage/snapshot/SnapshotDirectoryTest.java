@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.snapshot;
 
+import java.util.concurrent.CompletableFuture;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -356,6 +357,25 @@ class SnapshotDirectoryTest {
       assertThrows(
           IllegalArgumentException.class, () -> reader.read(new UnsafeBuffer(new byte[60]), 0, 60));
     }
+  }
+
+  @Test
+  void shouldKeepTheLogIfOlderSnapshotsCannotBeVerifiedForLackOfMemory() {
+    final SnapshotDisk disk =
+        new SnapshotDisk() {
+          @Override
+          public void sync(final Path path) {}
+
+          @Override
+          public List<Path> list(final Path directory) {
+            throw new OutOfMemoryError("expected");
+          }
+        };
+    final SnapshotDirectory snapshots = new SnapshotDirectory(temp, CLUSTER, 2, disk);
+
+    CompletableFuture.runAsync(snapshots::verifyOlder).join();
+
+    assertEquals(0, snapshots.coveredThrough());
   }
 
   private SnapshotDirectory open(final int kept) {

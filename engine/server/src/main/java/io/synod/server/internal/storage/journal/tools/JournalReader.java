@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal.tools;
 
+import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.codec.journal.RecordDecoder;
 import io.synod.codec.journal.SegmentHeaderDecoder;
 import io.synod.paxos.ValueView;
@@ -92,14 +93,14 @@ public final class JournalReader implements AutoCloseable {
       if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
         throw new JournalException("the directory cannot be read: permission denied: " + directory);
       }
-      if (!Files.isDirectory(directory.resolve(DataDirectory.SEGMENTS))
-          && !Files.exists(directory.resolve(NodeManifest.FILE_NAME))) {
+      if (!Directories.isDirectory(directory.resolve(DataDirectory.SEGMENTS))
+          && !Directories.exists(directory.resolve(NodeManifest.FILE_NAME))) {
         throw new JournalException(
             "not a data directory: it has neither a manifest nor segments: directory=" + directory);
       }
       manifest = readManifest();
       truncated = TruncationMark.read(directory);
-      synced = SyncWatermark.read(directory);
+      synced = readSyncWatermark();
       long total = 0;
       DataDirectory.segmentFiles(directory).forEach(this::addSegment);
       findRefusal();
@@ -166,7 +167,7 @@ public final class JournalReader implements AutoCloseable {
   public boolean hasRedoLog() {
     return manifest != null
         && !manifest.isCleanShutdown()
-        && Files.exists(directory.resolve(RedoFile.FILE_NAME));
+        && DataDirectory.has(directory, RedoFile.FILE_NAME);
   }
 
   /** Passes every record and every problem to the visitor, in journal order. */
@@ -479,8 +480,21 @@ public final class JournalReader implements AutoCloseable {
               Kind.MANIFEST,
               file,
               0,
-              Files.exists(file) ? ex.getMessage() : "the file is missing"));
+              Files.notExists(file) ? "the file is missing" : ex.getMessage()));
       return null;
+    }
+  }
+
+  /** Like a start, this needs no watermark after a clean shutdown. */
+  private SyncWatermark readSyncWatermark() {
+    try {
+      return SyncWatermark.read(directory);
+    } catch (final IOException ex) {
+      if (!isCleanShutdown()) {
+        final Path file = directory.resolve(SyncWatermark.FILE_NAME);
+        found.add(new JournalCorruption(Kind.UNREADABLE, file, 0, Directories.reason(ex)));
+      }
+      return SyncWatermark.UNKNOWN;
     }
   }
 

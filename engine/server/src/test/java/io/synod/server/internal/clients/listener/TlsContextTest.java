@@ -1,4 +1,4 @@
-package io.synod.server.internal.node.pki;
+package io.synod.server.internal.clients.listener;
 
 import static io.synod.net.tls.Identity.Role.CLIENT;
 import static io.synod.net.tls.Identity.Role.MEMBER;

@@ -1,4 +1,4 @@
-package io.synod.server.internal.node.pki;
+package io.synod.server.internal.clients.listener;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
