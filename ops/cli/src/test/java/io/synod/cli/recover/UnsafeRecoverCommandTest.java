@@ -1,6 +1,5 @@
 package io.synod.cli.recover;
 
-import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +9,7 @@ import io.synod.paxos.Ballot;
 import io.synod.paxos.VoteStore;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
+import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -115,10 +115,7 @@ final class CallbackMutants {
               .edit("QueryInvoker", "reject(failure);", "")
               .caughtBy("although it threw"),
           mutant("failure left out of the running hash", "a node that fails alone has diverged")
-              .edit(
-                  "StateMachineInvoker",
-                  "systemState.onFailure(instance, failure);",
-                  "")
+              .edit("StateMachineInvoker", "systemState.onFailure(instance, failure);", "")
               .failsTest(TEST, "shouldKeepEveryKindOfOutputInTheRunningHash"),
           mutant("choice to stop ignored", "a state machine may stop at an exception")
               .edit("UserCode", "type.isInstance(each)", "false")

@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.export;
 
-import io.synod.server.internal.node.runtime.ErrorLogger;
 import static io.synod.server.internal.clients.export.ExportConnection.HEARTBEAT_NS;
 
 import io.synod.api.SnapshotPolicy;
@@ -12,6 +11,7 @@ import io.synod.server.internal.clients.export.ExportMessage.FilePart;
 import io.synod.server.internal.clients.export.ExportMessage.ReadSnapshot;
 import io.synod.server.internal.clients.export.ExportMessage.ReadValues;
 import io.synod.server.internal.clients.export.ExportMessage.ValueRun;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.peers.control.ControlMessage.Description;
 import io.synod.server.internal.replica.group.LogReaders;

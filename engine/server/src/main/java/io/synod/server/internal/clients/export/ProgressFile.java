@@ -1,9 +1,9 @@
 package io.synod.server.internal.clients.export;
 
-import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.replica.group.ArchiveProgress;
+import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

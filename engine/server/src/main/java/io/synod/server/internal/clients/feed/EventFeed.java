@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.feed;
 
-import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
 import io.synod.client.internal.feed.FeedAccess;
@@ -10,6 +9,7 @@ import io.synod.net.protocol.Service;
 import io.synod.server.internal.clients.feed.EventQueue.OutOfSpaceException;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.server.internal.node.runtime.SideFunction;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.observe.metrics.Metric;

@@ -184,7 +184,10 @@ final class EventQueue implements AutoCloseable {
             + failure);
   }
 
-  /** Chronicle wraps the system's errors, and reports bad bytes with other subclasses. The JVM reports an unreadable mapped page as an {@link InternalError}. */
+  /**
+   * Chronicle wraps the system's errors, and reports bad bytes with other subclasses. The JVM
+   * reports an unreadable mapped page as an {@link InternalError}.
+   */
   private static boolean isIoError(final Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(

@@ -141,7 +141,7 @@ final class FeedServer extends SelectorLoop {
 
   @Override
   protected void onTick(final long nowNs) {
- tickNs = nowNs;
+    tickNs = nowNs;
     for (int i = 0; i < subscribers.size(); i++) {
       final Subscriber subscriber = subscribers.get(i);
       final String refusal =

@@ -64,13 +64,17 @@ final class CommandWindow {
     }
   }
 
-  /** The window grows with the square of its use, so that a long burst waits for one round trip. A new client must first show some fast commands. */
+  /**
+   * The window grows with the square of its use, so that a long burst waits for one round trip. A
+   * new client must first show some fast commands.
+   */
   private long limit(final long nowNs) {
     if (samples == 0) {
       return INITIAL_LIMIT;
     }
     final long use = recentUse(nowNs);
-    final long trusted = Math.min(BURST * use * use, BURST + INITIAL_LIMIT * (appliedThrough - admittedAfter));
+    final long trusted =
+        Math.min(BURST * use * use, BURST + INITIAL_LIMIT * (appliedThrough - admittedAfter));
     return Math.max(1, Math.min(trusted, (long) (MAX_WORK_NS / costNs)));
   }
 

@@ -2,6 +2,7 @@ package io.synod.server.internal.node.runtime;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+
 /**
  * A thread that belongs to a node. If it ends by a {@link Throwable}, the {@link ThreadSupervisor}
  * of the thread that created it learns of that.
@@ -35,7 +36,6 @@ public final class NodeThread extends Thread {
       currentThread().getUncaughtExceptionHandler().uncaughtException(currentThread(), e);
     }
   }
-
 
   /**
    * Wraps a step that can begin again at any point, so that it does so after an {@link

@@ -21,7 +21,8 @@ public final class ThreadWorker extends Worker {
     this(name, true, 0);
   }
 
-  /** Creates a worker. Unless it is a daemon, it keeps the JVM alive while it runs.
+  /**
+   * Creates a worker. Unless it is a daemon, it keeps the JVM alive while it runs.
    *
    * @param stackLength in bytes, or 0 for the default.
    */
@@ -45,7 +46,6 @@ public final class ThreadWorker extends Worker {
     this.loop = loop;
     thread.start();
   }
-
 
   @Override
   public void wake() {

@@ -1,8 +1,8 @@
 package io.synod.server.internal.peers.control;
 
-import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
+import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.FairShare;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.peers.control.ControlMessage.Link;

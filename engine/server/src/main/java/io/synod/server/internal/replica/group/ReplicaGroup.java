@@ -196,8 +196,7 @@ public final class ReplicaGroup implements AutoCloseable {
             replica,
             survey);
     handOver =
-        new HandOverRule(
-            nodeId, config.preferredLeaders(), survey, health, slowness::percent);
+        new HandOverRule(nodeId, config.preferredLeaders(), survey, health, slowness::percent);
     transfer = createTransferCoordinator(survey);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);

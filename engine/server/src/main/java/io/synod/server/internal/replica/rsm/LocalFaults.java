@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
  * might not repeat the former, so they must not become the outcome of a command.
  */
 final class LocalFaults {
-  /** Memory is exhausted if less than this fraction of it is free. A growing table may then fail, and the remedy is more memory. */
+  /**
+   * Memory is exhausted if less than this fraction of it is free. A growing table may then fail,
+   * and the remedy is more memory.
+   */
   private static final int RESERVE_DIVISOR = 4;
 
   /** No collector treats an array of this length as a large object. */
@@ -60,5 +63,4 @@ final class LocalFaults {
       return true;
     }
   }
-
 }

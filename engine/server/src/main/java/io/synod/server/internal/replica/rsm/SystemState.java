@@ -1,10 +1,10 @@
 package io.synod.server.internal.replica.rsm;
 
-import java.util.Arrays;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.codec.snapshot.OutputDecoder;
 import io.synod.codec.snapshot.OutputEncoder;
+import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -43,8 +43,8 @@ public final class SystemState {
   /** Adds an output of one of the kinds in {@link PendingOutput} to the running hash. */
   void onOutput(final int kind, final long contents) {
     if (hasEqualOutput) {
-    outputHash = Hash.add(Hash.add(outputHash, kind), contents);
-}
+      outputHash = Hash.add(Hash.add(outputHash, kind), contents);
+    }
   }
 
   /**
@@ -52,7 +52,9 @@ public final class SystemState {
    * point of a call, so it counts even if the output may differ.
    */
   void onFailure(final long instance, final Throwable thrown) {
-    if (hasEqualOutput || thrown instanceof VirtualMachineError || Arrays.stream(thrown.getSuppressed()).anyMatch(VirtualMachineError.class::isInstance)) {
+    if (hasEqualOutput
+        || thrown instanceof VirtualMachineError
+        || Arrays.stream(thrown.getSuppressed()).anyMatch(VirtualMachineError.class::isInstance)) {
       outputHash = Hash.add(Hash.add(outputHash, PendingOutput.FAILURE), instance);
     }
   }

@@ -77,7 +77,8 @@ public final class TimeShare {
     final long electingNs = restedNs / ELECTION_REST_FACTOR;
     afterSlowCalls.onCycle(cycleNs - afterSlowCalls.usedNs);
     afterLongCalls.onCycle(isElecting ? electingNs : cycleNs - afterLongCalls.usedNs);
-    logDebtNs = Math.max(RESTED, logDebtNs - (isElecting ? electingNs : restedNs * LOG_REST_DIVISOR));
+    logDebtNs =
+        Math.max(RESTED, logDebtNs - (isElecting ? electingNs : restedNs * LOG_REST_DIVISOR));
     cycle++;
     cycleStartNs = nowNs;
     slowLogNs = 0;
@@ -87,7 +88,9 @@ public final class TimeShare {
   /** Returns false if a party's next call must wait for a later duty cycle. */
   public boolean mayCall(final Party party) {
     party.askedInCycle = cycle;
-    return !party.isWaiting && !afterSlowCalls.kinds.contains(party.kind) && !afterLongCalls.kinds.contains(party.kind);
+    return !party.isWaiting
+        && !afterSlowCalls.kinds.contains(party.kind)
+        && !afterLongCalls.kinds.contains(party.kind);
   }
 
   /** Starts a part of the duty cycle, which should make no further call after the given time. */
@@ -163,7 +166,9 @@ public final class TimeShare {
     /** The kinds of which no party is served. */
     private final Set<Callback> kinds = EnumSet.noneOf(Callback.class);
 
-    /** The time of the calls for which a rest is still due. A negative debt is a rest in advance. */
+    /**
+     * The time of the calls for which a rest is still due. A negative debt is a rest in advance.
+     */
     private long debtNs = RESTED;
 
     /** The time of the calls in this duty cycle. */
@@ -175,10 +180,10 @@ public final class TimeShare {
       }
       usedNs += elapsedNs;
       debtNs = Math.max(0, debtNs + elapsedNs);
-if (!party.isWaiting) {
-party.isWaiting = true;
-waiting.add(party);
-}
+      if (!party.isWaiting) {
+        party.isWaiting = true;
+        waiting.add(party);
+      }
     }
 
     /** A party that has stopped asking, perhaps because it has gone, does not use up a turn. */

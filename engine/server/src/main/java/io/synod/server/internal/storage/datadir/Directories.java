@@ -1,8 +1,5 @@
 package io.synod.server.internal.storage.datadir;
 
-import java.nio.file.NoSuchFileException;
-import java.util.Optional;
-import java.nio.file.attribute.BasicFileAttributes;
 import io.synod.server.internal.node.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,13 +9,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -137,8 +137,7 @@ public final class Directories {
   private static void movePrivately(final Path entry, final Path target) throws IOException {
     if (entry.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       Files.setPosixFilePermissions(
-          entry,
-          PosixFilePermissions.fromString(isDirectory(entry) ? "rwx------" : "rw-------"));
+          entry, PosixFilePermissions.fromString(isDirectory(entry) ? "rwx------" : "rw-------"));
     }
     Files.move(entry, target.resolve(entry.getFileName()));
   }

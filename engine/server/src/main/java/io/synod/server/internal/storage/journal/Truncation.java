@@ -1,14 +1,14 @@
 package io.synod.server.internal.storage.journal;
 
-import java.util.ArrayList;
-import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.DataDirectory;
+import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.TruncationMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,7 +1,5 @@
 package io.synod.server.internal.clients.feed;
 
-import java.lang.reflect.Proxy;
-import java.lang.reflect.InvocationHandler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +13,8 @@ import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,5 @@
 package io.synod.server.internal.clients.feed;
 
-import io.synod.server.EchoMachine;
-import io.synod.server.internal.replica.rsm.UserCode;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
 import static io.synod.server.internal.clients.listener.TestPort.TIMEOUT_MS;
 import static io.synod.server.internal.clients.listener.TestPort.await;
@@ -27,9 +23,11 @@ import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
+import io.synod.server.EchoMachine;
 import io.synod.server.TcpProxy;
 import io.synod.server.internal.clients.listener.TestPort;
 import io.synod.server.internal.node.host.TestPorts;
+import io.synod.server.internal.replica.rsm.UserCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -38,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -46,6 +45,7 @@ import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -398,7 +398,9 @@ class FeedServerTest {
     final Node node = start(true);
     publish(node, 1, 1, 8);
     try {
-      poll(subscribe(context("ann", node), new Checker()), () -> node.feed.problem().contains("serves no"));
+      poll(
+          subscribe(context("ann", node), new Checker()),
+          () -> node.feed.problem().contains("serves no"));
     } finally {
       result.complete(true);
     }

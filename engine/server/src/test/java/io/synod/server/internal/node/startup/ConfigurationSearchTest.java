@@ -1,15 +1,17 @@
 package io.synod.server.internal.node.startup;
 
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
 import io.synod.paxos.Configuration;
-import java.util.concurrent.CountDownLatch;
 import io.synod.paxos.Member;
+import io.synod.paxos.Quorums;
 import io.synod.server.internal.node.config.NodeConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import io.synod.paxos.Quorums;
+
 class ConfigurationSearchTest {
   private final CountDownLatch running = new CountDownLatch(1);
 

@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.control;
 
-import io.synod.server.internal.peers.transport.RecordingListener;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,6 +18,7 @@ import io.synod.server.internal.clients.listener.TestPort;
 import io.synod.server.internal.peers.control.ControlMessage.Describe;
 import io.synod.server.internal.peers.control.ControlMessage.Refusal;
 import io.synod.server.internal.peers.control.ControlMessage.Unlisted;
+import io.synod.server.internal.peers.transport.RecordingListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -74,7 +74,8 @@ class ControlServerTest {
     final TlsContext member = hasTls ? authority.context(Role.MEMBER, "a:1") : null;
     final TlsContext client = hasTls ? authority.context(Role.CLIENT, "eve") : null;
     try (TestPort port = new TestPort(1, member, TestPort.ROOMY);
-        ControlServer server = new ControlServer((request, caller) -> ANSWER, new RecordingListener())) {
+        ControlServer server =
+            new ControlServer((request, caller) -> ANSWER, new RecordingListener())) {
       final BlockingStream honest = port.own(TestService.connect(port.endpoint(), member));
       honest.awaitOpen(TIMEOUT_MS);
       final List<SocketStream> calls = new ArrayList<>(List.of(port.take()));

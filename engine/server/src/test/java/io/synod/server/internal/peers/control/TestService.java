@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.control;
 
-import java.util.List;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
@@ -12,6 +11,7 @@ import io.synod.server.internal.clients.listener.ListenerLimits;
 import io.synod.server.internal.peers.transport.RecordingListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 
 /** A real TCP port that offers the service for members, without a node. */
 public final class TestService implements AutoCloseable {

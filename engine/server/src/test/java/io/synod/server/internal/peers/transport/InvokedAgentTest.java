@@ -1,13 +1,15 @@
 package io.synod.server.internal.peers.transport;
 
-import org.agrona.concurrent.AgentInvoker;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.agrona.concurrent.Agent;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.LangUtil;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
+import org.junit.jupiter.api.Test;
+
 class InvokedAgentTest {
   private final List<Throwable> reported = new ArrayList<>();
 

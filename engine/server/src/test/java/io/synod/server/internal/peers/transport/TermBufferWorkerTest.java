@@ -1,11 +1,13 @@
 package io.synod.server.internal.peers.transport;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.synod.server.internal.node.config.NetworkTap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+
 class TermBufferWorkerTest {
   @Test
   void shouldRunOtherTasksUntilAThreadCanBeStarted() throws InterruptedException {

@@ -1,10 +1,12 @@
 package io.synod.server.internal.replica.rsm;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.synod.server.internal.replica.rsm.TimeShare.Party;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 class TimeShareTest {
   private static final long MS = 1_000_000;
 

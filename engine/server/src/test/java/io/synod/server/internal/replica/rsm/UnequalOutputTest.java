@@ -52,9 +52,9 @@ class UnequalOutputTest {
         final int offset,
         final int length) {
       context.reply(BYTES, 0, node * 4);
-if (node == 3) {
-throw new StackOverflowError();
-}
+      if (node == 3) {
+        throw new StackOverflowError();
+      }
       if (node == 1 && context.sequence() == 1) {
         context.push(context.sessionId(), BYTES, 0, 1);
         context.push(EventContext.ALL_SESSIONS, BYTES, 0, 1);

@@ -1,15 +1,17 @@
 package io.synod.server.internal.storage.datadir;
 
-import java.nio.file.Path;
-import java.io.IOException;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.synod.server.internal.storage.snapshot.SnapshotDisk;
-import java.nio.file.Files;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.synod.server.internal.storage.snapshot.SnapshotDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** A file that cannot be examined, such as a link to itself, must not count as missing. */
 class FailedStatTest {
   @TempDir private Path directory;

@@ -1,17 +1,19 @@
 package io.synod.server.internal.storage.datadir;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.nio.channels.FileChannel;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.file.StandardOpenOption;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.io.IOException;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import java.util.Arrays;
+
 class SlottedFileTest {
   private static final int SLOT_LENGTH = 4096;
 

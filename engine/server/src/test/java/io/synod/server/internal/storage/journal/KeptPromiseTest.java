@@ -1,13 +1,11 @@
 package io.synod.server.internal.storage.journal;
 
-import java.nio.file.StandardCopyOption;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import java.util.List;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.settings;
 import static io.synod.server.internal.storage.journal.Held.vote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +15,8 @@ import io.synod.server.internal.storage.datadir.SyncWatermark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,15 +1,16 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.ThreadWorker;
-import org.junit.jupiter.api.Timeout;
-import io.synod.server.internal.storage.datadir.Disk;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import io.synod.server.internal.storage.datadir.Host;
-import java.util.concurrent.CountDownLatch;
 import io.synod.server.internal.node.runtime.ThreadSupervisor;
+import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.Host;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 @Timeout(60)
 class SegmentPreallocatorTest {
   @TempDir private Path directory;
