@@ -187,14 +187,7 @@ public final class ReplicaGroup implements AutoCloseable {
     decoder.portUnreachableHandler(port::onReport);
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
-    changes =
-        new ChangeCoordinator(
-            config.replica(),
-            config.preferredLeaders(),
-            config.locator(),
-            introductions,
-            replica,
-            survey);
+    changes = createChangeCoordinator(introductions, survey);
     handOver =
         new HandOverRule(nodeId, config.preferredLeaders(), survey, health, slowness::percent);
     transfer = createTransferCoordinator(survey);
@@ -676,6 +669,17 @@ public final class ReplicaGroup implements AutoCloseable {
         replay::isLive,
         snapshots::progress,
         logger);
+  }
+
+  private ChangeCoordinator createChangeCoordinator(
+      final Introductions introductions, final MemberSurvey survey) {
+    return new ChangeCoordinator(
+        config.replica(),
+        config.preferredLeaders(),
+        config.locator(),
+        introductions,
+        replica,
+        survey);
   }
 
   private TransferCoordinator createTransferCoordinator(final MemberSurvey survey) {

@@ -14,6 +14,7 @@ import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.server.internal.storage.journal.LogSpace;
 import java.nio.file.Path;
 import java.util.List;
@@ -325,7 +326,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   public void saveTo(final SnapshotDirectory target) {
     target.save(
         saver.metadata(stateMachine, replica.status().appliedThrough()),
-        stateMachine::saveSnapshot,
+        output -> UserCode.saveSnapshot(stateMachine, output),
         applier.systemState()::save);
   }
 
