@@ -127,10 +127,8 @@ public final class MemoryBudget {
         item(NodeSettings.REPLY_CACHE_BYTES, 2 * replyCache(values) / CACHE_BYTES_PER_HEAP_BYTE),
         item(
             NodeSettings.MAX_COMMAND_LENGTH,
-            // A waiting query is a copy of its frame.
-            2
-                * ConnectionLimits.inputBudget(
-                    (int) values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH))),
+            ConnectionLimits.inputBudget(
+                (int) values.applyAsLong(NodeSettings.MAX_COMMAND_LENGTH))),
         item(
             NodeSettings.WINDOW_INSTANCES,
             values.applyAsLong(NodeSettings.WINDOW_INSTANCES) * HEAP_PER_INSTANCE),

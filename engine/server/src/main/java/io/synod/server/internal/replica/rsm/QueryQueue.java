@@ -38,11 +38,11 @@ final class QueryQueue {
     return bytes.isEmpty();
   }
 
-  /** An empty queue takes any query, whose frame would otherwise hold the same budget for ever. */
+  /** One query may overdraw the budget, which its own frame could otherwise hold for ever. */
   boolean hasRoomFor(final int length) {
     final int growth = bytes.growthFor(HEADER_LENGTH + length);
     return growth == 0
-        || isEmpty()
+        || (isEmpty() && bytes.budget().allows(0))
         || (bytes.size() + HEADER_LENGTH + length <= MAX_BYTES
             && bytes.budget().isAmpleFor(growth));
   }
