@@ -80,11 +80,13 @@ final class CallbackMutants {
               .edit("HandOverRule", "+ Math.min(cause.maxBackoff, clusterBackoff)", "")
               .failsTest(SERVICE_TEST, "shouldBackOffIfTheSlownessFollowsTheLeadership"),
           mutant("hand-over for a brief fault", "a fault must last")
-              .edit("HandOverRule", "FAULT(2, 5)", "FAULT(1, 5)")
+              .edit("HandOverRule", "cause.seconds +", "1 +")
               .failsTest(SERVICE_TEST, "shouldKeepTheLeaderIfItsFaultComesAndGoes"),
           mutant("cut-off member blames the leader", "a report needs working datagrams")
               .edit("PortCheck", "&& !isDown.test(id)", "")
-              .failsTest(SERVICE_TEST, "shouldKeepTheLeaderIfAFollowerIsCutOff"),
+              .failsTest(
+                  "server.internal.replica.group.PortCheckTest",
+                  "shouldNotBlameAMemberFromWhichItIsCutOff"),
           mutant("throttle runs during a snapshot", "one thread at a time reads the state")
               .edit("RequestChecks", "!isSnapshotInProgress.getAsBoolean()", "true")
               .failsTest(

@@ -5,9 +5,9 @@ import io.synod.paxos.Member;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.clients.frontend.ClientTransport;
-import io.synod.server.internal.peers.wire.PeerEncoder;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
 /**
@@ -29,7 +29,7 @@ final class PortCheck {
   private final ClientTransport clients;
   private final ClientFrontend frontend;
   private final IntPredicate isDown;
-  private final PeerEncoder encoder;
+  private final IntConsumer report;
   private final int[] intervalsLeft = new int[Configuration.MAX_MEMBERS];
   private long checkedNs;
   private boolean isUnreachable;
@@ -39,12 +39,12 @@ final class PortCheck {
       final ClientTransport clients,
       final ClientFrontend frontend,
       final IntPredicate isDown,
-      final PeerEncoder encoder) {
+      final IntConsumer report) {
     this.replica = replica;
     this.clients = clients;
     this.frontend = frontend;
     this.isDown = isDown;
-    this.encoder = encoder;
+    this.report = report;
   }
 
   /** Handles a member's report that it cannot reach this node's port. */
@@ -75,7 +75,7 @@ final class PortCheck {
     for (int i = 0; i < members.size(); i++) {
       final int id = members.get(i).id();
       if (clients.cannotForwardTo(id) && !isDown.test(id)) {
-        encoder.portUnreachable(id);
+        report.accept(id);
       }
     }
   }

@@ -183,7 +183,12 @@ public final class ReplicaGroup implements AutoCloseable {
         new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), logger);
     decoder = createDecoder();
     port =
-        new PortCheck(replica.status(), env.clients(), frontend, health.contact()::isDown, encoder);
+        new PortCheck(
+            replica.status(),
+            env.clients(),
+            frontend,
+            health.contact()::isDown,
+            encoder::portUnreachable);
     decoder.portUnreachableHandler(port::onReport);
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
     final Introductions introductions = new Introductions(env.signer(), config.locator());

@@ -107,17 +107,6 @@ class SlowServiceTest {
     assertEquals(0, leaderChangesWithin(30, flap));
   }
 
-  /** The follower can still send, and cannot forward the clients that reach only this follower. */
-  @Test
-  void shouldKeepTheLeaderIfAFollowerIsCutOff() {
-    final int follower = followers().get(0).id();
-    run.clients().network().restrict((each, node) -> node == follower);
-    commit();
-    cluster.network().filter((from, to, message) -> to != follower);
-
-    assertEquals(0, leaderChangesWithin(20, () -> {}));
-  }
-
   private int leaderChangesWithin(final int seconds, final Runnable eachSecond) {
     final Set<Long> ballots = new HashSet<>();
     for (int i = 0; i < seconds; i++) {

@@ -1,11 +1,16 @@
 package io.synod.server.internal.replica.group;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.server.internal.clients.frontend.ClientFrontend;
+import io.synod.server.internal.clients.frontend.ClientTransport;
 import io.synod.server.internal.clients.frontend.ScriptedNode;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The leader has one client, and a session timeout of ten minutes. */
@@ -40,6 +45,26 @@ class PortCheckTest {
     client.stream.other().isLocal = true;
     pass(2_000, true, 2);
     assertTrue(check.isUnreachable());
+  }
+
+  @Test
+  void shouldNotBlameAMemberFromWhichItIsCutOff() {
+    final ClientTransport failing =
+        new ClientTransport() {
+          @Override
+          public void poll(final ClientFrontend frontend, final long nowNs) {}
+
+          @Override
+          public boolean cannotForwardTo(final int nodeId) {
+            return nodeId != 1;
+          }
+        };
+    final List<Integer> blamed = new ArrayList<>();
+
+    new PortCheck(node.replica.status(), failing, node.frontend, id -> id == 2, blamed::add)
+        .doSlowWork(1_000_000_000);
+
+    assertEquals(List.of(3), blamed);
   }
 
   private void pass(final long ms, final boolean isHeard, final int... reporters) {
