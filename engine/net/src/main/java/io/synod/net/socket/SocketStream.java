@@ -27,6 +27,8 @@ import org.agrona.CloseHelper;
  * check {@link #hasBufferedInput}.
  */
 public final class SocketStream implements ByteStream {
+  private static final String NO_MEMORY = "this JVM ran out of memory during a write";
+
   /** The node or client that a stream belongs to. Any thread may call it. */
   public interface Owner {
     Owner NONE = new Owner() {};
@@ -211,6 +213,9 @@ public final class SocketStream implements ByteStream {
         return tls == null ? channel.write(source) : tls.write(source);
       } catch (final IOException e) {
         onFault(e);
+      } catch (final OutOfMemoryError e) {
+        // Some bytes may have been sent, and a retry would repeat them.
+        end(NO_MEMORY, false);
       }
     }
     return failure == null ? 0 : END;
@@ -402,12 +407,12 @@ public final class SocketStream implements ByteStream {
       if (state == State.CONNECTING) {
         dialer.abandon();
       }
-      if (tls != null) {
-        tls.engine().close();
-      }
       failure = reason;
       isRefused = isRefusal;
       state = State.ENDED;
+      if (tls != null) {
+        tls.engine().close();
+      }
     }
   }
 }

@@ -48,8 +48,8 @@ final class JournalMutants {
           mutant("ended segment not synced", "a segment that has ended is synced whole")
               .edit(
                   "SegmentSyncer",
-                  "disk.sync(newest.file, newest.channel);\n            newest.channel.close();",
-                  "newest.channel.close();"),
+                  "disk.sync(newest.file, newest.channel); publish(next",
+                  "publish(next"),
           mutant("error of an fsync ignored", "no vote counts after a failed fsync")
               .failsTest(
                   JOURNAL + "FsyncFailureTest",

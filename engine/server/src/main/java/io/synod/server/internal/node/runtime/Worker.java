@@ -2,6 +2,8 @@ package io.synod.server.internal.node.runtime;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * One background thread that works for an owner thread. Production uses {@link ThreadWorker}; a
@@ -62,6 +64,25 @@ public abstract class Worker implements AutoCloseable {
     }
     tasks.add(task);
     wake();
+  }
+
+  /**
+   * Like {@link #execute(Runnable)}, but whatever the task throws is passed to the owner, in {@link
+   * #doWork}. That succeeds even if the heap is full for a while.
+   */
+  public final void execute(final Runnable task, final Consumer<Throwable> onFailure) {
+    final AtomicReference<Throwable> thrown = new AtomicReference<>();
+    final Runnable completion = () -> onFailure.accept(thrown.get());
+    final Runnable report = repeatable(() -> complete(completion));
+    execute(
+        () -> {
+          try {
+            task.run();
+          } catch (final RuntimeException | Error e) {
+            thrown.set(e);
+            report.run();
+          }
+        });
   }
 
   /** Like {@link #execute}, for a task that is {@linkplain NodeThread#repeatable repeatable}. */

@@ -195,8 +195,17 @@ public final class Discovery {
   }
 
   private CompletableFuture<Answer> start(final Endpoint node, final ControlMessage request) {
-    return CompletableFuture.supplyAsync(
-        () -> call(node, request), task -> new ThreadWorker("synod-discovery-request").start(task));
+    final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    new ThreadWorker("synod-discovery-request")
+        .startRepeatable(
+            () -> {
+              try {
+                answer.complete(call(node, request));
+              } catch (final RuntimeException e) {
+                answer.complete(new Answer(node, null, null, null, SILENT + ": " + e));
+              }
+            });
+    return answer;
   }
 
   /** A joining node may know its cluster only from its certificate, or not at all. */

@@ -14,7 +14,6 @@ import io.synod.server.internal.node.config.NetworkTap;
 import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.node.runtime.NodeEvent;
 import io.synod.server.internal.node.runtime.NodeLibraries;
-import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.server.internal.node.runtime.OwnedDirectory;
 import io.synod.server.internal.node.runtime.ThreadSupervisor;
 import io.synod.server.internal.node.runtime.UninterruptibleFiles;
@@ -254,7 +253,7 @@ public final class AeronRuntime implements AutoCloseable {
       final int socketBufferBytes,
       final Path directory,
       final ErrorLogger listener) {
-    final ThreadFactory threads = loop -> new NodeThread(loop, "synod-driver");
+    final ThreadFactory threads = DedicatedAgent::newThread;
     final MediaDriver.Context context =
         new MediaDriver.Context()
             .aeronDirectoryName(directory.toString())

@@ -20,15 +20,28 @@ public interface Disk {
   /** The host's file system. */
   Disk SYSTEM =
       new Disk() {
+        /** Callers repeat a step that lacks memory, so that error must not hide a failed sync. */
+        private final IOException unknownOutcome =
+            new IOException("a sync may have failed while the heap was full");
+
+        private void force(final FileChannel channel, final boolean withMetadata)
+            throws IOException {
+          try {
+            channel.force(withMetadata);
+          } catch (final OutOfMemoryError e) {
+            throw unknownOutcome;
+          }
+        }
+
         @Override
         public void sync(final Path file, final FileChannel channel) throws IOException {
-          channel.force(false);
+          force(channel, false);
         }
 
         @Override
         public void sync(final Path path) throws IOException {
           try (FileChannel channel = UninterruptibleFiles.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
+            force(channel, true);
           }
         }
 
@@ -38,7 +51,11 @@ public interface Disk {
             throws IOException {
           // The channel was opened with O_DSYNC, so one call both writes and syncs. None of the
           // file's pages is mapped.
-          write(file, channel, bytes, offset);
+          try {
+            write(file, channel, bytes, offset);
+          } catch (final OutOfMemoryError e) {
+            throw unknownOutcome;
+          }
         }
 
         @Override

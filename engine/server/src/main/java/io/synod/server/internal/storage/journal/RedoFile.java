@@ -55,9 +55,13 @@ public final class RedoFile implements AutoCloseable {
   /** Starts to create the file on a background thread, unless it is ready or being created. */
   void make() {
     if (!isReady && !isBeingCreated) {
-      isBeingCreated = true;
       worker = host.workers().create("synod-redo-file");
-      worker.start(this::run);
+      isBeingCreated = true;
+      try {
+        worker.start(this::run);
+      } catch (final OutOfMemoryError ex) {
+        isBeingCreated = false;
+      }
     }
   }
 
@@ -150,6 +154,8 @@ public final class RedoFile implements AutoCloseable {
             UninterruptibleFiles.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
         isReady = true;
       }
+    } catch (final OutOfMemoryError ignored) {
+      // As with a full disk, the next segment tries again.
     } catch (final IOException | RuntimeException | Error ex) {
       failure = ex;
     } finally {

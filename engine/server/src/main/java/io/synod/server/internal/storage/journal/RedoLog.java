@@ -51,6 +51,10 @@ final class RedoLog implements Syncer {
   private long markedBlocks;
   private long reusableBlocks;
 
+  // The segment that the worker copies, or null, and the last position that it has handled.
+  private OpenSegment current;
+  private long done;
+
   /** A segment, with the offsets to which it has been appended and copied. */
   private static final class OpenSegment {
     private final long segment;
@@ -87,7 +91,7 @@ final class RedoLog implements Syncer {
     this.segments = segments;
     file = new RedoFile(host, settings);
     worker = host.workers().create("synod-redo");
-    worker.start(this::run);
+    worker.startRepeatable(this::run);
   }
 
   @Override
@@ -158,10 +162,8 @@ final class RedoLog implements Syncer {
   }
 
   private void run() {
-    OpenSegment current = null;
-    long done = 0;
     try {
-      while (!isClosed) {
+      while (!isClosed && failure == null) {
         // Read this before polling for a new segment. Every segment with a record up to this
         // position is then already queued.
         final long through = wanted;
@@ -169,7 +171,9 @@ final class RedoLog implements Syncer {
         if (next != null) {
           if (current != null) {
             log(current, next.firstPosition - 1);
-            CloseHelper.close(current.channel);
+            final FileChannel finished = current.channel;
+            current = null;
+            CloseHelper.close(finished);
           }
           next.open();
           current = begun.remove();
@@ -180,11 +184,12 @@ final class RedoLog implements Syncer {
           worker.idle();
         }
       }
+    } catch (final OutOfMemoryError ex) {
+      throw ex;
     } catch (final Throwable ex) {
       failure = ex;
-    } finally {
-      CloseHelper.quietClose(current == null ? null : current.channel);
     }
+    CloseHelper.quietClose(current == null ? null : current.channel);
   }
 
   /** Copies a segment's new bytes to the log or, if that is impossible, requests a segment sync. */

@@ -45,6 +45,9 @@ final class SegmentSyncer implements Syncer {
   private int marksUntilSynced;
   private volatile boolean isClosed;
 
+  /** The segment that the worker syncs, or null. */
+  private OpenSegment newest;
+
   /** A segment's file, with the channel that has been open since before its first write. */
   private record OpenSegment(Path file, long firstPosition, FileChannel channel) {}
 
@@ -59,7 +62,7 @@ final class SegmentSyncer implements Syncer {
     this.mark = mark;
     this.synced = synced;
     worker = host.workers().create("synod-sync");
-    worker.start(this::run);
+    worker.startRepeatable(this::run);
   }
 
   @Override
@@ -140,7 +143,6 @@ final class SegmentSyncer implements Syncer {
   }
 
   private void run() {
-    OpenSegment newest = null;
     try {
       while (!isClosed && failure == null) {
         // Read this before polling for a new segment. Every segment with a record up to this
@@ -150,8 +152,10 @@ final class SegmentSyncer implements Syncer {
         if (next != null) {
           if (newest != null) {
             disk.sync(newest.file, newest.channel);
-            newest.channel.close();
             publish(next.firstPosition - 1);
+            final FileChannel finished = newest.channel;
+            newest = null;
+            finished.close();
           }
           disk.sync(next.file.getParent());
           newest = begun.remove();
@@ -164,12 +168,13 @@ final class SegmentSyncer implements Syncer {
           worker.idle();
         }
       }
+    } catch (final OutOfMemoryError ex) {
+      throw ex;
     } catch (final Throwable ex) {
       fail(ex);
-    } finally {
-      CloseHelper.quietCloseAll(newest == null ? null : newest.channel, mark);
-      begun.forEach(each -> CloseHelper.quietClose(each.channel));
     }
+    CloseHelper.quietCloseAll(newest == null ? null : newest.channel, mark);
+    begun.forEach(each -> CloseHelper.quietClose(each.channel));
   }
 
   /**
@@ -180,7 +185,12 @@ final class SegmentSyncer implements Syncer {
     if (!isMarking.compareAndSet(false, true)) {
       return false;
     }
-    mark.write(Math.max(position, mark.position()), Math.max(promised, mark.promised()));
+    try {
+      mark.write(Math.max(position, mark.position()), Math.max(promised, mark.promised()));
+    } catch (final OutOfMemoryError ex) {
+      isMarking.set(false);
+      throw ex;
+    }
     isMarking.set(false);
     return true;
   }

@@ -354,10 +354,9 @@ final class SnapshotFetcher implements AutoCloseable {
             CloseHelper.quietCloseAll(channel, () -> disk.delete(file));
             worker.complete(
                 () -> onFailed(transferId, "the file cannot be written: " + e.getMessage()));
-          } catch (final RuntimeException | Error e) {
-            worker.complete(() -> onFailed(transferId, e.toString()));
           }
-        });
+        },
+        thrown -> onFailed(transferId, thrown.toString()));
   }
 
   private void check(final long transferId, final long offered, final long length)

@@ -501,7 +501,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
     @Override
     public void publish(final long instance, final Consumer<Throwable> done) {
-      worker.execute(() -> admitOutgoing(instance, done));
+      worker.execute(() -> admitOutgoing(instance, done), done);
     }
 
     @Override
@@ -510,18 +510,13 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     }
 
     private void admitOutgoing(final long instance, final Consumer<Throwable> done) {
-      try {
-        admit(directory.outgoing(), instance);
-        final Stored stored = stored();
-        worker.complete(
-            () -> {
-              onNewest(stored);
-              done.accept(null);
-            });
-      } catch (final RuntimeException | Error e) {
-        // Report every failure, or the save would stay in progress forever.
-        worker.complete(() -> done.accept(e));
-      }
+      admit(directory.outgoing(), instance);
+      final Stored stored = stored();
+      worker.complete(
+          () -> {
+            onNewest(stored);
+            done.accept(null);
+          });
     }
   }
 

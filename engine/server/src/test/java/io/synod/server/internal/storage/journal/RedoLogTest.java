@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.synod.api.Durability;
+import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.Checksum;
 import io.synod.server.internal.storage.datadir.Disk;
@@ -62,6 +63,33 @@ class RedoLogTest {
 
     assertIntact(left, next);
     assertIntact(left, next);
+  }
+
+  /** The first attempt of each background thread to sync a file lacks memory. */
+  @Test
+  void shouldSyncVotesAlthoughTheHeapIsFullForMoments() throws IOException {
+    final Set<String> attempts = ConcurrentHashMap.newKeySet();
+    try (Journal journal = open();
+        disk) {
+      votes(journal);
+      disk.fail(
+          path -> {
+            if (Thread.currentThread() instanceof NodeThread thread
+                && thread.getName().matches("synod-(sync|redo)")
+                && attempts.add(thread.getName() + path)) {
+              throw new OutOfMemoryError();
+            }
+            return false;
+          });
+      for (int i = 0; i <= WorstDisk.SEGMENT_LENGTH_WITH_LONG_LOG / LONG_VOTE; i++) {
+        countLongVotes(journal, 1);
+      }
+      journal.sync();
+      sync(journal, VOTES);
+
+      assertTrue(attempts.size() > 2, attempts::toString);
+      assertIntact(crash(), Durability.DURABLE);
+    }
   }
 
   @Test
