@@ -7,8 +7,11 @@ import io.synod.server.internal.observe.admin.AdminSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,6 +51,7 @@ public final class AdminServer implements AdminService {
   private static final int MAX_TLS_THREADS = 2;
   private static final int ACCEPT_BACKLOG = 128;
   private static final int SEND_BUFFER_BYTES = 256 * 1024;
+  private static final int PROBE_TIMEOUT_MS = 3_000;
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration STUCK_INTERVAL = Duration.ofMillis(200);
@@ -127,8 +131,8 @@ public final class AdminServer implements AdminService {
         port = listen(address, port);
       }
       server.start();
-    } catch (final Exception e) {
-      Arrays.stream(server.getConnectors()).forEach(each -> ((ServerConnector) each).close());
+    } catch (final Exception | OutOfMemoryError e) {
+      Arrays.stream(server.getConnectors()).forEach(each -> closeSockets((ServerConnector) each));
       throw new IllegalStateException(
           "the admin API cannot listen on TCP "
               + settings.listeners().stream()
@@ -177,6 +181,20 @@ public final class AdminServer implements AdminService {
   }
 
   @Override
+  public boolean closeIfUnresponsive() {
+    final List<ServerConnector> connectors =
+        Arrays.stream(server.getConnectors()).map(ServerConnector.class::cast).toList();
+    if (connectors.stream().allMatch(AdminServer::responds)) {
+      return false;
+    }
+    connectors.forEach(AdminServer::closeSockets);
+    // The stop may wait for a selector that has ended, and only a pooled thread is rescued from
+    // that.
+    CloseHelper.quietClose(() -> adminThreads.execute(this::close));
+    return true;
+  }
+
+  @Override
   public void close() {
     // Jetty cannot wait for its threads if the interrupt flag is set.
     final boolean wasInterrupted = Thread.interrupted();
@@ -185,6 +203,32 @@ public final class AdminServer implements AdminService {
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static boolean responds(final ServerConnector connector) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      final InetAddress bound = InetAddress.getByName(connector.getHost());
+      final InetAddress address =
+          bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
+      socket.connect(new InetSocketAddress(address, connector.getLocalPort()), PROBE_TIMEOUT_MS);
+      socket.setSoTimeout(PROBE_TIMEOUT_MS);
+      socket
+          .getOutputStream()
+          .write("GET /health HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      return socket.getInputStream().read() >= 0;
+    } catch (final IOException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /** A socket keeps its port until its selector has let go of it. */
+  private static void closeSockets(final ServerConnector connector) {
+    CloseHelper.quietClose((AutoCloseable) connector.getTransport());
+    CloseHelper.quietCloseAll(connector.getConnectedEndPoints());
+    connector
+        .getSelectorManager()
+        .getBeans(ManagedSelector.class)
+        .forEach(each -> CloseHelper.quietClose(each.getSelector()));
   }
 
   /**

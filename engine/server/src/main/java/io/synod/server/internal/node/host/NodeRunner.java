@@ -191,9 +191,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
     if (adminServer == null) {
       // Before the first start, a fault is a mistake in the settings, and no vote is at stake.
       adminServer =
-          StoredMembership.exists(settings.dataDirectory())
-              ? new NodeHttp(settings, logger)
-              : AdminProvider.find().orElseThrow().start(settings, logger);
+          new NodeHttp(settings, !StoredMembership.exists(settings.dataDirectory()), logger);
     }
     adminServer.notReady(notReadyReason);
   }

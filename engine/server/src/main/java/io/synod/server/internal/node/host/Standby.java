@@ -102,7 +102,7 @@ public final class Standby {
     try (NodeLogger logger = new NodeLogger()) {
       logger.identify(config.nodeId());
       logger.onWarning(REMOVED);
-      try (AdminService http = hasHttp ? new NodeHttp(config, logger) : null) {
+      try (AdminService http = hasHttp ? new NodeHttp(config, false, logger) : null) {
         if (hasHttp) {
           http.notReady(REMOVED);
         }
