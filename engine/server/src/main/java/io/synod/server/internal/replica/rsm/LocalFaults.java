@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 final class LocalFaults {
   /**
    * Memory is exhausted if less than this fraction of it is free. A growing table may then fail,
-   * and the remedy is more memory.
+   * and the remedy is more memory. A state within its declared limit leaves a fifth of the heap.
    */
-  private static final int RESERVE_DIVISOR = 4;
+  private static final int RESERVE_DIVISOR = 6;
 
   /** No collector treats an array of this length as a large object. */
   private static final int PROBE_LENGTH = 64 << 10;

@@ -14,12 +14,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LocalFaultsTest {
-  /** The state fills more than half of the heap, and later all of it. */
+  /** The state fills three quarters of the heap, and later all of it. */
   static final class Service {
     private static final List<Object> STATE = new ArrayList<>();
 
     public static void main(final String[] arguments) {
-      STATE.add(new byte[1_100][64 << 10]);
+      final Runtime runtime = Runtime.getRuntime();
+      STATE.add(new byte[(int) (runtime.maxMemory() * 0.75) >> 12][1 << 12]);
       final boolean[] areLocal = {
         isLocal(() -> new byte[1 << 30]),
         isLocal(() -> ByteBuffer.allocateDirect(1 << 30)),
@@ -45,7 +46,7 @@ class LocalFaultsTest {
   @ValueSource(strings = {"Serial", "Parallel", "G1", "Z"})
   void shouldTellAFalseLengthFromExhaustedMemory(final String collector, @TempDir final Path folder)
       throws Exception {
-    final List<String> options = List.of("-Xmx128m", "-XX:+Use" + collector + "GC");
+    final List<String> options = List.of("-Xmx256m", "-XX:+Use" + collector + "GC");
 
     final String output = ChildJvm.run(ChildJvm.command(null, options, Service.class), folder);
 
