@@ -29,7 +29,20 @@ final class EventRing {
 
     NodeEvent toEvent() {
       return new NodeEvent(
-          number, timeMs, level, kind, cause == null ? message() : message() + ": " + cause);
+          number,
+          timeMs,
+          level,
+          kind,
+          cause == null ? message() : message() + ": " + describeCause());
+    }
+
+    /** The cause may be a user's exception, whose methods may throw. */
+    private String describeCause() {
+      try {
+        return cause.toString();
+      } catch (final Throwable e) {
+        return cause.getClass().getName();
+      }
     }
   }
 

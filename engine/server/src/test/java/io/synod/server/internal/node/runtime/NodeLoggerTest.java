@@ -41,6 +41,22 @@ class NodeLoggerTest {
               });
 
   @Test
+  void shouldListAnEventWhoseCauseCannotDescribeItself() {
+    @SuppressWarnings("serial")
+    final class FaultyException extends RuntimeException {
+      @Override
+      public String getMessage() {
+        throw new AssertionError();
+      }
+    }
+    try (NodeLogger logger = new NodeLogger(backend, PATIENT_NS)) {
+      logger.onError("failed", new FaultyException());
+
+      assertTrue(logger.events(0).get(0).message().endsWith("FaultyException"));
+    }
+  }
+
+  @Test
   void shouldCountAndReportTheEventsThatABlockedBackendMisses() throws InterruptedException {
     final NodeLogger logger = new NodeLogger(backend, PATIENT_NS);
     logger.onInfo(Kind.START, "block");
