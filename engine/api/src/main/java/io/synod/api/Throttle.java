@@ -8,8 +8,9 @@ import org.agrona.DirectBuffer;
  * waits, together with all that the client sends after it.
  *
  * <p>A client must therefore observe its limit. If it stays behind for a second, or disconnects
- * while it is behind, the node closes its session and discards its waiting commands. To pace
- * clients instead, use the setting {@code request.rate.limit.per.principal}.
+ * while it is behind, the node closes its session and discards its waiting commands. It gets more
+ * time for a backlog that the node has caused, as by a snapshot. To pace clients instead, use the
+ * setting {@code request.rate.limit.per.principal}.
  *
  * <p>A throttle need not be deterministic. It may read the replicated state, but must not change
  * it. It runs on the node's thread, and never overlaps a call of the state machine. While a

@@ -92,6 +92,9 @@ public final class ClientConnection {
   /** The start of the latest series of the throttle's delays. */
   long heldBackSinceNs;
 
+  /** The time for which the node itself has let the current backlog of requests build up. */
+  long delayedByNodeNs;
+
   // These are null until the client is authenticated.
   String principal;
   QueryApplier.Client queries;

@@ -27,7 +27,7 @@ import org.agrona.concurrent.EpochNanoClock;
  * <p>A duty cycle calls {@link #tick}, then {@link #poll}, and finally {@link #doWork}.
  */
 public final class ClientFrontend implements AutoCloseable {
-  private static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Each write is a system call, and a message to all clients must not delay the heartbeats. */
   private static final int MAX_WRITES_PER_CYCLE = 32;
@@ -241,9 +241,9 @@ public final class ClientFrontend implements AutoCloseable {
       // out.
       final long countedNs = Math.max(2 * SWEEP_INTERVAL_NS, expiry.intervalNs());
       final long stallNs = Math.max(0, nowNs - lastSweepNs - countedNs);
-      lastSweepNs = nowNs;
       expiry.onStall(nowNs, stallNs);
-      limiter.sweep(nowNs, stallNs, hasLeader);
+      limiter.sweep(nowNs, nowNs - lastSweepNs, stallNs, hasLeader);
+      lastSweepNs = nowNs;
       work += expiry.doWork(nowNs);
     } else if (expiry.isBackPressured()) {
       work += expiry.doWork(nowNs);

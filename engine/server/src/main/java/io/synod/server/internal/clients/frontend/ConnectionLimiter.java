@@ -20,6 +20,9 @@ final class ConnectionLimiter {
   /** A cancel, a Disconnect and the keep-alives all wait behind a client's throttled commands. */
   private static final long MAX_BEHIND_NS = TimeUnit.SECONDS.toNanos(1);
 
+  /** A client at nine tenths of its rate needs nine times as long as it was delayed to catch up. */
+  private static final int CATCH_UP_FACTOR = 16;
+
   /** The time for which a client can read its rejection before the connection is closed. */
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -104,9 +107,10 @@ final class ConnectionLimiter {
   /**
    * Checks the timeouts of all connections.
    *
-   * @param stallNs the time for which this node was paused since the previous sweep.
+   * @param elapsedNs the time since the previous sweep.
+   * @param stallNs the part of that time that does not count against the timeouts.
    */
-  void sweep(final long nowNs, final long stallNs, final boolean hasLeader) {
+  void sweep(final long nowNs, final long elapsedNs, final long stallNs, final boolean hasLeader) {
     hearsNoClient = true;
     for (int i = connections.all().size() - 1; i >= 0; i--) {
       final ClientConnection connection = connections.all().get(i);
@@ -116,6 +120,7 @@ final class ConnectionLimiter {
       hearsNoClient &=
           connection.channel.stream().isLocal() || nowNs - connection.lastHeardNs > silenceNs;
       connection.replies.onStall(nowNs, stallNs);
+      accountForDelay(connection, nowNs, elapsedNs);
       if (!connection.isLive()) {
         closeAfterLinger(connection, nowNs);
       } else if (hasTimedOut(connection, nowNs)) {
@@ -123,7 +128,7 @@ final class ConnectionLimiter {
         connections.close(connection);
       } else if (connection.replies.isStuck(nowNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR)) {
         evict(connection, "does not read its replies");
-      } else if (connection.isBehind(nowNs) && nowNs - connection.heldBackSinceNs > MAX_BEHIND_NS) {
+      } else if (staysBehind(connection, nowNs)) {
         evict(connection, "sends faster than the application's throttle allows");
       } else if (mayHaveMissedItsLeader(connection, nowNs)) {
         connections.close(connection);
@@ -167,6 +172,26 @@ final class ConnectionLimiter {
     return connection.state == State.IDLE
         && connection.replies.hasSentMuch()
         && nowNs - connection.stateSinceNs > sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR;
+  }
+
+  /**
+   * Requests that have waited for a snapshot, a slow call or a pause reach the throttle as a burst.
+   */
+  private static void accountForDelay(
+      final ClientConnection connection, final long nowNs, final long elapsedNs) {
+    if (elapsedNs > 2 * ClientFrontend.SWEEP_INTERVAL_NS) {
+      connection.delayedByNodeNs += elapsedNs;
+    } else if (!connection.isBehind(nowNs)) {
+      connection.delayedByNodeNs =
+          connection.channel.isBackPressured() ? connection.delayedByNodeNs + elapsedNs : 0;
+    }
+  }
+
+  /** The allowance is bounded, because a client's Disconnect waits behind its backlog. */
+  private boolean staysBehind(final ClientConnection connection, final long nowNs) {
+    final long catchUpNs = CATCH_UP_FACTOR * Math.min(connection.delayedByNodeNs, sessionTimeoutNs);
+    return connection.isBehind(nowNs)
+        && nowNs - connection.heldBackSinceNs > MAX_BEHIND_NS + catchUpNs;
   }
 
   private boolean hasTimedOut(final ClientConnection connection, final long nowNs) {

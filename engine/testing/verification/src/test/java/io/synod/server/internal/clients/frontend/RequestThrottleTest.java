@@ -96,6 +96,24 @@ class RequestThrottleTest {
   }
 
   @Test
+  void shouldLetAClientCatchUpAfterASnapshot() {
+    node.isSnapshotInProgress = true;
+    send(50);
+    node.pass(2_000, () -> {});
+    node.isSnapshotInProgress = false;
+
+    assertCatchesUp(50);
+  }
+
+  @Test
+  void shouldLetAClientCatchUpAfterAPause() {
+    node.nowNs += 10 * DELAY_NS;
+    send(50);
+
+    assertCatchesUp(50);
+  }
+
+  @Test
   void shouldHoldBackAConnection() {
     final Client second = node.client("slow").connectReadOnly();
     assertEquals(List.of(), second.take());
@@ -141,6 +159,14 @@ class RequestThrottleTest {
 
     assertNull(node.applier.sessions().find(slow.sessionId()));
     assertNotNull(node.applier.sessions().find(other.sessionId()));
+  }
+
+  private void assertCatchesUp(final int commands) {
+    for (int i = 0; i < commands; i++) {
+      node.pass(100, () -> tokens++);
+      node.choose();
+    }
+    assertEquals(commands, slow.instances.size());
   }
 
   private void send(final int count) {
