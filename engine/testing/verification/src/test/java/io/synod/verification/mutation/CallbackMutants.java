@@ -59,7 +59,7 @@ final class CallbackMutants {
               .edit("TimeShare", "kinds.add(party.kind);", "")
               .failsTest(REQUESTS_TEST, "shouldRestAlthoughEachSlowQueryHasANewClient"),
           mutant("window ignores the cost", "a light client waits for no backlog")
-              .edit("CommandWindow", "MAX_WORK_NS / costNs", "MAX_WORK_NS")
+              .edit("CommandWindow", "MAX_PROPOSED_NS / costNs", "MAX_PROPOSED_NS")
               .failsTest(REQUESTS_TEST, "shouldCommitForALightClientAfterAFewSlowCommands"),
           mutant("paced commands dropped", "a client may leave right after its commands")
               .edit("ClientFrontend", "&& !connection.isPaced", "")

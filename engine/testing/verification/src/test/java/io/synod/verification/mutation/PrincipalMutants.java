@@ -23,7 +23,7 @@ final class PrincipalMutants {
           mutant("stated name overrides the certificate", "the certificate names the principal")
               .edit("IngressAdapter", "certified == null ? stated : certified", "stated"),
           mutant("principal not in the log", "the log records a session's principal")
-              .edit("SessionAdmission", "connection.principal) :", "\"\") :"),
+              .edit("SessionAdmission", "request, connection.principal", "request, \"\""),
           mutant("principal lost in a snapshot", "principals are a part of every snapshot")
               .edit("SessionTable", ".principalLength(principal.length);", ".principalLength(0);")
               .edit("SessionTable", "if (principal.length > 0) {", "if (false) {"),

@@ -17,7 +17,10 @@ final class SessionMutants {
                   "clusterTimeNs = Math.max(clusterTimeNs, batchTimeNs);",
                   "clusterTimeNs = batchTimeNs;"),
           mutant("scan of sessions not resumed", "a full window starves no session")
-              .edit("SessionExpiry", "deferred.addLong(session.id());", "")
+              .edit(
+                  "SessionExpiry",
+                  "(isDead(session) ? expiring : deferred).addLong(session.id());",
+                  "")
               .failsTest(
                   "server.internal.replica.rsm.SessionExpiryTest",
                   "shouldReachEverySessionIfTheWindowHoldsOnlySome"),

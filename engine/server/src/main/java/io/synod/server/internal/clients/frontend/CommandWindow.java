@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
+import io.synod.server.internal.replica.rsm.TimeShare;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -11,7 +12,6 @@ import java.util.concurrent.TimeUnit;
  * recent commands. As in TCP, it starts small, and shrinks again while it is not used (RFC 7661).
  */
 final class CommandWindow {
-  private static final long MAX_WORK_NS = TimeUnit.MILLISECONDS.toNanos(25);
   private static final long USE_LIFETIME_NS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final int INITIAL_LIMIT = 4;
 
@@ -43,13 +43,16 @@ final class CommandWindow {
 
   /** Returns how many commands may be accepted from a sequence number on. It may be negative. */
   long allowance(final long first, final long nowNs) {
-    return followsGap(first) ? Quota.UNLIMITED : appliedThrough + limit(nowNs) - (first - 1);
+    return appliedThrough + limit(nowNs) - (first - 1);
   }
 
-  void onAccepted(final long first, final long last) {
-    if (!followsGap(first)) {
-      acceptedThrough = Math.max(acceptedThrough, last);
-    }
+  /** Returns true if the command before a sequence number is neither accepted nor applied. */
+  boolean followsGap(final long first) {
+    return first - 1 > Math.max(acceptedThrough, appliedThrough);
+  }
+
+  void onAccepted(final long last) {
+    acceptedThrough = Math.max(acceptedThrough, last);
   }
 
   void onApplied(final long through, final int count, final long elapsedNs, final long nowNs) {
@@ -75,15 +78,10 @@ final class CommandWindow {
     final long use = recentUse(nowNs);
     final long trusted =
         Math.min(BURST * use * use, BURST + INITIAL_LIMIT * (appliedThrough - admittedAfter));
-    return Math.max(1, Math.min(trusted, (long) (MAX_WORK_NS / costNs)));
+    return Math.max(1, Math.min(trusted, (long) (TimeShare.MAX_PROPOSED_NS / costNs)));
   }
 
   private long recentUse(final long nowNs) {
     return nowNs - usedNs < USE_LIFETIME_NS ? used : 1;
-  }
-
-  /** Such commands are skipped, so they cost nothing and would never leave the window. */
-  private boolean followsGap(final long first) {
-    return first - 1 > Math.max(acceptedThrough, appliedThrough);
   }
 }

@@ -15,6 +15,7 @@ import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.CommandRun;
 import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.SessionWindow;
 import io.synod.server.internal.replica.rsm.TimeShare;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -58,6 +59,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   private final FrontendCounts counts;
   private final RequestChecks checks;
   private final TimeShare time;
+  private final SessionWindow closes;
 
   /** The longest command that this node's buffers hold, and that any client was ever allowed. */
   private final int commandCapacity;
@@ -97,6 +99,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     this.counts = counts;
     this.checks = checks;
     this.time = time;
+    closes = new SessionWindow(proposer, time);
     commandCapacity = settings.maxCommandLength();
     maxCommandLength = commandCapacity;
   }
@@ -125,7 +128,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   int closeAbandoned() {
     int work = 0;
     for (ClientConnection ended = connections.abandoned.peek();
-        ended != null && proposer.closeSession(ended.sessionId, ended.request.epoch());
+        ended != null && tryCloseSession(ended);
         ended = connections.abandoned.peek()) {
       connections.abandoned.remove();
       work++;
@@ -137,7 +140,10 @@ final class IngressAdapter implements FrameChannel.Handler {
   private int serveWaiting() {
     int work = 0;
     int turns = Math.min(MAX_READS_PER_CYCLE, connections.waiting.size());
-    while (turns-- > 0 && work < MAX_FRAMES_PER_CYCLE / 2 && room.hasRoom()) {
+    while (turns-- > 0
+        && work < MAX_FRAMES_PER_CYCLE / 2
+        && room.hasRoom()
+        && !time.isSliceOver()) {
       connection = connections.waiting.remove();
       connection.isWaiting = false;
       turnBytes = room.turnBytes() - connection.turnDebt;
@@ -256,6 +262,10 @@ final class IngressAdapter implements FrameChannel.Handler {
       // The client has been told so, and resends the commands after its next admission.
       return onAccepted(true, run.sequence());
     }
+    if (connection.window.followsGap(commands.sequence())) {
+      // The log would skip these commands, or apply them outside the window if the gap were filled.
+      return onAccepted(true, run.sequence());
+    }
     if (turnBytes <= 0 && !(connections.waiting.isEmpty() && room.hasRoom())) {
       return awaitTurn();
     }
@@ -274,11 +284,10 @@ final class IngressAdapter implements FrameChannel.Handler {
     final long allowance =
         Math.min(connection.quota.allowance(nowNs), connection.window.allowance(first, nowNs));
     // A client resends its in-flight commands even if the limit has been lowered meanwhile.
-    final boolean hasRoom =
-        checks.isEmpty() && run.maxLength() <= maxCommandLength && run.count() <= allowance
-            ? proposer.offer(run)
-            : offerEach(allowance);
-    connection.window.onAccepted(first, run.sequence() - 1);
+    final boolean mayAllPass =
+        checks.isEmpty() && run.maxLength() <= maxCommandLength && run.count() <= allowance;
+    final boolean hasRoom = mayAllPass ? proposer.offer(run) : offerEach(allowance);
+    connection.window.onAccepted(run.sequence() - 1);
     connection.isPaced |= hasRoom && !run.isEmpty();
     counts.commands += run.sequence() - first;
     if (run.isEmpty()) {
@@ -417,13 +426,17 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onDisconnect() {
-    if (connection.isAdmitted()
-        && !proposer.closeSession(connection.sessionId, connection.request.epoch())) {
+    if (connection.isAdmitted() && !tryCloseSession(connection)) {
       // If the frame were offered again, the waiting commands would always take the room first.
       connections.abandoned.add(connection);
     }
     connections.close(connection);
     return true;
+  }
+
+  private boolean tryCloseSession(final ClientConnection ended) {
+    return closes.hasRoom()
+        && closes.countIf(proposer.closeSession(ended.sessionId, ended.request.epoch()));
   }
 
   /** If the numbers of a frame could overflow, its retry would resume at the wrong request. */

@@ -9,6 +9,7 @@ import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.SessionListener;
 import io.synod.server.internal.replica.rsm.SessionTable;
+import io.synod.server.internal.replica.rsm.SessionWindow;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +34,7 @@ final class SessionAdmission implements SessionListener {
   private final CommandApplier applier;
   private final SessionTable sessions;
   private final CommandProposer proposer;
+  private final SessionWindow opens;
 
   /** The principals of the proposed sessions, which open even if their connections have gone. */
   private final Map<ClientId, String> opening = new HashMap<>();
@@ -59,6 +61,7 @@ final class SessionAdmission implements SessionListener {
     this.applier = applier;
     sessions = applier.sessions();
     this.proposer = proposer;
+    opens = new SessionWindow(proposer, applier.code().time());
     proposer.replyCacheBytes(settings.replyCacheBytes());
   }
 
@@ -102,13 +105,7 @@ final class SessionAdmission implements SessionListener {
     final Request request = connection.request;
     final boolean isProposed =
         request.sessionId() == 0
-            ? proposer.openSession(
-                request.client().clientId(),
-                request.client().nonce(),
-                TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs()),
-                Math.min(request.window(), settings.sessionWindow()),
-                settings.sessionLimit(),
-                connection.principal)
+            ? opens.hasRoom() && opens.countIf(proposeOpen(request, connection.principal))
             : verifyClaim(connection) && proposer.keepAlive(request.sessionId(), request.epoch());
     if (!isProposed || connection.state != State.PROPOSING) {
       return 0;
@@ -207,6 +204,16 @@ final class SessionAdmission implements SessionListener {
    */
   private boolean isInherited() {
     return applier.instance() <= inheritedThrough;
+  }
+
+  private boolean proposeOpen(final Request request, final String principal) {
+    return proposer.openSession(
+        request.client().clientId(),
+        request.client().nonce(),
+        TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs()),
+        Math.min(request.window(), settings.sessionWindow()),
+        settings.sessionLimit(),
+        principal);
   }
 
   private void admitReadOnly(final ClientConnection connection) {

@@ -355,7 +355,7 @@ public final class CommandApplier {
     restore(next);
   }
 
-  /** Reads the clock only if the sender changes. The session is null at the end of a batch. */
+  /** Reads the clock only if the sender changes. The session is null if no command follows. */
   private void timeCommandsOf(final ClientSession session) {
     if (session == timed) {
       return;
@@ -474,6 +474,7 @@ public final class CommandApplier {
         final int window,
         final int limit,
         final String principal) {
+      timeCommandsOf(null);
       advance(batchTimeNs);
       ClientSession session = sessions.findByClient(clientId, nonce);
       if (session == null && sessions.size() >= limit) {
@@ -504,6 +505,7 @@ public final class CommandApplier {
     @Override
     public void onSessionEvent(
         final long batchTimeNs, final EntryKind kind, final long sessionId, final long epoch) {
+      timeCommandsOf(null);
       advance(batchTimeNs);
       final ClientSession session = sessions.find(sessionId);
       if (session == null) {
@@ -532,6 +534,7 @@ public final class CommandApplier {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
+      timeCommandsOf(null);
       advance(batchTimeNs);
       invoker.onLeaderMessage(buffer, offset, length);
     }

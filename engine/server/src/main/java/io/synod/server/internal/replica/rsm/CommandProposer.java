@@ -218,6 +218,12 @@ public final class CommandProposer {
     return replica.status().proposedThrough();
   }
 
+  /** Returns true if an instance is proposed or is being filled, and has yet to be applied. */
+  boolean isPending(final long instance) {
+    return instance > replica.status().appliedThrough()
+        && instance <= lastInstance() + (isEmpty() ? 0 : 1);
+  }
+
   /** Adds an entry that only advances cluster time, and returns the work count. */
   int proposeTime() {
     batch.appendTime();

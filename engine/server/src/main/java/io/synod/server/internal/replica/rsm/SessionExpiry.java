@@ -37,6 +37,7 @@ public final class SessionExpiry {
   private final CommandProposer proposer;
   private final EpochNanoClock clock;
   private final Presence presence;
+  private final SessionWindow expiries;
   private final Consumer<ClientSession> scanner = this::scan;
   private final Consumer<ClientSession> counter = this::count;
   private final long intervalNs;
@@ -46,6 +47,9 @@ public final class SessionExpiry {
    * would otherwise serve the same first sessions for ever.
    */
   private final LongArrayQueue deferred = new LongArrayQueue();
+
+  /** The sessions that wait for their turn to expire. They must not hold up the keep-alives. */
+  private final LongArrayQueue expiring = new LongArrayQueue();
 
   // A ring of the latest stalls. A whole timeout has passed since any earlier one.
   private final long[] stallEndsNs = new long[SCANS_PER_TIMEOUT];
@@ -78,6 +82,7 @@ public final class SessionExpiry {
     this.proposer = proposer;
     this.clock = clock;
     this.presence = presence;
+    expiries = new SessionWindow(proposer, applier.code().time());
     intervalNs = timeoutNs / SCANS_PER_TIMEOUT;
   }
 
@@ -85,6 +90,7 @@ public final class SessionExpiry {
   public void onLeading(final long nowNs) {
     isLeading = true;
     deferred.clear();
+    expiring.clear();
     maxPresent = 0;
     inheritedThrough = proposer.lastInstance();
     timeoutStartNs = nowNs;
@@ -98,7 +104,7 @@ public final class SessionExpiry {
 
   /** Returns true if a scan is unfinished. Every duty cycle must then call {@link #doWork}. */
   public boolean isBackPressured() {
-    return isLeading && !deferred.isEmpty();
+    return isLeading && !(deferred.isEmpty() && expiring.isEmpty());
   }
 
   /** Returns the time between two scans, which is an eighth of the timeout. */
@@ -129,7 +135,7 @@ public final class SessionExpiry {
    */
   public int doWork(final long nowNs) {
     final boolean isDue = nowNs - dueNs >= 0;
-    if (!isLeading || (!isDue && deferred.isEmpty())) {
+    if (!isLeading || (!isDue && !isBackPressured())) {
       return 0;
     }
     this.nowNs = nowNs;
@@ -139,10 +145,12 @@ public final class SessionExpiry {
       dueNs = nowNs + intervalNs;
       extendForReconnects();
     }
-    if (deferred.isEmpty()) {
+    if (isDue && deferred.isEmpty()) {
+      expiring.clear();
       applier.sessions().forEach(scanner);
     } else {
-      resumeScan();
+      resume(deferred);
+      resume(expiring);
     }
     return work;
   }
@@ -169,18 +177,28 @@ public final class SessionExpiry {
 
   private void scan(final ClientSession session) {
     if (!tryPropose(session)) {
-      deferred.addLong(session.id());
+      (isDead(session) ? expiring : deferred).addLong(session.id());
     }
   }
 
-  private void resumeScan() {
-    while (!deferred.isEmpty()) {
-      final ClientSession session = applier.sessions().find(deferred.peekLong());
+  private void resume(final LongArrayQueue ids) {
+    while (!ids.isEmpty()) {
+      final ClientSession session = applier.sessions().find(ids.peekLong());
       if (session != null && !tryPropose(session)) {
         return;
       }
-      deferred.pollLong();
+      ids.pollLong();
     }
+  }
+
+  private long silentNs(final ClientSession session) {
+    return nowNs - Math.max(timeoutStartNs, presence.lastHeardNs(session, timeoutStartNs));
+  }
+
+  private boolean isDead(final ClientSession session) {
+    final long inactiveNs = clusterNowNs - session.lastActiveNs();
+    return silentNs(session) >= session.timeoutNs()
+        && session.hasTimedOut(clusterNowNs - stalledNsWithin(inactiveNs));
   }
 
   private long stalledNsWithin(final long periodNs) {
@@ -197,13 +215,10 @@ public final class SessionExpiry {
     if (inactiveNs < session.timeoutNs() / INTERVAL_DIVISOR) {
       return true;
     }
-    final long silentNs =
-        nowNs - Math.max(timeoutStartNs, presence.lastHeardNs(session, timeoutStartNs));
     final boolean isAppended;
-    if (silentNs >= session.timeoutNs()
-        && session.hasTimedOut(clusterNowNs - stalledNsWithin(inactiveNs))) {
-      isAppended = proposer.expireSession(session.id());
-    } else if (isPresent(session) && silentNs < session.timeoutNs() / 2) {
+    if (isDead(session)) {
+      isAppended = expiries.hasRoom() && expiries.countIf(proposer.expireSession(session.id()));
+    } else if (isPresent(session) && silentNs(session) < session.timeoutNs() / 2) {
       isAppended = proposer.keepAlive(session.id(), 0);
     } else {
       return true;

@@ -30,6 +30,9 @@ public final class TimeShare {
     }
   }
 
+  /** The work that one party may have in the log, where everybody else must wait for it. */
+  public static final long MAX_PROPOSED_NS = TimeUnit.MILLISECONDS.toNanos(25);
+
   private static final long SLOW_CALL_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long LONG_CALL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -54,6 +57,7 @@ public final class TimeShare {
   private long cycle;
   private long startNs;
   private long sliceLeftNs;
+  private long sessionCallsNs;
 
   // The use of the current duty cycle.
   private long cycleStartNs;
@@ -132,6 +136,15 @@ public final class TimeShare {
 
   public long nanoTime() {
     return clock.nanoTime();
+  }
+
+  /** Returns the time of all calls so far that have reported an opened or a closed session. */
+  long sessionCallsNs() {
+    return sessionCallsNs;
+  }
+
+  void onSessionCall(final long sinceNs) {
+    sessionCallsNs += clock.nanoTime() - sinceNs;
   }
 
   void onOutput(final long sinceNs) {

@@ -142,11 +142,14 @@ public final class UserCode {
   }
 
   Throwable onSessionOpened(final EventContext context, final ClientSession session) {
+    final long startNs = time.nanoTime();
     gate.enter(Callback.SESSION, session.principal());
     try {
       machine.onSessionOpened(context, session.id(), session.principal());
     } catch (final Throwable e) {
       return failOrStop(e, "opened session=" + session.id() + " instance=" + context.instance());
+    } finally {
+      time.onSessionCall(startNs);
     }
     exit();
     return null;
@@ -154,11 +157,14 @@ public final class UserCode {
 
   Throwable onSessionClosed(
       final EventContext context, final ClientSession session, final SessionCloseReason reason) {
+    final long startNs = time.nanoTime();
     gate.enter(Callback.SESSION, session.principal());
     try {
       machine.onSessionClosed(context, session.id(), reason);
     } catch (final Throwable e) {
       return failOrStop(e, "closed session=" + session.id() + " instance=" + context.instance());
+    } finally {
+      time.onSessionCall(startNs);
     }
     exit();
     return null;

@@ -7,22 +7,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Authoriser;
 import io.synod.api.CommandContext;
+import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.ReadConsistency;
+import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
+import io.synod.server.internal.replica.rsm.ClientSession;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first byte of a request is its duration in milliseconds. The second is the authoriser's. */
 class SlowRequestsTest {
   private static final long MS = 1_000_000;
+  private static final int CROWD = 64;
   private static final byte[] FAST = {0, 0};
   private static final byte[] SLOW = {15, 0};
   private static final byte[] SLOW_TO_AUTHORISE = {0, 15};
@@ -33,6 +39,8 @@ class SlowRequestsTest {
   private final Client light = node.admitted("light", 2);
   private int slowCalls;
   private int sent;
+  private int sessionCallMs;
+  private long authoriserNs;
 
   @ParameterizedTest
   @EnumSource(names = {"STALE", "LINEARIZABLE"})
@@ -77,6 +85,69 @@ class SlowRequestsTest {
   @Test
   void shouldCommitForALightClientAfterAFewSlowAuthorisations() {
     assertLightClientOvertakes(SLOW_TO_AUTHORISE, 2);
+  }
+
+  @Test
+  void shouldCommitForALightClientWhileManySessionsOpenSlowly() {
+    sessionCallMs = 15;
+    connectCrowd();
+
+    assertLightClientOvertakesCrowd();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldCommitForALightClientWhileManySessionsEndSlowly(final boolean isOrderly) {
+    final List<Client> crowd = admitCrowd();
+    sessionCallMs = 15;
+    for (final Client client : crowd) {
+      if (isOrderly) {
+        client.wire.disconnect();
+      }
+      client.wire.close();
+    }
+
+    assertLightClientOvertakesCrowd();
+  }
+
+  @Test
+  void shouldKeepAnIdleSessionActiveWhileManyOthersExpire() {
+    admitCrowd().forEach(client -> client.wire.close());
+    sessionCallMs = 200;
+    final ClientSession idle = node.applier.sessions().find(light.sessionId());
+
+    while (slowCalls < CROWD) {
+      node.pass(100, light.wire::keepAlive);
+      step();
+      assertTrue(node.nowNs - idle.lastActiveNs() < idle.timeoutNs());
+    }
+  }
+
+  /** Two of these calls use up a duty cycle's time for checks, but they cause no rest. */
+  @Test
+  void shouldGiveEachWaitingClientATurnWithTheAuthoriser() {
+    final List<Client> crowd = admitCrowd();
+    node.hasRoom = false;
+    crowd.forEach(client -> client.wire.commands(1, 0, Collections.nCopies(50, FAST)));
+    node.run();
+    node.hasRoom = true;
+    authoriserNs = 600_000;
+
+    while (node.frontend.counts().commands < 3 * CROWD) {
+      step();
+    }
+    step();
+
+    assertEquals(0, crowd.stream().filter(client -> client.instances.isEmpty()).count());
+  }
+
+  /** Another connection of the session could fill the gap, and they would evade the window. */
+  @Test
+  void shouldNotProposeCommandsAfterAGap() {
+    sent = 1;
+    send(100, SLOW);
+
+    assertEquals(0, node.frontend.counts().commands);
   }
 
   @Test
@@ -170,6 +241,31 @@ class SlowRequestsTest {
     slowCallsUntil(heavy, sent);
   }
 
+  private void assertLightClientOvertakesCrowd() {
+    for (int sequence = 1; slowCalls < CROWD; sequence++) {
+      assertTrue(sequence < 1_000, "the crowd is not served");
+      node.pass(100, heavy.wire::keepAlive);
+      light.wire.commands(sequence, 0, List.of(FAST));
+      assertTrue(slowCallsUntil(light, sequence) <= 5);
+    }
+  }
+
+  private List<Client> connectCrowd() {
+    return IntStream.range(0, CROWD)
+        .mapToObj(i -> node.client("c" + i).connect(10 + i, 0, 1))
+        .toList();
+  }
+
+  /** Sessions with fast callbacks need only a few rounds. */
+  private List<Client> admitCrowd() {
+    final List<Client> crowd = connectCrowd();
+    for (int round = 0; round < 3; round++) {
+      step();
+    }
+    assertEquals(2 + CROWD, node.frontend.admittedCount());
+    return crowd;
+  }
+
   private void send(final int count, final byte[] command) {
     for (final int end = sent + count; sent < end; sent += 100) {
       heavy.wire.commands(sent + 1, 0, Collections.nCopies(100, command));
@@ -198,6 +294,7 @@ class SlowRequestsTest {
       final int offset,
       final int length) {
     spend(buffer.getByte(offset + 1));
+    node.nowNs += authoriserNs;
     return null;
   }
 
@@ -217,6 +314,17 @@ class SlowRequestsTest {
     public void onQuery(
         final QueryContext context, final DirectBuffer buffer, final int at, final int length) {
       spend(buffer.getByte(at));
+    }
+
+    @Override
+    public void onSessionOpened(final EventContext context, final long id, final String principal) {
+      spend(sessionCallMs);
+    }
+
+    @Override
+    public void onSessionClosed(
+        final EventContext context, final long id, final SessionCloseReason reason) {
+      spend(sessionCallMs);
     }
 
     @Override
