@@ -50,6 +50,7 @@ final class LocalFaults {
    * The JVM does not report the length of a failed allocation. If a reserve can still be allocated,
    * the call has asked for an unreasonable amount, as after a false length in a command.
    */
+  @SuppressWarnings("ReachabilityFenceUsage") // The fence only keeps the allocation.
   private static boolean isHeapExhausted() {
     final Runtime runtime = Runtime.getRuntime();
     if (runtime.totalMemory() - runtime.freeMemory() < runtime.maxMemory() / 2) {
