@@ -36,7 +36,7 @@ class ScriptedMachine implements StateMachine {
     final String[] words = buffer.getStringWithoutLengthAscii(offset, length).split(" ", -1);
     switch (words[0]) {
       case "add" -> reply(context, Long.toString(++count));
-      case "error" -> throw new StackOverflowError("too deep");
+      case "error" -> throw new NoClassDefFoundError("Missing");
       case "fail" -> {
         publish(context, "count " + ++count);
         reply(context, "lost");
