@@ -53,7 +53,18 @@ final class EventPage implements AutoCloseable {
     length = 0;
     for (int offset = source.offsetOf(first); offset < source.length; ) {
       offset += event.wrap(source.frames, offset, source.length - offset);
-      final int kept = visibility.test(event) ? event.payloadLength() : 0;
+      final int kept;
+      try {
+        kept = visibility.test(event) ? event.payloadLength() : 0;
+      } catch (final IllegalStateException e) {
+        if (length == 0) {
+          throw new IllegalStateException(
+              "cannot send event " + first + ": " + e.getMessage(), e.getCause());
+        }
+        // The subscriber gets the earlier events first.
+        end = event.number();
+        break;
+      }
       event.encode(
           frames,
           length,

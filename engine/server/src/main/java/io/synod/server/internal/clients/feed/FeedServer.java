@@ -350,8 +350,8 @@ final class FeedServer extends SelectorLoop {
           subscriber,
           RefusalCode.UNAVAILABLE,
           "the node cannot read or filter its events; see its log");
-      logger.onWarning(
-          e instanceof IllegalStateException ? e.getMessage() : "cannot read events: " + e);
+      logger.onError(
+          e instanceof IllegalStateException ? e.getMessage() : "cannot read events: " + e, e);
       return;
     }
     subscriber.pageEnd = subscriber.pageEnd == 0 ? page.end() : subscriber.pageEnd;

@@ -342,7 +342,12 @@ public final class UserCode {
       return filter.isVisible(principal, view.wrap(buffer, offset, length), 0, length);
     } catch (final Throwable e) {
       throw new IllegalStateException(
-          "cannot filter events: the filter threw " + e.getClass().getName() + ": " + messageOf(e),
+          "the filter (principal="
+              + principal
+              + ") threw "
+              + e.getClass().getName()
+              + ": "
+              + messageOf(e),
           e);
     } finally {
       view.clear();

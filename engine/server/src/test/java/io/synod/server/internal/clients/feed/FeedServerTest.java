@@ -375,19 +375,26 @@ class FeedServerTest {
       throws Exception {
     filter =
         (principal, buffer, offset, length) -> {
-          if (principal.equals("ann") && !readsBeyond) {
+          if (length == 16) {
+            return true;
+          } else if (principal.equals("ann") && !readsBeyond) {
             throw new NoClassDefFoundError();
           }
           return principal.equals("bob") || buffer.getInt(offset + length) != -1;
         };
     final Node node = start(true);
-    publish(node, 1, 2, 8);
+    publish(node, 1, 1, 16);
+    publish(node, 2, 3, 8);
     final Checker checker = new Checker();
     final FeedSubscriber feed = subscribe(context("ann", node), checker);
 
     poll(feed, () -> feed.connectionProblem().contains("cannot read or filter"));
-    assertEquals(0, checker.last);
-    poll(subscribe(context("bob", node), checker), () -> checker.last == 2);
+    assertEquals(1, checker.last);
+    feed.close();
+    final Checker other = new Checker();
+    poll(subscribe(context("bob", node), other), () -> other.last == 3);
+    assertTrue(
+        node.port.warnings.removeIf(line -> line.contains("event 2: the filter (principal=ann)")));
   }
 
   @Test
