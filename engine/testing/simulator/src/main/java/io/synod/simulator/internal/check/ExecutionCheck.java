@@ -104,10 +104,9 @@ public final class ExecutionCheck {
     return events;
   }
 
-  /** Returns true if the state machine has closed a session. */
-  public boolean isTerminated(final long sessionId) {
-    return events.stream()
-        .anyMatch(event -> event.kind() == AppliedEvent.Kind.TERMINATED && event.id() == sessionId);
+  /** Returns true if a session has ended in the given way. */
+  public boolean hasEnded(final AppliedEvent.Kind kind, final long sessionId) {
+    return events.stream().anyMatch(event -> event.kind() == kind && event.id() == sessionId);
   }
 
   /** Returns the next timer deadline, or {@link Long#MAX_VALUE} if no timer is set. */

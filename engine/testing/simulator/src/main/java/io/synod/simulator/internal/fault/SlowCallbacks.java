@@ -68,7 +68,7 @@ public final class SlowCallbacks {
     random = plan.random("slow callbacks");
   }
 
-  /** Runs one scenario. {@code isTerminated} tells if the state machine has closed a session. */
+  /** Runs one scenario. {@code isTerminated} tells if the service has closed a session. */
   public void attempt(final LongPredicate isTerminated) {
     if (!plan.has(Fault.SLOW_CALLBACK)) {
       return;

@@ -75,7 +75,7 @@ public final class UnreachableLeader {
   /**
    * Checks a lasting partition. The other faults must have stopped, and the leader be stable.
    *
-   * @param isTerminated tells by its id if the state machine has closed a session.
+   * @param isTerminated tells by its id if the service has closed a session.
    */
   public void attempt(
       final Set<Integer> dead, final ClientLoad load, final LongPredicate isTerminated) {

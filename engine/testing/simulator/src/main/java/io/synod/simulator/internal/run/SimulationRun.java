@@ -33,6 +33,7 @@ import io.synod.simulator.internal.fault.StableLeaderCheck;
 import io.synod.simulator.internal.fault.UnreachableLeader;
 import io.synod.simulator.internal.fault.WrongClock;
 import io.synod.simulator.internal.history.AppliedCommand;
+import io.synod.simulator.internal.history.AppliedEvent;
 import io.synod.simulator.internal.history.History;
 import io.synod.simulator.internal.history.LinearizabilitySearch;
 import io.synod.simulator.internal.history.LogOrderCheck;
@@ -455,13 +456,13 @@ public final class SimulationRun {
     }
     final StableLeaderCheck stableLeader = new StableLeaderCheck(plan, cluster, faults, dead);
     stableLeader.awaitLastingLeader();
-    unreachableLeader.attempt(dead, this::commit, checker.executions()::isTerminated);
+    unreachableLeader.attempt(dead, this::commit, this::isTerminated);
     stableLeader.isolate(random);
     new LeadershipTransferCheck(plan, cluster, stableLeader, this::commit).attempt();
     awaitTimers();
     crashHints.check(dead, this::commit);
     new SlowCallbacks(plan, cluster, clients, stableLeader, this::commit)
-        .attempt(checker.executions()::isTerminated);
+        .attempt(this::isTerminated);
     new PartialPartition(plan, cluster, faults, dead, this::commit).attempt();
     await(this::isCaughtUp, "the partial partition ended");
     new WrongClock(plan, cluster, checker, dead, this::commit).attempt();
@@ -472,6 +473,13 @@ public final class SimulationRun {
         && plan.has(Fault.RECONFIGURATION)) {
       faults.operator().makeMistake();
     }
+  }
+
+  /** The simulated clients know no rate limit, so a throttle may close their sessions too. */
+  private boolean isTerminated(final long sessionId) {
+    return checker.executions().hasEnded(AppliedEvent.Kind.TERMINATED, sessionId)
+        || (throttles != null
+            && checker.executions().hasEnded(AppliedEvent.Kind.CLOSED, sessionId));
   }
 
   /** Waits for the final configuration. The later checks then treat wiped voters as dead. */
