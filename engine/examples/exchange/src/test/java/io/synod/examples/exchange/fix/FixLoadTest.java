@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import quickfix.Message;
 import quickfix.Session;
 import quickfix.SessionID;
+import quickfix.field.MsgSeqNum;
 
 /** Sends pipelined requests, and floods the gateway while another member trades. */
 @Tag("slow")
@@ -127,11 +128,12 @@ class FixLoadTest {
       for (int i = 0; i < 500; i++) {
         trader.send("H", "11=" + i + " 55=ACME 54=1 790=" + LONG);
       }
-      for (int i = 0; i < 500; i++) {
+      for (int i = 0; i < 499; i++) {
         trader.expect("150=I 11=" + i);
       }
+      final int last = trader.expect("150=I 11=499").getHeader().getInt(MsgSeqNum.FIELD);
       // The client counts a message after it has delivered it.
-      Trader.await(() -> trader.session().getExpectedTargetNum() > 501);
+      Trader.await(() -> trader.session().getExpectedTargetNum() > last);
       trader.session().setNextTargetMsgSeqNum(2);
       trader.send("H", "11=last 55=ACME 54=1");
       for (int i = 0; i < 500; i++) {
