@@ -105,7 +105,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "needs a hole below a fetched snapshot, as in SnapshotManagerTest",
                   "SnapshotFetcher.execute: } catch (final ClosedChannelException",
                   "needs the interrupt of a thread",
-                  "SnapshotFetcher.execute: } catch (final RuntimeException",
+                  "SnapshotFetcher.execute: thrown ->",
                   "needs a defect or a lack of memory")),
           new ProtocolArea(
               "recorded hashes",
@@ -152,7 +152,10 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               Map.ofEntries(
                   Map.entry(
                       "QueryApplier.hasCapacity: return true; <- default",
-                      "the frontend overrides it"))),
+                      "the frontend overrides it"),
+                  Map.entry(
+                      "QueryApplier.trim:",
+                      "simulated clients do not use up the memory for input"))),
           new ProtocolArea(
               "cluster clock",
               List.of("ClusterClock", "PeerClocks", "ClockWarnings"),
