@@ -23,9 +23,11 @@ class TurnsTest {
     final ScriptedNode node = new ScriptedNode(settings -> settings);
     final Client greedy = node.admitted(null, 7);
     final Client modest = node.admitted(null, 8);
+    // A new client's small window would hold back its second frame anyway.
+    greedy.commit(1, 8).instances.clear();
     node.hasRoom = false;
-    greedy.wire.commands(1, 0, Collections.nCopies(4, new byte[LENGTH]));
-    greedy.wire.commands(5, 0, Collections.nCopies(4, new byte[LENGTH]));
+    greedy.wire.commands(2, 0, Collections.nCopies(4, new byte[LENGTH]));
+    greedy.wire.commands(6, 0, Collections.nCopies(4, new byte[LENGTH]));
     node.run();
     for (int sequence = 1; sequence <= 3; sequence++) {
       modest.wire.commands(sequence, 0, List.of(new byte[LENGTH]));
