@@ -104,8 +104,13 @@ final class TornTailFault {
     return cluster.leader() != null && cluster.leader() != old;
   }
 
+  /** A node may be down for a moment during its recovery, and it still lacks its votes then. */
   private boolean areAllVoting() {
     return cluster.nodes().stream()
-        .allMatch(node -> !node.isUp() || !node.replica().status().isRecoveringVotes());
+        .noneMatch(
+            node ->
+                node.isUp()
+                    ? node.replica().status().isRecoveringVotes()
+                    : node.disk().mayHaveLostVotes());
   }
 }
