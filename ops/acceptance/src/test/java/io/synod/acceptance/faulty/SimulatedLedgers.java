@@ -205,7 +205,10 @@ final class SimulatedLedgers {
     return !request.isCompletedExceptionally();
   }
 
-  /** Cuts off any other leader until an election, whose winner hands over to this node. */
+  /**
+   * Cuts off any other leader until an election, whose winner transfers the leadership to this
+   * node.
+   */
   void failOverTo(final int id) {
     settle();
     final int former = cluster.leader().id();

@@ -70,17 +70,17 @@ final class CallbackMutants {
           mutant("pause expires sessions", "a client can reconnect after a pause")
               .edit("SessionExpiry", "- stalledNsWithin(inactiveNs)", "")
               .failsTest(REQUESTS_TEST, "shouldLetAClientReconnectAfterLongPauses"),
-          mutant("slow leader stays", "a leader whose host alone is slow hands over")
-              .edit("HandOverRule", "SLOW_PERCENT = 40", "SLOW_PERCENT = 101")
-              .failsTest(SERVICE_TEST, "shouldHandOverFromEachSlowHostInTurn"),
+          mutant("slow leader stays", "a leader whose host alone is slow steps down")
+              .edit("TransferRule", "SLOW_PERCENT = 40", "SLOW_PERCENT = 101")
+              .failsTest(SERVICE_TEST, "shouldTransferFromEachSlowHostInTurn"),
           mutant("successor as slow as the leader", "a successor must be clearly better")
-              .edit("HandOverRule", "SLOWNESS_RATIO = 4", "SLOWNESS_RATIO = 0")
+              .edit("TransferRule", "SLOWNESS_RATIO = 4", "SLOWNESS_RATIO = 0")
               .failsTest(SERVICE_TEST, "shouldKeepTheLeaderIfAllNodesAreSlow"),
-          mutant("hand-over without a backoff", "the leadership does not go round")
-              .edit("HandOverRule", "+ Math.min(cause.maxBackoff, clusterBackoff)", "")
+          mutant("transfer without a backoff", "the leadership does not go round")
+              .edit("TransferRule", "+ Math.min(cause.maxBackoff, clusterBackoff)", "")
               .failsTest(SERVICE_TEST, "shouldBackOffIfTheSlownessFollowsTheLeadership"),
-          mutant("hand-over for a brief fault", "a fault must last")
-              .edit("HandOverRule", "cause.seconds +", "1 +")
+          mutant("transfer for a brief fault", "a fault must last")
+              .edit("TransferRule", "cause.seconds +", "1 +")
               .failsTest(SERVICE_TEST, "shouldKeepTheLeaderIfItsFaultComesAndGoes"),
           mutant("cut-off member blames the leader", "a report needs working datagrams")
               .edit("PortCheck", "&& !isDown.test(id)", "")

@@ -102,12 +102,12 @@ final class GroupMutants {
                   "id -> candidates.contains(id) && !probe.isHandicapped(id)",
                   "id -> true"),
           mutant("preferred leader ignored", "a healthy preferred node gets the leadership")
-              .edit("HandOverRule", "|| isPreferred(id)", ""),
-          mutant("leader stays with a hung disk", "a leader that cannot store hands over")
-              .edit("HandOverRule", "LACK_OF_SPACE -> true;", "LACK_OF_SPACE -> false;")
+              .edit("TransferRule", "|| isPreferred(id)", ""),
+          mutant("leader stays with a hung disk", "a leader that cannot store steps down")
+              .edit("TransferRule", "LACK_OF_SPACE -> true;", "LACK_OF_SPACE -> false;")
               .needs(Fault.HUNG_DISK)
               .caughtBy("has not transferred leadership"),
-          mutant("failed forwarding not reported", "a leader that has lost TCP hands over")
+          mutant("failed forwarding not reported", "a leader that has lost TCP steps down")
               .edit("PortCheck", "intervalsLeft[index] = REPORT_INTERVALS;", "")
               .needs(Fault.PROTOCOL_CUT)
               .caughtBy("the leader lost TCP"),

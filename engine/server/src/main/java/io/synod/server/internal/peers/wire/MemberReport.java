@@ -25,7 +25,7 @@ import io.synod.paxos.Member;
  * @param maxValueLength the length of the longest value that its buffers hold, in bytes.
  * @param disconnectedSlots a bit mask of the slots of the other members to which it cannot send.
  * @param slownessPercent the share of the last seconds in which its thread was held up.
- * @param backoffSeconds the delay that its last hand-over adds to the next one.
+ * @param backoffSeconds the delay that its last transfer adds to the next one.
  */
 public record MemberReport(
     long diskId,

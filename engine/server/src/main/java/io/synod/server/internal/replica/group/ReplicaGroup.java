@@ -103,7 +103,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final ReplayGuard replay;
   private final DivergenceDetector divergence;
   private final HashRecorder hashes;
-  private final HandOverRule handOver;
+  private final TransferRule transferRule;
   private final TransferCoordinator transfer;
   private final ChangeCoordinator changes;
   private final NodeHealth health;
@@ -193,8 +193,8 @@ public final class ReplicaGroup implements AutoCloseable {
     final MemberSurvey survey = createSurvey(config.replica(), env.events());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes = createChangeCoordinator(introductions, survey);
-    handOver =
-        new HandOverRule(nodeId, config.preferredLeaders(), survey, health, slowness::percent);
+    transferRule =
+        new TransferRule(nodeId, config.preferredLeaders(), survey, health, slowness::percent);
     transfer = createTransferCoordinator(survey);
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
@@ -378,7 +378,7 @@ public final class ReplicaGroup implements AutoCloseable {
    */
   public List<String> serviceWarnings() {
     return Stream.concat(
-            snapshots.warnings().stream(), Stream.of(lifecycle.warning(), handOver.warning()))
+            snapshots.warnings().stream(), Stream.of(lifecycle.warning(), transferRule.warning()))
         .toList();
   }
 
@@ -402,9 +402,9 @@ public final class ReplicaGroup implements AutoCloseable {
     return hashes.awaitsLastRecord();
   }
 
-  /** Returns true if this node would hand its leadership over to a much faster one. */
+  /** Returns true if this node would transfer its leadership to a much faster one. */
   public boolean isSlow() {
-    return handOver.isSlow();
+    return transferRule.isSlow();
   }
 
   public ReplayPhase replayPhase() {
@@ -694,7 +694,7 @@ public final class ReplicaGroup implements AutoCloseable {
         replica,
         survey,
         peers::isConnected,
-        handOver,
+        transferRule,
         logger);
   }
 
@@ -724,7 +724,7 @@ public final class ReplicaGroup implements AutoCloseable {
                 settings.electionTimeoutNs(),
                 peerSelection.disconnectedSlots(),
                 slowness.percent(),
-                handOver.backoffSeconds());
+                transferRule.backoffSeconds());
     final MemberSurvey survey =
         new MemberSurvey(settings, store.incarnation(), replica.status(), encoder, report);
     decoder.memberHandler(survey);

@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
 import org.agrona.collections.Int2IntCounterMap;
 
 /**
- * Transfers the leadership to another node: on request, or by the {@link HandOverRule}. A follower
+ * Transfers the leadership to another node: on request, or by the {@link TransferRule}. A follower
  * whose disk hangs still looks caught up, so the leader first asks the members for their health.
  * Other threads may call only {@link #request}.
  */
@@ -36,7 +36,7 @@ public final class TransferCoordinator {
   private final MemberSurvey survey;
   private final IntPredicate isConnected;
   private final IntPredicate isCaughtUp = this::isCaughtUp;
-  private final HandOverRule rule;
+  private final TransferRule rule;
   private final ErrorLogger logger;
   private final int[] preferred;
 
@@ -71,7 +71,7 @@ public final class TransferCoordinator {
       final Replica replica,
       final MemberSurvey survey,
       final IntPredicate isConnected,
-      final HandOverRule rule,
+      final TransferRule rule,
       final ErrorLogger logger) {
     this.rule = rule;
     this.logger = logger;
@@ -120,7 +120,7 @@ public final class TransferCoordinator {
       pollProbe();
     } else if (requested.get() != null) {
       startProbe(requested.get());
-    } else if (nowNs - checkedNs >= HandOverRule.INTERVAL_NS) {
+    } else if (nowNs - checkedNs >= TransferRule.INTERVAL_NS) {
       final long elapsedNs = nowNs - checkedNs;
       checkedNs = nowNs;
       checkPeers();

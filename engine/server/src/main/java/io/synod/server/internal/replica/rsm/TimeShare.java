@@ -73,7 +73,7 @@ public final class TimeShare {
   /**
    * Starts a duty cycle.
    *
-   * @param isElecting whether this node knows no leader, or is handing its leadership over.
+   * @param isElecting whether this node knows no leader, or is transferring its leadership.
    */
   public void onCycle(final long nowNs, final boolean isElecting) {
     final long cycleNs = nowNs - cycleStartNs;

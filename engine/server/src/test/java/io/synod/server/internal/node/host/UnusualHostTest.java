@@ -111,7 +111,7 @@ class UnusualHostTest {
 
   @Test
   @Tag("slow")
-  void shouldHandOverBeforeTheLeadersDiskStopsItsVotes() throws Exception {
+  void shouldTransferBeforeTheLeadersDiskStopsItsVotes() throws Exception {
     final String mounts =
         "for id in 1 2 3; do mkdir node-$id && mount -t tmpfs -o size=400m small node-$id; done";
     final String output = run(FullLeader.class, mounts);

@@ -90,7 +90,7 @@ class LeadershipTransferSystemTest {
   }
 
   @Test
-  void shouldHandOverIfItsStorageFails() throws IOException {
+  void shouldTransferIfItsStorageFails() throws IOException {
     try (TestCluster cluster = prepare(Mode.OWN_THREADS)) {
       cluster.startAll(3);
       final int old = cluster.awaitLeader();

@@ -60,7 +60,7 @@ class SlowServiceTest {
   }
 
   @Test
-  void shouldHandOverFromEachSlowHostInTurn() {
+  void shouldTransferFromEachSlowHostInTurn() {
     for (final long ms : new long[] {2_000, 15, 300}) {
       final SimulatedNode slow = cluster.leader();
       slow.callbackNs(() -> ms * MILLISECOND);

@@ -10,14 +10,14 @@ import java.util.function.IntSupplier;
 import org.agrona.collections.Int2IntCounterMap;
 
 /**
- * Decides when a leader hands over unasked: if another node would have served clearly better for
- * some seconds. A peer serves better if it has no fault, and the leader has one, is much slower, or
- * is less preferred.
+ * Decides when a leader transfers its leadership unasked: if another node would have served clearly
+ * better for some seconds. A peer serves better if it has no fault, and the leader has one, is much
+ * slower, or is less preferred.
  *
- * <p>Some faults follow the leadership. Each hand-over for a fault or for slowness therefore raises
+ * <p>Some faults follow the leadership. Each transfer for a fault or for slowness therefore raises
  * the time that the next one needs, on any node.
  */
-final class HandOverRule {
+final class TransferRule {
   /** The time between two checks. */
   static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -71,7 +71,7 @@ final class HandOverRule {
    * @param preferred the ids of the preferred leaders, best first.
    * @param slowness returns {@link SlownessMeter#percent}.
    */
-  HandOverRule(
+  TransferRule(
       final int nodeId,
       final List<Integer> preferred,
       final MemberSurvey survey,
@@ -119,7 +119,7 @@ final class HandOverRule {
     return betterSeconds.get(id) >= requiredSeconds();
   }
 
-  /** Returns the cause of a hand-over for the log. */
+  /** Returns the cause of a transfer for the log. */
   String describeCause() {
     return switch (cause) {
       case FAULT, LACK_OF_SPACE -> "because it " + health.handicap();
@@ -131,7 +131,7 @@ final class HandOverRule {
     };
   }
 
-  /** Starts again after an attempt to hand over. A failed one has held up the clients too. */
+  /** Starts again after an attempted transfer. A failed one has held up the clients too. */
   void onAttempt() {
     betterSeconds.clear();
     if (cause != Cause.PREFERENCE) {
@@ -148,7 +148,7 @@ final class HandOverRule {
     return slowness.getAsInt() >= SLOW_PERCENT;
   }
 
-  /** Returns the additional seconds that this node's last hand-over demands of the next one. */
+  /** Returns the additional seconds that this node's last transfer demands of the next one. */
   int backoffSeconds() {
     return ownBackoff;
   }
