@@ -23,7 +23,7 @@ x-node: &node
     SYNOD_CLASS_PATH: /opt/synod/examples/synod-examples.jar
   restart: unless-stopped
   shm_size: 64m
-  mem_limit: 512m
+  mem_limit: 1g
   # On SIGTERM a leader transfers leadership. The JVM halts if the stop takes 30 seconds.
   stop_grace_period: 40s
 

@@ -399,3 +399,16 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="SynodCallbackFailures",cluster="a"}', value: 1}
+
+  - name: One exchange fills up, and another has ended its day
+    interval: 1m
+    input_series:
+      - {series: 'up{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'synod_is_leader{job="synod",cluster="a",instance="1"}', values: 1x90}
+      - {series: 'exchange_history_used_percent{job="synod",cluster="a",instance="1"}', values: 32+1x30}
+      - {series: 'exchange_history_used_percent{job="synod",cluster="b",instance="2"}', values: 90x15 0+1x15}
+    promql_expr_test:
+      - expr: count by (alertname, cluster, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="ExchangeHistoryFilling",cluster="a"}', value: 1}

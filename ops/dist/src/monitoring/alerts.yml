@@ -400,3 +400,17 @@ groups:
           summary: A node reports a warning.
           description: "{{ $labels.instance }} needs attention. synod status prints the warning."
           runbook_url: file:///opt/synod/doc/operations/alerts.md#synodnodewarning
+
+  # Only the example exchange has the metric of this group.
+  - name: exchange
+    rules:
+      - alert: ExchangeHistoryFilling
+        expr: |
+          max by (job, cluster) (exchange_history_used_percent) >= 50
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The exchange has used half of its room for the day's order ids.
+          description: "The ids take {{ $value }}% of their room. Busy accounts are refused from 100% on."
+          runbook_url: file:///opt/synod/doc/operations/alerts.md#exchangehistoryfilling

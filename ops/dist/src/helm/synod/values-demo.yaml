@@ -11,8 +11,8 @@ resources:
     cpu: 100m
     memory: 512Mi
   limits:
-    memory: 512Mi
+    memory: 1Gi
 sharedMemory: 64Mi
 storage:
-  size: 1Gi
+  size: 2Gi
 antiAffinity: preferred

@@ -83,7 +83,7 @@ END
   for each in {1..13}; do
     mkdir -p "/var/lib/volumes/$each"
     echo "---
-{apiVersion: v1, kind: PersistentVolume, metadata: {name: volume-$each}, spec: {capacity: {storage: 1Gi},
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: volume-$each}, spec: {capacity: {storage: 2Gi},
  accessModes: [ReadWriteOnce], local: {path: /var/lib/volumes/$each}, nodeAffinity: {required:
  {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/os, operator: Exists}]}]}}}}"
   done | kubectl create -f -

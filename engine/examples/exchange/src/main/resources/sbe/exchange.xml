@@ -99,7 +99,7 @@
       <validValue name="SELF_TRADE">23</validValue>
       <validValue name="DISCONNECTED" description="The session that entered the order has ended">24</validValue>
       <validValue name="INVALID_ARGUMENT" description="A limit, a definition, a count or a time is out of range">25</validValue>
-      <validValue name="NO_CAPACITY" description="The exchange has no memory for this account or instrument, or the account has used its share of the order pool">26</validValue>
+      <validValue name="NO_CAPACITY" description="The exchange has no memory for this account or instrument, or the account has used its share of the open orders or of the day's history">26</validValue>
       <validValue name="TERMS_MISMATCH" description="A cancel or replace repeats a term that differs from the order's">27</validValue>
       <validValue name="UNSUPPORTED" description="The request has a refusedTag">28</validValue>
       <validValue name="SWEEP_LIMIT" description="The account's orders have reached too many resting orders at once">40</validValue>
@@ -219,6 +219,10 @@
     <field name="force" id="2" type="Flag" description="Discards the positions, which otherwise prevent the closing, and the day's client order ids"/>
   </sbe:message>
 
+  <sbe:message name="SetCapacity" id="17" description="Sets the heap that the exchange may occupy. The sender must first check that it fits the JVM of every node">
+    <field name="heapBytes" id="1" type="int64" description="At least the initial heap and what the busiest day has needed, and at most 1 TiB"/>
+  </sbe:message>
+
   <!-- Queries. If one fails, its result is a Result with the reason. -->
   <sbe:message name="OrderQuery" id="21" description="Returns an ExecutionReport of type STATUS">
     <field name="clientOrderId" id="1" type="ClientOrderId"/>
@@ -234,6 +238,8 @@
   </sbe:message>
 
   <sbe:message name="InstrumentsQuery" id="25" description="Returns Instruments"/>
+
+  <sbe:message name="CapacityQuery" id="26" description="Returns Capacity to the operator"/>
 
   <sbe:message name="AccountsQuery" id="28" description="Returns Accounts to the operator">
     <field name="cursor" id="1" type="int32" description="0, or the nextCursor of the previous result"/>
@@ -307,6 +313,7 @@
     <field name="lastEvent" id="16" type="int64" description="The number of the latest event of the whole feed"/>
     <field name="dayEndNs" id="17" type="int64" description="The end of the account's trading day"/>
     <field name="remainingIds" id="18" type="int32" description="About how many more client order ids the account can use today, if no other account uses any"/>
+    <field name="usedIds" id="19" type="int32" description="The ids of the day, except the current ids of open orders"/>
     <group name="positions" id="11" dimensionType="groupSizeEncoding" description="The instruments with a position or an open order">
       <field name="symbol" id="1" type="Symbol"/>
       <field name="netQuantity" id="2" type="int64" description="Bought minus sold"/>
@@ -334,6 +341,12 @@
       <field name="highPrice" id="5" type="int64"/>
       <field name="halted" id="6" type="Flag"/>
     </group>
+  </sbe:message>
+
+  <sbe:message name="Capacity" id="37">
+    <field name="heapBytes" id="1" type="int64" description="The heap that the exchange may occupy"/>
+    <field name="jvmHeapBytes" id="2" type="int64" description="The maximum heap of the node that answers"/>
+    <field name="usedPercent" id="3" type="int32" description="The room that the ids of the day take. Busy accounts are refused from 100 on"/>
   </sbe:message>
 
   <sbe:message name="Accounts" id="38">

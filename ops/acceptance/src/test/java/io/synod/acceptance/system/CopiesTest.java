@@ -84,7 +84,7 @@ class CopiesTest implements ConnectionListener {
       // The test reads the whole heap, which ZGC maps several times.
       cluster.addJvmFlag("-XX:-UseZGC");
       JvmFlags.ofNode("SerialGC").forEach(cluster::addJvmFlag);
-      cluster.addJvmFlag("-Xmx256m");
+      cluster.addJvmFlag("-Xmx512m");
       LoopbackCluster.IDS.forEach(cluster::start);
       assumeTrue(
           ProcessMemory.isReadable(cluster.pid(1)),

@@ -46,6 +46,12 @@ class ExchangeCommandTest {
       assertRun(0, "set the terms of ACME", operator, "instrument ACME --low 9 --high 11");
       bid(ann);
 
+      assertRun(1, "NOT_AUTHORISED", ann, "capacity");
+      assertRun(1, "with -Xmx1250125m", operator, "capacity --heap-mib 1000000");
+      assertRun(1, "must cover the initial heap", operator, "capacity --heap-mib 100");
+      assertRun(0, "heap: 300 MiB", operator, "capacity");
+      assertRun(0, "heap: 400 MiB", operator, "capacity --heap-mib 400");
+
       assertRun(0, "BUY 10.25 100 1", ann, "depth ACME");
       assertRun(0, "open notional: 1025 of 5000.5", ann, "positions");
       assertRun(0, "ACME 0 100 0", operator, "positions ann");

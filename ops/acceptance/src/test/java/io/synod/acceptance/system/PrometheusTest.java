@@ -184,7 +184,7 @@ class PrometheusTest {
       for (final JsonObject rule : objects(group.get("rules"))) {
         final String expression = rule.get("query").getAsString();
         query(expression);
-        for (final String metric : find("(synod_\\w+(\\{[^}]*})?)", expression)) {
+        for (final String metric : find("((?:synod|exchange)_\\w+(\\{[^}]*})?)", expression)) {
           if (metric.contains("_expiry_") || metric.contains("_archive_room_")) {
             // This cluster has no certificates, and keeps no log for its archive.
             assertTrue(Files.readString(METRICS).contains("`" + metric + "`"), metric);

@@ -45,7 +45,7 @@ final class RunbookHosts extends ProcessCluster {
   private static final String ETC_PROPERTY = "synod.etc";
   private static final String SERVICE = "synod node /etc/synod/node.properties";
   private static final List<String> JVM =
-      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
+      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m");
   private static final String SETTINGS =
       """
       idle.strategy=back-off

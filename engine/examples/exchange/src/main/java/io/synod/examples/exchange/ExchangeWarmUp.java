@@ -30,7 +30,7 @@ final class ExchangeWarmUp implements WarmUpWorkload {
 
   @Override
   public StateMachine createStateMachine() {
-    return new ExchangeMachine(4L << 20);
+    return new ExchangeMachine(8L << 20);
   }
 
   @Override

@@ -45,10 +45,25 @@ class IsolationTest {
       }
     }
 
-    // A sixteenth of this pool holds that many open orders, as the default one holds 10,000.
     for (int i = 0; i < 800; i++) {
       assertEquals(Reason.NONE, victim.buy("v" + i, 1, 2));
     }
+  }
+
+  @Test
+  void shouldKeepOpenOrdersForSmallAccounts() {
+    final Venue venue = new Venue(3 << 20, new NodeContext());
+    final Trader hog = venue.open("hog", AccountLimits.ofOpenOrders(10_000));
+    final Trader victim = venue.open("victim");
+    IntStream.range(0, 2_000).forEach(i -> hog.buy("h" + i, 1, 1));
+
+    assertEquals(Reason.NO_CAPACITY, hog.result().reason());
+    IntStream.range(0, 100).forEach(i -> assertEquals(Reason.NONE, victim.buy("v" + i, 1, 1)));
+    for (int account = 0; account < 10; account++) {
+      final Trader small = venue.open("small" + account);
+      IntStream.range(0, 100).forEach(i -> small.buy("s" + i, 1, 1));
+    }
+    assertEquals(Reason.NONE, hog.sell("close", 1, 1, o -> o.timeInForce(TimeInForce.IOC)));
   }
 
   @Test

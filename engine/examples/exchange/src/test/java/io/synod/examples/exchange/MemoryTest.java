@@ -45,7 +45,7 @@ class MemoryTest {
   private static final long HEAP_BYTES = 8 << 20;
   private static final int ROUNDS = 200;
 
-  private final ExchangeMachine machine = new ExchangeMachine(HEAP_BYTES);
+  private ExchangeMachine machine = new ExchangeMachine(HEAP_BYTES);
   private final Throttle throttle = machine.throttle();
   private final ExchangeCommands commands = new ExchangeCommands();
   private final ClientOrderId id = new ClientOrderId();
@@ -104,13 +104,47 @@ class MemoryTest {
     final long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
 
     assertEquals(Reason.NO_CAPACITY, context.reason);
-    assertTrue(allocated <= machine.declaration().maxHeapBytes(), "allocated=" + allocated);
-    assertTrue(allocated > machine.declaration().maxHeapBytes() / 3, "allocated=" + allocated);
+    assertTrue(allocated <= HEAP_BYTES, "allocated=" + allocated);
+    assertTrue(allocated > HEAP_BYTES / 3, "allocated=" + allocated);
+  }
+
+  /** 2 GiB hold the 23.4 million ids of a day if one takes less than 91 bytes. */
+  @Test
+  void shouldHoldTwoMillionLongIdsOfOneAccountByDefaultAndReuseTheirMemory() {
+    final int count = 2_000_000;
+    machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
+    commands.defineInstrument(Venue.SPEC);
+    apply("operator");
+    for (final String name : List.of("alice", "bob")) {
+      commands.defineAccount(name, Venue.LIMITS);
+      apply("operator");
+    }
+
+    final long firstDay = allocatedForADay("alice", count);
+    final long secondDay = allocatedForADay("bob", count / 10);
+
+    assertTrue(firstDay < 75L * count, "firstDay=" + firstDay);
+    assertTrue(secondDay < count / 10, "secondDay=" + secondDay);
+  }
+
+  private long allocatedForADay(final String name, final int count) {
+    final long before = THREADS.getCurrentThreadAllocatedBytes();
+    for (int i = 0; i < count; i++) {
+      order(Side.BUY, 500, 500)
+          .timeInForce(TimeInForce.IOC)
+          .clientOrderId(ClientOrderId.LENGTH - 1, (byte) 'x');
+      apply(name);
+    }
+    endDay(name);
+    return THREADS.getCurrentThreadAllocatedBytes() - before;
   }
 
   private void fill(final String name, final long[] symbols) {
     do {
       commands.newOrder(id.set(++ids), symbols[(int) ids % symbols.length], Side.BUY, 1, 1);
+    } while (send(name) == Reason.NONE);
+    do {
+      commands.newOrder(id.set(++ids), symbols[0], Side.BUY, 1, 1).timeInForce(TimeInForce.IOC);
     } while (send(name) == Reason.NONE);
   }
 

@@ -53,7 +53,7 @@ class SnapshotTest {
   void shouldRefuseAForeignSnapshot() {
     final byte[] smaller = new Venue(1 << 20, new NodeContext()).harness.snapshotRoundTrip();
 
-    assertTrue(refusal(smaller).contains("needs an exchange with maxHeapBytes=1048576"));
+    assertTrue(refusal(smaller).contains("needs an exchange with initialHeapBytes=1048576"));
     assertTrue(refusal(new byte[100]).contains("not a snapshot of the exchange"));
   }
 
@@ -63,7 +63,7 @@ class SnapshotTest {
         .getMessage();
   }
 
-  /** Ends some trading days, so that the entries of the order pool are reused. */
+  /** Ends some trading days, so that the pages of the history are reused. */
   private static List<DirectBuffer> trade(final Venue venue, final Runnable afterCommand) {
     final Trader alice = venue.open("alice", AccountLimits.ofOpenOrders(6));
     final Trader bob = venue.open("bob");

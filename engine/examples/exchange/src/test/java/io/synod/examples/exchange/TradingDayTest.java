@@ -4,13 +4,18 @@ import static io.synod.examples.exchange.Trader.id;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.Lifecycle;
+import io.synod.api.LocalNode;
+import io.synod.examples.exchange.codec.CapacityDecoder;
 import io.synod.examples.exchange.codec.Flag;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.NewOrderEncoder;
 import io.synod.examples.exchange.codec.OrderStatus;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.server.NodeContext;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that ids and outcomes last exactly for the trading day, also if the pool is full. */
 class TradingDayTest {
-  private final Venue venue = new Venue(2 << 20, new NodeContext());
+  private final Venue venue = new Venue(5 << 20, new NodeContext());
   private final Trader ann = venue.open("ann", AccountLimits.ofOpenOrders(2_000));
   private final Trader bob = venue.open("bob");
 
@@ -29,12 +34,8 @@ class TradingDayTest {
     bob.sell("offer", 5, 100);
     ann.buy("filled", 2, 100);
     IntStream.range(0, 50).forEach(i -> ann.buy("open" + i, 1, 50));
-    int count = 0;
-    while (ann.buy("i" + count, 1, 1, TradingDayTest::ioc) == Reason.NONE) {
-      count++;
-    }
-    assertEquals(Reason.NO_CAPACITY, ann.result().reason());
-    assertTrue(count > 4_000, "count=" + count);
+    final int count = useUpShare(ann);
+    assertTrue(count > 60_000, "count=" + count);
     venue.harness.snapshotRoundTrip();
 
     assertEquals(OrderStatus.FILLED, ann.status("filled").status());
@@ -49,7 +50,56 @@ class TradingDayTest {
       assertEquals(Reason.NONE, ann.send(c -> c.cancel(id("cancel " + id), id(id))));
       assertEquals(OrderStatus.CANCELLED, ann.status(id).status());
     }
-    assertTrue(bob.account().remainingIds() > count / 16);
+    assertTrue(useUpShare(bob) > count / 16);
+  }
+
+  @Test
+  void shouldReduceOrdersBeyondTheShareWithoutTakingTheRoomOfOthers() {
+    ann.buy("r0", 100_000, 50);
+    ann.buy("partial", 5, 60);
+    bob.sell("offer", 1, 60);
+    bob.buy("bid", 2, 50);
+    useUpShare(ann);
+    final int remaining = bob.account().remainingIds();
+
+    int count = 0;
+    while (replace(ann, "r" + (count + 1), "r" + count, 50, 99_999 - count) == Reason.NONE) {
+      count++;
+    }
+
+    assertTrue(count > 500 && count < 5_000, "count=" + count);
+    venue.harness.snapshotRoundTrip();
+    assertEquals(remaining, bob.account().remainingIds(), 1);
+    assertEquals(Reason.NONE, replace(ann, "prepaid", "partial", 60, 4));
+    assertEquals(Reason.NO_CAPACITY, replace(ann, "more", "r0", 50, 2));
+    assertEquals(Reason.NONE, ann.replace("r0", 2, 50));
+    assertEquals(Reason.NONE, replace(ann, "closing", "partial", 60, 1));
+    assertEquals(Reason.NONE, ann.send(c -> c.cancel(id("cancel"), id("r7"))));
+    assertEquals("cancel", ann.status("r100").clientOrderId());
+    useUpShare(bob);
+    assertEquals(Reason.NO_CAPACITY, replace(bob, "same", "bid", 50, 2));
+    assertEquals(Reason.NONE, replace(bob, "less", "same", 50, 1));
+  }
+
+  @Test
+  void shouldLetOnlyTheOperatorRaiseTheCapacity() {
+    useUpShare(ann);
+    assertEquals(99, capacity().usedPercent());
+    assertEquals(Reason.NOT_AUTHORISED, ann.send(c -> c.setCapacity(8 << 20)));
+    assertEquals(Reason.NOT_AUTHORISED, ann.refusal(c -> c.capacityQuery()));
+    assertEquals(Reason.INVALID_ARGUMENT, venue.operator.send(c -> c.setCapacity(4 << 20)));
+    assertEquals(Reason.INVALID_ARGUMENT, venue.operator.send(c -> c.setCapacity(Long.MAX_VALUE)));
+
+    assertEquals(Reason.NONE, venue.operator.send(c -> c.setCapacity(1L << 30)));
+    assertEquals(Reason.NONE, venue.operator.send(c -> c.setCapacity(9 << 20)));
+    venue.harness.snapshotRoundTrip();
+
+    assertEquals(49, capacity().usedPercent());
+    assertEquals(Reason.NONE, ann.buy("again", 1, 100));
+    assertEquals(Reason.DUPLICATE_CLIENT_ORDER_ID, ann.buy("i0", 1, 100));
+    useUpShare(bob);
+    bob.endDay();
+    assertEquals(Reason.INVALID_ARGUMENT, venue.operator.send(c -> c.setCapacity(8 << 20)));
   }
 
   @Test
@@ -57,14 +107,14 @@ class TradingDayTest {
     ann.buy("first", 1, 100);
     ann.send(c -> c.replace(id("second"), id("first"), 99, 1));
     ann.buy("closed", 1, 100, TradingDayTest::ioc);
-    final int remaining = ann.account().remainingIds();
+    assertEquals(2, ann.account().usedIds());
     venue.harness.jumpTime(untilDayEnd().minusNanos(1));
     assertEquals(Reason.DUPLICATE_CLIENT_ORDER_ID, ann.buy("closed", 1, 100));
 
     venue.harness.jumpTime(Duration.ofNanos(1));
 
     assertEquals(Reason.DUPLICATE_CLIENT_ORDER_ID, ann.buy("second", 1, 100));
-    assertEquals(remaining + 2, ann.account().remainingIds());
+    assertEquals(0, ann.account().usedIds());
     assertEquals(Duration.ofDays(1), untilDayEnd());
     assertEquals(Reason.NONE, ann.buy("first", 1, 100));
     assertEquals(Reason.NONE, ann.buy("closed", 1, 100));
@@ -103,6 +153,56 @@ class TradingDayTest {
 
     assertEquals(Reason.NONE, ann.buy("a", 1, 100));
     assertEquals(Reason.DUPLICATE_CLIENT_ORDER_ID, bob.buy("a", 1, 100));
+  }
+
+  @Test
+  void shouldWarnBeforeEachBound() {
+    assertEquals("", warning());
+    IntStream.range(0, 1_200).forEach(i -> ann.buy("o" + i, 1, 1));
+    assertTrue(warning().contains("open orders"));
+    IntStream.range(0, 45_000).forEach(i -> ann.buy("i" + i, 1, 1, TradingDayTest::ioc));
+    assertEquals(Reason.NONE, ann.result().reason());
+    assertTrue(warning().contains("order ids"));
+    venue.operator.send(c -> c.setCapacity(1L << 40));
+    assertTrue(warning().contains("too little heap"));
+  }
+
+  private String warning() {
+    final Lifecycle lifecycle = venue.harness.stateMachine().lifecycle().orElseThrow();
+    final StringBuilder warning = new StringBuilder();
+    lifecycle.onStart(
+        (LocalNode)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {LocalNode.class},
+                (node, method, arguments) -> warning.append(arguments[0])));
+    venue.harness.jumpTime(Duration.ofSeconds(1));
+    lifecycle.doWork(venue.harness.clusterTimeNs());
+    return warning.toString();
+  }
+
+  private CapacityDecoder capacity() {
+    return new CapacityDecoder()
+        .wrapAndApplyHeader(
+            venue.operator.query(c -> c.capacityQuery()), 0, new MessageHeaderDecoder());
+  }
+
+  private static int useUpShare(final Trader trader) {
+    int count = 0;
+    while (trader.buy("i" + count, 1, 1, TradingDayTest::ioc) == Reason.NONE) {
+      count++;
+    }
+    assertEquals(Reason.NO_CAPACITY, trader.result().reason());
+    return count;
+  }
+
+  private static Reason replace(
+      final Trader trader,
+      final String id,
+      final String origId,
+      final long price,
+      final long quantity) {
+    return trader.send(c -> c.replace(id(id), id(origId), price, quantity));
   }
 
   private Duration untilDayEnd() {

@@ -29,7 +29,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The operator's tools, and the parent of the commands that run the gateways. */
 @Command(
     name = "exchange",
-    subcommands = {GatewayCommand.class, MarketDataCommand.class},
+    subcommands = {CapacityCommand.class, GatewayCommand.class, MarketDataCommand.class},
     description = "Operates the example exchange and runs its gateways.")
 public final class ExchangeCommand {
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();

@@ -11,6 +11,7 @@ import io.synod.examples.exchange.engine.Exchange;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.Messages;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
@@ -40,13 +41,30 @@ final class RequestOptions {
 
   /** Sends a query as {@link #call} sends a command, and returns a copy of its result. */
   DirectBuffer query(final Consumer<ExchangeCommands> encoder, final String rules) {
+    return send(cluster.context().readOnly(true), rules, client -> ask(client, encoder));
+  }
+
+  /** Sends a query to one of the {@link #nodes}. */
+  DirectBuffer queryNode(final String node, final Consumer<ExchangeCommands> encoder) {
+    return send(
+        cluster.context().ingressEndpoints(node).readOnly(true),
+        "",
+        client -> ask(client, encoder));
+  }
+
+  /** Returns the endpoints of the nodes, as a connected client knows them. */
+  List<String> nodes() {
+    try (SynodClient client = SynodClient.connect(cluster.context().readOnly(true))) {
+      ask(client, ExchangeCommands::capacityQuery);
+      return client.endpoints();
+    }
+  }
+
+  private static DirectBuffer ask(
+      final SynodClient client, final Consumer<ExchangeCommands> encoder) {
     final ExchangeCommands query = new ExchangeCommands();
     encoder.accept(query);
-    return send(
-        cluster.context().readOnly(true),
-        rules,
-        client ->
-            client.query(query.buffer(), 0, query.length(), ReadConsistency.LINEARIZABLE, TIMEOUT));
+    return client.query(query.buffer(), 0, query.length(), ReadConsistency.LINEARIZABLE, TIMEOUT);
   }
 
   private static DirectBuffer send(
@@ -94,7 +112,7 @@ final class RequestOptions {
       case NO_CAPACITY ->
           "the exchange's heap or its "
               + Exchange.MAX_INSTRUMENTS
-              + " instruments are reserved: close an account, or ask for fewer ticks";
+              + " instruments are reserved: raise the heap with synod exchange capacity, or ask for fewer ticks";
       default -> rules;
     };
   }

@@ -4,6 +4,7 @@ import io.synod.examples.exchange.codec.AccountQueryEncoder;
 import io.synod.examples.exchange.codec.AccountsQueryEncoder;
 import io.synod.examples.exchange.codec.BookPageQueryEncoder;
 import io.synod.examples.exchange.codec.CancelOrderEncoder;
+import io.synod.examples.exchange.codec.CapacityQueryEncoder;
 import io.synod.examples.exchange.codec.CloseAccountEncoder;
 import io.synod.examples.exchange.codec.DefineAccountEncoder;
 import io.synod.examples.exchange.codec.DefineInstrumentEncoder;
@@ -20,6 +21,7 @@ import io.synod.examples.exchange.codec.OpenOrdersQueryEncoder;
 import io.synod.examples.exchange.codec.OrderQueryEncoder;
 import io.synod.examples.exchange.codec.OrderType;
 import io.synod.examples.exchange.codec.ReplaceOrderEncoder;
+import io.synod.examples.exchange.codec.SetCapacityEncoder;
 import io.synod.examples.exchange.codec.SetDayEndEncoder;
 import io.synod.examples.exchange.codec.SetHaltedEncoder;
 import io.synod.examples.exchange.codec.SetSuspendedEncoder;
@@ -177,6 +179,16 @@ public final class ExchangeCommands {
   /** Encodes the closing of an account. If forced, it discards the positions. */
   public void closeAccount(final String name, final boolean isForced) {
     begin(new CloseAccountEncoder()).name(checkName(name)).force(isForced ? Flag.YES : Flag.NO);
+  }
+
+  /** Encodes a change of the exchange's heap, which must fit the JVM of every node. */
+  public void setCapacity(final long heapBytes) {
+    begin(new SetCapacityEncoder()).heapBytes(heapBytes);
+  }
+
+  /** Encodes a query for the exchange's heap and its use. */
+  public void capacityQuery() {
+    begin(new CapacityQueryEncoder());
   }
 
   /** Encodes a query for a page of the accounts. The cursor of the first page is 0. */

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** The limits, positions and orders of one principal. */
 public final class Account {
   /** An upper bound of the heap of an account without its positions and its orders. */
-  static final int HEAP_BYTES = 1024 + Exchange.MAX_INSTRUMENTS * Integer.BYTES;
+  static final int HEAP_BYTES = 3584 + Exchange.MAX_INSTRUMENTS * Long.BYTES;
 
   static final long DAY_NS = TimeUnit.DAYS.toNanos(1);
 
@@ -26,9 +26,12 @@ public final class Account {
   final IntrusiveList<Order> marked = new IntrusiveList<>();
 
   /** The closed orders and the aliases of the current trading day. */
-  final IntrusiveList<Order> closed = new IntrusiveList<>();
+  final IdTable history;
 
-  final IntrusiveList<Order> aliases = new IntrusiveList<>();
+  /** What the {@link HistoryQuota} charges to the account's share, and to the reserve. */
+  long heldBytes;
+
+  long borrowedBytes;
 
   /** Counts the trading days. Replicas may differ in where they started to count. */
   long day;
@@ -60,7 +63,8 @@ public final class Account {
   private final String name;
   private final Position[] positions = new Position[Exchange.MAX_INSTRUMENTS];
 
-  Account(final String name) {
+  Account(final String name, final IdTable history) {
+    this.history = history;
     this.name = name;
     encodedName =
         Arrays.copyOf(
@@ -131,7 +135,7 @@ public final class Account {
   void mark(final Order order, final Reason reason) {
     order.position.orders(order.side).remove(order);
     order.closeReason = reason;
-    order.day = day;
+    order.markedDay = day;
     marked.add(order);
   }
 

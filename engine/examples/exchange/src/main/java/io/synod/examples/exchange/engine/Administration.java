@@ -11,6 +11,7 @@ import io.synod.examples.exchange.codec.KillOrdersDecoder;
 import io.synod.examples.exchange.codec.LimitsDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.SetCapacityDecoder;
 import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.Side;
@@ -20,37 +21,34 @@ import io.synod.examples.exchange.protocol.Symbols;
 
 /**
  * Applies the operator's commands, which are rare and may allocate. A definition reserves the heap
- * of its account or instrument. The order pool has the rest, up to four fifths of the whole.
+ * of its account or instrument. The open orders have a fixed part, and the day's history has the
+ * rest.
  */
 final class Administration {
-  /** This leaves each open order room for about two ids. */
-  private static final int HEAP_BYTES_PER_TIMER = 800;
+  /** This gives the open orders about a seventh of the initial heap. */
+  private static final int HEAP_BYTES_PER_TIMER = 2400;
 
-  private static final int MAX_POOL_ENTRIES = 1 << 28;
+  private static final long MAX_HEAP_BYTES = 1L << 40;
 
   private final Exchange exchange;
   private final Canceller canceller;
   private final MarketData marketData;
-  private final long maxHeapBytes;
+  private final long initialHeapBytes;
 
   Administration(
       final Exchange exchange,
       final Canceller canceller,
       final MarketData marketData,
-      final long maxHeapBytes) {
+      final long initialHeapBytes) {
     this.exchange = exchange;
     this.canceller = canceller;
     this.marketData = marketData;
-    this.maxHeapBytes = maxHeapBytes;
+    this.initialHeapBytes = initialHeapBytes;
   }
 
   /** Returns the number of timers: one for the {@link Canceller}, and one for each open order. */
   static int maxTimers(final long heapBytes) {
     return (int) Math.min(Math.max(1, heapBytes / HEAP_BYTES_PER_TIMER), EventContext.MAX_TIMERS);
-  }
-
-  static int maxPoolEntries(final long heapBytes) {
-    return (int) Math.min(heapBytes / 5 * 4 / Order.HEAP_BYTES, MAX_POOL_ENTRIES);
   }
 
   Reason apply(final EventContext context, final MessageHeaderDecoder header) {
@@ -66,11 +64,25 @@ final class Administration {
               killOrders(context, decode(new KillOrdersDecoder(), header));
           case CloseAccountDecoder.TEMPLATE_ID ->
               closeAccount(decode(new CloseAccountDecoder(), header));
+          case SetCapacityDecoder.TEMPLATE_ID ->
+              setCapacity(decode(new SetCapacityDecoder(), header).heapBytes());
           default -> setHalted(context, decode(new SetHaltedDecoder(), header));
         };
-    exchange.orders.capacity =
-        (int) Math.min(unreservedBytes() / Order.HEAP_BYTES, maxPoolEntries(maxHeapBytes));
+    // A full history leaves some room for further definitions.
+    exchange.orders.quota.heapBytes =
+        Math.min(unreservedBytes(), exchange.heapBytes - initialHeapBytes / 5);
     return reason;
+  }
+
+  /** The operator can take back as much of an increase as no day has needed. */
+  private Reason setCapacity(final long heapBytes) {
+    final long least =
+        Math.max(initialHeapBytes, exchange.heapBytes - exchange.orders.quota.spareHeapBytes());
+    if (heapBytes < least || heapBytes > MAX_HEAP_BYTES) {
+      return Reason.INVALID_ARGUMENT;
+    }
+    exchange.heapBytes = heapBytes;
+    return Reason.NONE;
   }
 
   private Reason defineAccount(final EventContext context, final DefineAccountDecoder command) {
@@ -223,9 +235,9 @@ final class Administration {
     return Reason.NONE;
   }
 
-  /** A definition may take the heap that the order pool has never used. */
+  /** A definition may take the heap that the history has never used. */
   private long freeHeapBytes() {
-    return unreservedBytes() - (long) exchange.orders.peak * Order.HEAP_BYTES;
+    return unreservedBytes() - exchange.orders.quota.peakHeapBytes();
   }
 
   private long accountBytes() {
@@ -233,7 +245,8 @@ final class Administration {
   }
 
   private long unreservedBytes() {
-    long free = maxHeapBytes - exchange.accounts.size() * accountBytes();
+    long free = exchange.heapBytes - exchange.accounts.size() * accountBytes();
+    free -= (long) exchange.orders.open.capacity() * Order.HEAP_BYTES;
     for (final Instrument instrument : exchange.instruments) {
       final InstrumentSpec current = instrument.book.spec;
       free -= Book.heapBytes(current);

@@ -17,7 +17,7 @@ public final class Book {
   /** The level number that stands for no level. Other levels count ticks from the lowest price. */
   public static final int NO_LEVEL = -1;
 
-  private static final int HEAP_BYTES_PER_TICK = 21;
+  private static final int HEAP_BYTES_PER_TICK = 25;
 
   /** The definition that the ladder covers. */
   final InstrumentSpec spec;

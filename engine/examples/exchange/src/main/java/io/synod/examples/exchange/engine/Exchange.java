@@ -45,6 +45,9 @@ public final class Exchange {
 
   final OrderStore orders;
 
+  /** The heap that the state may occupy, which the operator can raise. */
+  long heapBytes;
+
   /** The number of the latest event in the feed, which has the reports and the market data. */
   long lastEvent;
 
@@ -61,8 +64,9 @@ public final class Exchange {
   /** No trading day ends before this time. */
   private long nextDayEndNs;
 
-  Exchange(final OrderStore orders) {
-    this.orders = orders;
+  Exchange(final long heapBytes, final int maxOpenOrders) {
+    this.heapBytes = heapBytes;
+    orders = new OrderStore(maxOpenOrders, instruments);
   }
 
   /** Returns the accounts in the order of their definition. */
@@ -93,7 +97,7 @@ public final class Exchange {
   Account openAccount(final String name, final long nowNs) {
     Account account = closedAccounts.remove(name);
     if (account == null) {
-      account = new Account(name);
+      account = new Account(name, orders.newHistory());
       scheduleDayEnd(account, DEFAULT_DAY_END_NS, nowNs);
     }
     account.number = accounts.isEmpty() ? 1 : accounts.get(accounts.size() - 1).number + 1;

@@ -6,6 +6,7 @@ import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.EventFilter;
+import io.synod.api.Lifecycle;
 import io.synod.api.MetricRegistry;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
@@ -25,6 +26,7 @@ import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
 import io.synod.examples.exchange.codec.SupersedeDecoder;
 import io.synod.examples.exchange.protocol.Messages;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -41,8 +43,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class ExchangeMachine implements StateMachine {
   public static final String OPERATOR = "operator";
 
-  /** The heap for accounts, instruments and orders under {@code synod node}, which is 100 MiB. */
-  public static final long DEFAULT_HEAP_BYTES = 100L << 20;
+  /** The initial heap of the exchange under {@code synod node}, which is 300 MiB. */
+  public static final long DEFAULT_HEAP_BYTES = 300L << 20;
 
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final NewOrderDecoder newOrder = new NewOrderDecoder();
@@ -53,7 +55,8 @@ public final class ExchangeMachine implements StateMachine {
   private final ResultEncoder result = new ResultEncoder();
   private final ExchangeMetrics metrics = new ExchangeMetrics();
   private final AccountThrottles throttles = new AccountThrottles(this::exchange);
-  private final long maxHeapBytes;
+  private final long initialHeapBytes;
+  private final CapacityWarning warning;
   private Exchange exchange;
   private Matcher matcher;
   private Canceller canceller;
@@ -64,15 +67,17 @@ public final class ExchangeMachine implements StateMachine {
   /**
    * Creates an exchange without accounts and instruments.
    *
-   * @param maxHeapBytes the heap for accounts, instruments and orders. It determines which commands
-   *     are rejected, so it must be the same on every replica.
+   * @param initialHeapBytes the heap for accounts, instruments and orders, until the operator sends
+   *     a {@code SetCapacity}. It determines which commands are rejected, so it must be the same on
+   *     every replica.
    * @throws IllegalArgumentException if the value is not positive.
    */
-  public ExchangeMachine(final long maxHeapBytes) {
-    if (maxHeapBytes <= 0) {
-      throw new IllegalArgumentException("maxHeapBytes must be positive: " + maxHeapBytes);
+  public ExchangeMachine(final long initialHeapBytes) {
+    if (initialHeapBytes <= 0) {
+      throw new IllegalArgumentException("initialHeapBytes must be positive: " + initialHeapBytes);
     }
-    this.maxHeapBytes = maxHeapBytes;
+    this.initialHeapBytes = initialHeapBytes;
+    warning = new CapacityWarning(this::exchange, initialHeapBytes);
     final int resultLength = Messages.HEADER_LENGTH + ResultEncoder.BLOCK_LENGTH;
     result.wrapAndApplyHeader(
         new UnsafeBuffer(new byte[resultLength]), 0, new MessageHeaderEncoder());
@@ -130,27 +135,24 @@ public final class ExchangeMachine implements StateMachine {
 
   @Override
   public void saveSnapshot(final SnapshotOutput output) {
-    new StateWriter(output).write(exchange, maxHeapBytes);
+    new StateWriter(output).write(exchange, initialHeapBytes);
   }
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
     // The old state goes first, so that the heap need not hold both.
     reset();
-    new StateReader(input, exchange).read(maxHeapBytes);
+    new StateReader(input, exchange).read(initialHeapBytes);
     metrics.update(exchange.orders);
   }
 
   @Override
   public Declaration declaration() {
-    // ZGC and heaps from 32 GiB on do not compress references. The capacity must not depend on
-    // that.
-    final boolean isCompressed = System.getProperty("java.vm.compressedOopsMode") != null;
-    final long bytes = maxHeapBytes + (long) Exchange.MAX_CLOSED_ACCOUNTS * Account.HEAP_BYTES;
+    final long bytes = initialHeapBytes + (long) Exchange.MAX_CLOSED_ACCOUNTS * Account.HEAP_BYTES;
     return Declaration.DEFAULT
-        .withMaxHeapBytes(isCompressed ? bytes : bytes + bytes / 3)
+        .withMaxHeapBytes(bytes)
         // Every open order can be good-till-date, so the accounts do not compete for timers.
-        .withMaxTimers(Administration.maxTimers(maxHeapBytes))
+        .withMaxTimers(Administration.maxTimers(initialHeapBytes))
         // Only a bug throws, and an outage is better than trading on after half a match.
         .stoppingOn(Throwable.class);
   }
@@ -158,6 +160,11 @@ public final class ExchangeMachine implements StateMachine {
   @Override
   public void registerMetrics(final MetricRegistry registry) {
     metrics.register(registry);
+  }
+
+  @Override
+  public Optional<Lifecycle> lifecycle() {
+    return Optional.of(warning);
   }
 
   /** Returns the throttle that applies each account's rate, which its node must be given. */
@@ -221,17 +228,13 @@ public final class ExchangeMachine implements StateMachine {
 
   private void reset() {
     // One timer belongs to the canceller.
-    exchange =
-        new Exchange(
-            new OrderStore(
-                Administration.maxPoolEntries(maxHeapBytes),
-                Administration.maxTimers(maxHeapBytes) - 1));
+    exchange = new Exchange(initialHeapBytes, Administration.maxTimers(initialHeapBytes) - 1);
     final Reporter reporter = new Reporter(exchange);
     final MarketData marketData = new MarketData(exchange);
     matcher = new Matcher(exchange, reporter, marketData, metrics);
     canceller = new Canceller(exchange, matcher);
     orderEntry = new OrderEntry(exchange, matcher, canceller, reporter, result);
-    administration = new Administration(exchange, canceller, marketData, maxHeapBytes);
+    administration = new Administration(exchange, canceller, marketData, initialHeapBytes);
     queries = new Queries(exchange, reporter);
   }
 }

@@ -45,6 +45,13 @@ final class IntrusiveList<T extends IntrusiveList.Node<T>> {
     }
   }
 
+  /** Removes and returns the newest element of a list that is not empty. */
+  T removeLast() {
+    final T element = last;
+    remove(element);
+    return element;
+  }
+
   void remove(final T element) {
     if (element.previous == null) {
       first = element.next;

@@ -48,8 +48,8 @@ final class Matcher {
     order.reference = ++exchange.lastReference;
     order.status = OrderStatus.NEW;
     order.position = position;
-    exchange.orders.open.add(order);
     order.owner.addOpenOrder(order);
+    exchange.orders.add(order);
     if (order.expires()) {
       // This cannot fail, because the exchange has a timer for every slot.
       context.schedule(order.slot, order.expireTimeNs);
@@ -89,10 +89,11 @@ final class Matcher {
       final ClientOrderId origId) {
     if (quantity <= order.filledQuantity) {
       // The reduction has crossed a fill. The rest leaves the book as it does in a cancel.
-      close(context, order, OrderStatus.CANCELLED);
+      withdraw(context, order);
       order.status = OrderStatus.FILLED;
       order.price = price;
       order.quantity = order.filledQuantity;
+      exchange.orders.retire(order);
       confirm(context, order, ExecType.REPLACED, origId);
       return;
     }
@@ -262,9 +263,16 @@ final class Matcher {
   }
 
   private void close(final EventContext context, final Order order, final OrderStatus status) {
+    withdraw(context, order);
+    order.status = status;
+    exchange.orders.retire(order);
+  }
+
+  /** Takes an open order out of the book, the timers and its account's totals. */
+  private void withdraw(final EventContext context, final Order order) {
     if (order.isResting()) {
       order.position.instrument.book.remove(order);
-      if (status != OrderStatus.FILLED) {
+      if (order.leavesQuantity() > 0) {
         marketData.orderDelete(context, order, order.reference);
       }
     }
@@ -272,9 +280,6 @@ final class Matcher {
       context.cancel(order.slot);
     }
     order.owner.removeOpenOrder(order);
-    order.status = status;
-    exchange.orders.open.remove(order);
-    exchange.orders.retire(order);
   }
 
   private void confirm(

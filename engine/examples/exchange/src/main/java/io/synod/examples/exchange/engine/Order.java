@@ -8,16 +8,13 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 
-/**
- * An entry of the {@link OrderStore}: an open or closed order, or a further id of one. The object
- * is reused after its id has been forgotten.
- */
+/** An open order, or a temporary copy of a closed one. The object is reused after it has closed. */
 public final class Order extends IntrusiveList.Node<Order> {
   /**
    * An upper bound of an order's heap with its id and index entries. All such bounds assume
-   * compressed references. {@link ExchangeMachine#declaration} allows for longer ones.
+   * references of 8 bytes, as ZGC has them.
    */
-  static final int HEAP_BYTES = 248;
+  static final int HEAP_BYTES = 328;
 
   /** The value of {@link #sessionId} if the order outlives the session that entered it. */
   static final long NO_SESSION = 0;
@@ -29,13 +26,8 @@ public final class Order extends IntrusiveList.Node<Order> {
 
   Account owner;
 
-  /**
-   * The {@link Account#day} of the id's last use, or the largest long while the order can trade.
-   */
-  long day;
-
-  /** The order that this id leads to if the entry is an alias, or else null. */
-  Order target;
+  /** The {@link Account#day} on which the order was marked, or else the largest long. */
+  long markedDay;
 
   /** The index in the {@link OrderSlots} while the order is open. */
   int slot;
@@ -71,13 +63,19 @@ public final class Order extends IntrusiveList.Node<Order> {
 
   Order behind;
 
-  /** The next order in the same bucket of the {@link OrderStore}. */
+  /** The next order in the same bucket of the {@link OrderSlots}. */
   Order collision;
 
-  int hash;
+  int bucket;
 
   /** The reason for which the {@link Canceller} has marked this open order, or null. */
   Reason closeReason;
+
+  /** Whether the order can still use the id that was prepaid for a reduction. */
+  boolean hasSpareId;
+
+  private int entry;
+  private long entryDay;
 
   Order() {
     clear();
@@ -107,6 +105,16 @@ public final class Order extends IntrusiveList.Node<Order> {
     return isOpen() ? quantity - filledQuantity : 0;
   }
 
+  /** Returns the position of the order's outcome or first alias in today's history, if any. */
+  int entry() {
+    return entryDay == owner.day ? entry : IdTable.NONE;
+  }
+
+  void entry(final int position) {
+    entry = position;
+    entryDay = owner.day;
+  }
+
   boolean isOpen() {
     return status == OrderStatus.NEW || status == OrderStatus.PARTIALLY_FILLED;
   }
@@ -131,8 +139,9 @@ public final class Order extends IntrusiveList.Node<Order> {
 
   /** Resets everything except the owner and the id, so that the object stands for no order. */
   void clear() {
-    day = Long.MAX_VALUE;
-    target = null;
+    markedDay = Long.MAX_VALUE;
+    entry = IdTable.NONE;
+    hasSpareId = true;
     orderId = reference = symbol = price = quantity = filledQuantity = filledNotional = 0;
     expireTimeNs = label0 = label1 = 0;
     sessionId = NO_SESSION;

@@ -47,6 +47,11 @@ final class OrderEntry {
   /** Holds the terms of a request, or stands for an unknown order. */
   private final Order request = new Order();
 
+  /** Receive the closed orders that the two ids name. */
+  private final Order idCopy = new Order();
+
+  private final Order origIdCopy = new Order();
+
   private boolean isResent;
   private int refusedTag;
 
@@ -74,7 +79,9 @@ final class OrderEntry {
     }
     // Closing an order that has expired on an earlier day frees its id.
     final Order holder =
-        matcher.settle(context, orders.find(account, id)) == null ? null : orders.find(account, id);
+        matcher.settle(context, orders.find(account, id, idCopy)) == null
+            ? null
+            : orders.find(account, id, idCopy);
     if (holder != null && isResent) {
       reporter.reportStatus(context, holder, id);
       return Reason.DUPLICATE_CLIENT_ORDER_ID;
@@ -124,7 +131,7 @@ final class OrderEntry {
     readLabel(command.buffer(), offset + CancelOrderDecoder.labelEncodingOffset());
     isResent = command.possResend() == Flag.YES;
     refusedTag = command.refusedTag();
-    final Order order = orders.find(account, origId);
+    final Order order = orders.find(account, origId, origIdCopy);
     Reason reason = checkIds(account, order);
     if (reason == Reason.NONE
         && differs(order, command.orderId(), command.symbol(), command.side())) {
@@ -133,7 +140,7 @@ final class OrderEntry {
     if (reason != Reason.NONE) {
       return reject(context, account, order, ExecType.CANCEL_REJECTED, reason);
     }
-    rename(order);
+    rename(order, false);
     matcher.cancelOnRequest(context, order, origId);
     return accepted(order);
   }
@@ -155,7 +162,7 @@ final class OrderEntry {
     readLabel(command.buffer(), offset + ReplaceOrderDecoder.labelEncodingOffset());
     isResent = command.possResend() == Flag.YES;
     refusedTag = command.refusedTag();
-    final Order order = orders.find(account, origId);
+    final Order order = orders.find(account, origId, origIdCopy);
     Reason reason = checkIds(account, order);
     if (reason == Reason.NONE) {
       reason = checkOtherTerms(context, order, command);
@@ -163,13 +170,23 @@ final class OrderEntry {
     if (reason == Reason.NONE) {
       reason = checkReplace(context, account, order, command.price(), command.quantity());
     }
-    if (reason == Reason.NONE && !id.equals(order.clientOrderId) && !orders.hasRoom(account)) {
+    // A replace that closes its order has been paid for in advance, as a cancel has.
+    final boolean isBeyondShare =
+        reason == Reason.NONE
+            && !id.equals(order.clientOrderId)
+            && command.quantity() > order.filledQuantity
+            && !orders.quota.hasRoom(account);
+    final boolean isBorrowed = isBeyondShare && orders.quota.canBorrow(account);
+    if (isBeyondShare && !(isReduction(order, command) && (isBorrowed || order.hasSpareId))) {
       reason = Reason.NO_CAPACITY;
     }
     if (reason != Reason.NONE) {
       return reject(context, account, order, ExecType.REPLACE_REJECTED, reason);
     }
-    rename(order);
+    if (isBeyondShare && !isBorrowed) {
+      order.hasSpareId = false;
+    }
+    rename(order, isBorrowed);
     if (command.timeInForce() != TimeInForce.NULL_VAL) {
       matcher.reschedule(context, order, command.timeInForce(), command.expireTimeNs());
     }
@@ -239,7 +256,7 @@ final class OrderEntry {
     if (id.isEmpty()) {
       return Reason.MISSING_CLIENT_ORDER_ID;
     }
-    if (!orders.hasRoom(account) || orders.open.isFull()) {
+    if (!orders.quota.hasRoom(account) || !orders.open.hasRoom(account, request.canRest())) {
       return Reason.NO_CAPACITY;
     }
     if (instrument == null) {
@@ -366,7 +383,7 @@ final class OrderEntry {
   private Reason checkIds(final Account account, final Order order) {
     if (id.isEmpty() || id.equals(origId)) {
       id.set(order == null ? origId : order.clientOrderId);
-    } else if (orders.find(account, id) != null) {
+    } else if (orders.contains(account, id)) {
       return Reason.DUPLICATE_CLIENT_ORDER_ID;
     }
     if (order == null) {
@@ -378,10 +395,14 @@ final class OrderEntry {
     return refusedTag == 0 ? Reason.NONE : Reason.UNSUPPORTED;
   }
 
-  private void rename(final Order order) {
+  private static boolean isReduction(final Order order, final ReplaceOrderDecoder command) {
+    return command.price() == order.price && command.quantity() < order.quantity;
+  }
+
+  private void rename(final Order order, final boolean isBorrowed) {
     origId.set(order.clientOrderId);
     if (!id.equals(origId)) {
-      orders.rename(order, id);
+      orders.rename(order, id, isBorrowed);
     }
   }
 
@@ -393,7 +414,7 @@ final class OrderEntry {
       final ExecType type,
       final Reason reason) {
     matcher.settle(context, named);
-    final Order holder = matcher.settle(context, orders.find(account, id));
+    final Order holder = matcher.settle(context, orders.find(account, id, idCopy));
     if (holder != null && reason == Reason.DUPLICATE_CLIENT_ORDER_ID && isResent) {
       reporter.reportStatus(context, holder, id);
       return reason;
@@ -407,12 +428,20 @@ final class OrderEntry {
       reporter.report(context, request, type, reason, id, origId, tag);
     } else {
       reporter.report(context, order, type, reason, id, order.clientOrderId, tag);
-      final boolean isRemembered = order.day >= account.day && !account.isSuspended;
-      if (holder == null && isRemembered && orders.hasRoom(account)) {
-        orders.alias(order, id);
+      final boolean isRemembered = order.markedDay >= account.day && !account.isSuspended;
+      if (holder == null && isRemembered) {
+        rememberRejectedId(order);
       }
     }
     return reason;
+  }
+
+  /** A cancel that names an open order by the rejected id may already be on its way. */
+  private void rememberRejectedId(final Order order) {
+    final boolean hasRoom = orders.quota.hasRoom(order.owner);
+    if (hasRoom || (order.isOpen() && orders.quota.canBorrowForRejection(order.owner))) {
+      orders.alias(order, id, !hasRoom);
+    }
   }
 
   private void readLabel(final DirectBuffer buffer, final int offset) {

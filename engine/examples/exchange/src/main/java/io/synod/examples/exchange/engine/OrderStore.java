@@ -1,180 +1,125 @@
 package io.synod.examples.exchange.engine;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.synod.examples.exchange.protocol.ClientOrderId;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The orders of all accounts, indexed by account and client order id. An id is remembered while its
- * order is open, and then until the account's trading day ends. If the pool is full, new ids are
- * refused. An open order reserves a second entry, so the id of its cancel always fits.
+ * Finds the orders of all accounts by client order id. An id is remembered while it is the current
+ * id of an open order, and then until the account's trading day ends.
  *
- * <p>An account may hold twice as many entries as are still free (Choudhury and Hahne, "Dynamic
- * Queue Length Thresholds for Shared-Memory Packet Switches", 1998). The last third of the pool is
- * only for accounts that hold less than a sixteenth of it.
- *
- * <p>Ending a day takes constant time, because a forgotten entry stays in the hash table until it
- * is reused. The table grows by linear hashing (Litwin, 1980), so it never pauses to rehash, and a
- * pool that is hardly used stays in the cache. The table's layout differs between replicas, because
- * the hash function has a secret key. This is deterministic only because nothing iterates over the
- * table.
+ * <p>Only open orders are objects. All other ids are in the {@link Account#history}, where a value
+ * is either the outcome of a closed order or an alias. An alias is an int: the position of another
+ * entry, or the complement of an open order's slot. Only an order's first alias of the day names
+ * its slot, and the others lead to that one, so closing an order redirects at most one entry.
  */
 final class OrderStore {
-  /** The number of entries that the heap holds beside the accounts and the instruments. */
-  int capacity;
-
-  /** The most entries that were ever in use or reserved. Their objects are never released. */
-  int peak;
-
   final OrderSlots open;
+  final HistoryQuota quota = new HistoryQuota();
 
-  private final IntrusiveList<Order> forgotten = new IntrusiveList<>();
-  private final Order[] buckets;
-  private int usedBuckets = 1;
-  private int size;
+  private final IntrusiveList<PagedMemory.Page> freePages = new IntrusiveList<>();
+  private final IntrusiveList<Order> freeOrders = new IntrusiveList<>();
+  private final UnsafeBuffer alias = new UnsafeBuffer(new byte[Integer.BYTES]);
+  private final OutcomeCodec outcomes;
 
-  OrderStore(final int maxCapacity, final int maxOpenOrders) {
+  OrderStore(final int maxOpenOrders, final List<Instrument> instruments) {
     open = new OrderSlots(maxOpenOrders);
-    buckets = new Order[Math.max(1, maxCapacity)];
+    outcomes = new OutcomeCodec(instruments);
   }
 
-  /** Returns the number of entries that are neither in use nor reserved. */
-  int free() {
-    return capacity - size - open.count();
+  IdTable newHistory() {
+    return new IdTable(freePages);
   }
 
-  /** Returns the number of entries that an account can take, if no other account takes any. */
-  int remaining(final Account account) {
-    final int held = account.closed.size() + account.aliases.size() + 2 * account.openOrders;
-    final int share = Math.max(capacity / 16 - held, free() - capacity / 3);
-    return Math.max(0, Math.min(share, (2 * free() - held) / 3));
+  boolean contains(final Account account, final ClientOrderId id) {
+    return open.find(account, id) != null || account.history.find(id) != IdTable.NONE;
   }
 
-  /** Returns true if an account can take the entries of an open order. */
-  boolean hasRoom(final Account account) {
-    return remaining(account) >= 2;
+  /**
+   * Returns the order that has this id or {@linkplain #alias alias}, or null.
+   *
+   * @param copy is filled and returned if the order is closed.
+   */
+  Order find(final Account account, final ClientOrderId id, final Order copy) {
+    final Order order = open.find(account, id);
+    final int entry = order == null ? account.history.find(id) : IdTable.NONE;
+    return entry == IdTable.NONE ? order : resolve(account, entry, copy);
   }
 
-  /** Returns the order that has this id or {@linkplain #alias alias}, or null. */
-  Order find(final Account account, final ClientOrderId id) {
-    final Order entry = lookUp(account, id, hash(account, id));
-    if (entry == null || (entry.day < account.day && !entry.isOpen())) {
-      return null;
-    }
-    return entry.target == null ? entry : entry.target;
-  }
-
-  /** Returns a cleared order with an unused id. The caller must open it. */
+  /** Returns a cleared order with an unused id. The caller must {@link #add} it. */
   Order create(final Account account, final ClientOrderId id) {
-    Order order = forgotten.first();
-    if (order == null) {
-      order = new Order();
-      split();
-      split();
-    } else {
-      forgotten.remove(order);
-      unindex(order);
-      order.clear();
-    }
+    final Order order = freeOrders.size() == 0 ? new Order() : freeOrders.removeLast();
+    order.clear();
     order.owner = account;
-    index(order, id);
-    peak = Math.max(peak, ++size + open.count() + 1);
+    order.clientOrderId.set(id);
     return order;
   }
 
-  /** Makes a further, unused id lead to an order for the rest of the day. */
-  void alias(final Order order, final ClientOrderId id) {
-    final Order alias = create(order.owner, id);
-    alias.target = order;
-    alias.day = order.owner.day;
-    order.owner.aliases.add(alias);
+  /** Stores an order that its account has just counted as open. */
+  void add(final Order order) {
+    open.add(order);
+    quota.charge(order.owner);
   }
 
-  /** Gives an open order an unused id, and keeps the old one as an alias. */
-  void rename(final Order order, final ClientOrderId id) {
-    unindex(order);
-    alias(order, order.clientOrderId);
-    index(order, id);
-  }
-
-  /** Remembers a closed order, unless it was marked on an earlier day. */
-  void retire(final Order order) {
-    order.day = Math.min(order.day, order.owner.day);
-    if (order.day == order.owner.day) {
-      order.owner.closed.add(order);
-    } else {
-      forgotten.add(order);
-      size--;
+  /**
+   * Makes a further, unused id lead to an order for the rest of the day.
+   *
+   * @param isBorrowed whether the reserve pays for the id, instead of the account's share.
+   */
+  void alias(final Order order, final ClientOrderId id, final boolean isBorrowed) {
+    final long bytesBefore = order.owner.history.bytes();
+    final boolean isFirst = order.entry() == IdTable.NONE;
+    alias.putInt(0, isFirst ? ~order.slot : order.entry(), LITTLE_ENDIAN);
+    final int entry = order.owner.history.add(id, alias);
+    if (isFirst) {
+      order.entry(entry);
     }
+    quota.borrow(order.owner, isBorrowed ? order.owner.history.bytes() - bytesBefore : 0);
+  }
+
+  /** Gives an open order an unused id, and keeps the old one as an {@link #alias}. */
+  void rename(final Order order, final ClientOrderId id, final boolean isBorrowed) {
+    alias(order, order.clientOrderId, isBorrowed);
+    open.rename(order, id);
+  }
+
+  /**
+   * Remembers the outcome of a closed order, unless it was marked on an earlier day. The object
+   * stays readable until the next call of {@link #create}.
+   */
+  void retire(final Order order) {
+    final IdTable history = order.owner.history;
+    if (order.markedDay >= order.owner.day) {
+      final int outcome = history.add(order.clientOrderId, outcomes.encode(order));
+      if (order.entry() != IdTable.NONE) {
+        history.value(order.entry()).putInt(0, outcome, LITTLE_ENDIAN);
+      }
+      order.entry(outcome);
+    }
+    open.remove(order);
+    freeOrders.add(order);
+    quota.charge(order.owner);
   }
 
   /** Forgets all ids of an account, except the current ids of the orders that can still trade. */
   void endDay(final Account account) {
     account.day++;
-    size -= account.closed.size() + account.aliases.size();
-    forgotten.takeAll(account.closed);
-    forgotten.takeAll(account.aliases);
+    account.history.clear();
+    quota.borrow(account, -account.borrowedBytes);
   }
 
-  private Order lookUp(final Account account, final ClientOrderId id, final int hash) {
-    Order entry = buckets[bucket(hash)];
-    while (entry != null
-        && (entry.hash != hash || entry.owner != account || !entry.clientOrderId.equals(id))) {
-      entry = entry.collision;
+  private Order resolve(final Account account, final int entry, final Order copy) {
+    final UnsafeBuffer value = account.history.value(entry);
+    if (value.capacity() == alias.capacity()) {
+      final int target = value.getInt(0, LITTLE_ENDIAN);
+      return target < 0 ? open.get(~target) : resolve(account, target, copy);
     }
-    return entry;
-  }
-
-  /** Displaces a forgotten entry with the same id, so that no account can build a long chain. */
-  private void index(final Order order, final ClientOrderId id) {
-    order.hash = hash(order.owner, order.clientOrderId.set(id));
-    final Order displaced = lookUp(order.owner, id, order.hash);
-    if (displaced != null) {
-      unindex(displaced);
-    }
-    link(order);
-  }
-
-  private void link(final Order order) {
-    final int bucket = bucket(order.hash);
-    order.collision = buckets[bucket];
-    buckets[bucket] = order;
-  }
-
-  /** Has no effect on an entry that has been displaced. */
-  private void unindex(final Order order) {
-    final int bucket = bucket(order.hash);
-    Order before = null;
-    Order entry = buckets[bucket];
-    for (; entry != null && entry != order; entry = entry.collision) {
-      before = entry;
-    }
-    if (entry != null && before == null) {
-      buckets[bucket] = order.collision;
-    } else if (entry != null) {
-      before.collision = order.collision;
-    }
-  }
-
-  /** Adds a bucket, which takes about half of the entries of an older one. */
-  private void split() {
-    if (usedBuckets < buckets.length) {
-      final int older = usedBuckets - Integer.highestOneBit(usedBuckets);
-      Order next = buckets[older];
-      buckets[older] = null;
-      usedBuckets++;
-      for (Order entry = next; entry != null; entry = next) {
-        next = entry.collision;
-        link(entry);
-      }
-    }
-  }
-
-  private int bucket(final int hash) {
-    final int half = Integer.highestOneBit(usedBuckets);
-    final int bucket = hash & (2 * half - 1);
-    return bucket < usedBuckets ? bucket : bucket - half;
-  }
-
-  private static int hash(final Account account, final ClientOrderId id) {
-    return id.hashCode() + account.name().hashCode();
+    outcomes.decode(value, copy);
+    copy.owner = account;
+    copy.clientOrderId.set(account.history.id(entry));
+    copy.entry(entry);
+    return copy;
   }
 }

@@ -5,7 +5,7 @@ import io.synod.examples.exchange.codec.Side;
 /** The net position and the open orders of one account in one instrument. */
 final class Position {
   /** An upper bound of the heap that a position takes with its lists. */
-  static final int HEAP_BYTES = 104;
+  static final int HEAP_BYTES = 136;
 
   final Instrument instrument;
   long netQuantity;

@@ -9,6 +9,8 @@ import io.synod.examples.exchange.codec.AccountsEncoder;
 import io.synod.examples.exchange.codec.AccountsQueryDecoder;
 import io.synod.examples.exchange.codec.BookPageEncoder;
 import io.synod.examples.exchange.codec.BookPageQueryDecoder;
+import io.synod.examples.exchange.codec.CapacityEncoder;
+import io.synod.examples.exchange.codec.CapacityQueryDecoder;
 import io.synod.examples.exchange.codec.DepthEncoder;
 import io.synod.examples.exchange.codec.DepthQueryDecoder;
 import io.synod.examples.exchange.codec.Flag;
@@ -56,6 +58,8 @@ final class Queries {
   private final BookPageEncoder bookPage = new BookPageEncoder();
   private final UnsafeBuffer reply = new UnsafeBuffer(new byte[Messages.MAX_REPLY_LENGTH]);
   private final ClientOrderId id = new ClientOrderId();
+  private final CapacityEncoder capacity = new CapacityEncoder();
+  private final Order copy = new Order();
   private final Reporter reporter;
   private final Exchange exchange;
 
@@ -80,6 +84,7 @@ final class Queries {
           case InstrumentsQueryDecoder.TEMPLATE_ID -> instruments();
           case BookPageQueryDecoder.TEMPLATE_ID ->
               bookPage(context, decode(bookPageQuery, request));
+          case CapacityQueryDecoder.TEMPLATE_ID -> capacity(context);
           default -> fail(Reason.MALFORMED);
         };
     context.reply(reply, 0, replyLength);
@@ -91,7 +96,7 @@ final class Queries {
       return fail(Reason.UNKNOWN_ACCOUNT);
     }
     id.read(query.buffer(), query.offset() + OrderQueryDecoder.clientOrderIdEncodingOffset());
-    final Order order = exchange.orders.find(account, id);
+    final Order order = exchange.orders.find(account, id, copy);
     if (order == null) {
       return fail(Reason.UNKNOWN_ORDER);
     }
@@ -114,7 +119,8 @@ final class Queries {
         .lastSequence(account.lastSequence)
         .lastEvent(exchange.lastEvent)
         .dayEndNs(account.dayEndNs)
-        .remainingIds(exchange.orders.remaining(account))
+        .remainingIds(exchange.orders.quota.remainingIds(account))
+        .usedIds(account.history.size())
         .openNotional(account.openNotional)
         .maxOrderQuantity(limits.maxOrderQuantity())
         .maxPosition(limits.maxPosition())
@@ -188,6 +194,19 @@ final class Queries {
     }
     entries.resetCountToIndex();
     return openOrders.nextCursor(slot < slots.end ? slot : 0).limit();
+  }
+
+  /** Only a query may depend on the node's own JVM, because its result is not replicated. */
+  private int capacity(final QueryContext context) {
+    if (!ExchangeMachine.isOperator(context.principal())) {
+      return fail(Reason.NOT_AUTHORISED);
+    }
+    return capacity
+        .wrapAndApplyHeader(reply, 0, header)
+        .heapBytes(exchange.heapBytes)
+        .jvmHeapBytes(Runtime.getRuntime().maxMemory())
+        .usedPercent(exchange.orders.quota.usedPercent())
+        .limit();
   }
 
   private int depth(final DepthQueryDecoder query) {

@@ -33,8 +33,9 @@ final class StateReader {
     this.exchange = exchange;
   }
 
-  void read(final long maxHeapBytes) {
-    checkHeader(maxHeapBytes);
+  void read(final long initialHeapBytes) {
+    checkHeader(initialHeapBytes);
+    exchange.heapBytes = get();
     exchange.lastOrderId = get();
     exchange.lastReference = get();
     exchange.lastTradeId = get();
@@ -57,8 +58,8 @@ final class StateReader {
       final Account account = exchange.addAccount(readAccount());
       exchange.instruments.forEach(instrument -> account.position(instrument).netQuantity = get());
     }
-    exchange.orders.capacity = (int) get();
-    exchange.orders.peak = (int) get();
+    exchange.orders.quota.heapBytes = get();
+    exchange.orders.quota.peakBytes = get();
     exchange.orders.open.end = (int) get();
     for (long i = get(); i > 0; i--) {
       exchange.orders.open.unused.addInt((int) get());
@@ -67,6 +68,7 @@ final class StateReader {
     openOrders.sort(Comparator.comparingLong(Order::reference));
     for (final Order order : openOrders) {
       order.owner.addOpenOrder(order);
+      exchange.orders.quota.charge(order.owner);
       order.position.instrument.book.add(order);
       if (order.sessionId != Order.NO_SESSION) {
         exchange.accountsBySession.put(order.sessionId, order.owner);
@@ -74,19 +76,22 @@ final class StateReader {
     }
   }
 
-  private void checkHeader(final long maxHeapBytes) {
+  private void checkHeader(final long initialHeapBytes) {
     if (get() != StateWriter.MAGIC) {
       throw new IllegalArgumentException("this is not a snapshot of the exchange");
     }
     final long saved = get();
-    if (saved != maxHeapBytes) {
+    if (saved != initialHeapBytes) {
       throw new IllegalArgumentException(
-          "the snapshot needs an exchange with maxHeapBytes=" + saved + ", not " + maxHeapBytes);
+          "the snapshot needs an exchange with initialHeapBytes="
+              + saved
+              + ", not "
+              + initialHeapBytes);
     }
   }
 
   private Account readAccount() {
-    final Account account = new Account(input.readString());
+    final Account account = new Account(input.readString(), exchange.orders.newHistory());
     account.limits = new AccountLimits(get(), get(), get(), (int) get(), get(), (int) get());
     account.number = (int) get();
     account.isSuspended = get() != 0;
@@ -100,10 +105,8 @@ final class StateReader {
     for (long i = get(); i > 0; i--) {
       readOrder(exchange.orders.create(account, getId()));
     }
-    for (long i = get(); i > 0; i--) {
-      final Order target = exchange.orders.find(account, getId());
-      exchange.orders.alias(target, getId());
-    }
+    account.history.load(input);
+    exchange.orders.quota.borrow(account, get());
     return account;
   }
 
@@ -124,21 +127,15 @@ final class StateReader {
     order.timeInForce = TimeInForce.get(input.readByte());
     order.selfTradePrevention = SelfTradePrevention.get(input.readByte());
     order.status = OrderStatus.get(input.readByte());
-    if (order.isOpen()) {
-      readOpenOrder(order);
-    } else {
-      exchange.orders.retire(order);
-    }
-  }
-
-  private void readOpenOrder(final Order order) {
     order.position = order.owner.position(exchange.instrument(order.symbol));
     exchange.orders.open.put((int) get(), order);
+    order.entry((int) get());
+    order.hasSpareId = get() != 0;
     openOrders.add(order);
     final Reason reason = Reason.get((short) Byte.toUnsignedInt(input.readByte()));
     if (reason != Reason.NULL_VAL) {
       order.closeReason = reason;
-      order.day = get();
+      order.markedDay = get();
       order.owner.marked.add(order);
     }
   }

@@ -20,8 +20,8 @@ final class StateWriter {
     this.output = output;
   }
 
-  void write(final Exchange exchange, final long maxHeapBytes) {
-    put(MAGIC).put(maxHeapBytes);
+  void write(final Exchange exchange, final long initialHeapBytes) {
+    put(MAGIC).put(initialHeapBytes).put(exchange.heapBytes);
     put(exchange.lastOrderId).put(exchange.lastReference).put(exchange.lastTradeId);
     put(exchange.lastEvent).put(exchange.lastMarketDataSequence);
     put(exchange.cancelBudget).put(exchange.isCancelling ? 1 : 0);
@@ -40,7 +40,8 @@ final class StateWriter {
       exchange.instruments.forEach(instrument -> put(account.netQuantity(instrument)));
     }
     final OrderSlots slots = exchange.orders.open;
-    put(exchange.orders.capacity).put(exchange.orders.peak).put(slots.end).put(slots.unused.size());
+    put(exchange.orders.quota.heapBytes).put(exchange.orders.quota.peakBytes);
+    put(slots.end).put(slots.unused.size());
     slots.unused.forEachInt(this::put);
   }
 
@@ -55,17 +56,15 @@ final class StateWriter {
         .put(account.subscriber)
         .put(account.gateway);
     put(account.throttledUntilNs).put(account.sweepBudget);
-    put(account.openOrders + account.closed.size()).writeOrders(account.marked);
+    put(account.openOrders).writeOrders(account.marked);
     for (final Instrument instrument : exchange.instruments) {
       final Position position = account.findPosition(instrument);
       if (position != null) {
         writeOrders(position.orders(Side.BUY)).writeOrders(position.orders(Side.SELL));
       }
     }
-    writeOrders(account.closed).put(account.aliases.size());
-    for (Order alias = account.aliases.first(); alias != null; alias = alias.next) {
-      put(alias.target.clientOrderId).put(alias.clientOrderId);
-    }
+    account.history.save(output);
+    put(account.borrowedBytes);
   }
 
   private StateWriter writeOrders(final IntrusiveList<Order> orders) {
@@ -75,11 +74,10 @@ final class StateWriter {
       put(order.sessionId).put(order.expireTimeNs).put(order.label0).put(order.label1);
       putEnum(order.side.value()).putEnum(order.type.value()).putEnum(order.timeInForce.value());
       putEnum(order.selfTradePrevention.value()).putEnum(order.status.value());
-      if (order.isOpen()) {
-        put(order.slot).putEnum((order.isMarked() ? order.closeReason : Reason.NULL_VAL).value());
-      }
+      put(order.slot).put(order.entry()).put(order.hasSpareId ? 1 : 0);
+      putEnum((order.isMarked() ? order.closeReason : Reason.NULL_VAL).value());
       if (order.isMarked()) {
-        put(order.day == order.owner.day ? 0 : -1);
+        put(order.markedDay == order.owner.day ? 0 : -1);
       }
     }
     return this;

@@ -86,6 +86,27 @@ public final class ClientOrderId {
     buffer.putLong(offset + 32, word4, LITTLE_ENDIAN);
   }
 
+  /** Returns the number of bytes before the padding. */
+  public int length() {
+    if (word4 != 0 || word3 != 0) {
+      return word4 != 0 ? 32 + significantBytes(word4) : 24 + significantBytes(word3);
+    }
+    if (word2 != 0 || word1 != 0) {
+      return word2 != 0 ? 16 + significantBytes(word2) : 8 + significantBytes(word1);
+    }
+    return significantBytes(word0);
+  }
+
+  /** Replaces everything after the first {@code length} bytes with padding. */
+  public ClientOrderId truncate(final int length) {
+    word0 &= mask(length);
+    word1 &= mask(length - 8);
+    word2 &= mask(length - 16);
+    word3 &= mask(length - 24);
+    word4 &= mask(length - 32);
+    return this;
+  }
+
   /** Returns true if the id has no characters. */
   public boolean isEmpty() {
     return (byte) word0 == 0;
@@ -122,6 +143,14 @@ public final class ClientOrderId {
       text.append(Symbols.printable(bytes[i]));
     }
     return text.toString();
+  }
+
+  private static int significantBytes(final long word) {
+    return Long.BYTES - Long.numberOfLeadingZeros(word) / Byte.SIZE;
+  }
+
+  private static long mask(final int bytes) {
+    return bytes >= Long.BYTES ? -1 : (1L << (Math.max(0, bytes) * Byte.SIZE)) - 1;
   }
 
   private static long term(final long word, final int key) {

@@ -9,6 +9,8 @@ import io.synod.examples.exchange.codec.AccountsQueryDecoder;
 import io.synod.examples.exchange.codec.BookPageDecoder;
 import io.synod.examples.exchange.codec.BookPageQueryDecoder;
 import io.synod.examples.exchange.codec.CancelOrderDecoder;
+import io.synod.examples.exchange.codec.CapacityDecoder;
+import io.synod.examples.exchange.codec.CapacityQueryDecoder;
 import io.synod.examples.exchange.codec.CloseAccountDecoder;
 import io.synod.examples.exchange.codec.DefineAccountDecoder;
 import io.synod.examples.exchange.codec.DefineInstrumentDecoder;
@@ -27,6 +29,7 @@ import io.synod.examples.exchange.codec.OpenOrdersQueryDecoder;
 import io.synod.examples.exchange.codec.OrderQueryDecoder;
 import io.synod.examples.exchange.codec.ReplaceOrderDecoder;
 import io.synod.examples.exchange.codec.ResultDecoder;
+import io.synod.examples.exchange.codec.SetCapacityDecoder;
 import io.synod.examples.exchange.codec.SetDayEndDecoder;
 import io.synod.examples.exchange.codec.SetHaltedDecoder;
 import io.synod.examples.exchange.codec.SetSuspendedDecoder;
@@ -83,10 +86,12 @@ public final class Messages {
           SetSuspendedDecoder::new,
           KillOrdersDecoder::new,
           CloseAccountDecoder::new,
+          SetCapacityDecoder::new,
           OrderQueryDecoder::new,
           AccountQueryDecoder::new,
           DepthQueryDecoder::new,
           InstrumentsQueryDecoder::new,
+          CapacityQueryDecoder::new,
           AccountsQueryDecoder::new,
           OpenOrdersQueryDecoder::new,
           BookPageQueryDecoder::new,
@@ -95,6 +100,7 @@ public final class Messages {
           AccountStateDecoder::new,
           DepthDecoder::new,
           InstrumentsDecoder::new,
+          CapacityDecoder::new,
           AccountsDecoder::new,
           OpenOrdersDecoder::new,
           BookPageDecoder::new);
@@ -150,7 +156,7 @@ public final class Messages {
   /** Returns true if only the operator may send the message with this template id. */
   public static boolean isOperatorCommand(final int templateId) {
     return templateId >= DefineAccountDecoder.TEMPLATE_ID
-        && templateId <= CloseAccountDecoder.TEMPLATE_ID;
+        && templateId <= SetCapacityDecoder.TEMPLATE_ID;
   }
 
   /** Returns the sequence of a market data event, or 0 for any other event. */

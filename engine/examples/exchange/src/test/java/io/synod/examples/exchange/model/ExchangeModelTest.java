@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.synod.examples.exchange.ExchangeFormatter;
+import io.synod.examples.exchange.codec.AccountStateEncoder;
+import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.model.RandomMessages.Style;
@@ -18,12 +20,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares every reply, report and ITCH message with those of {@link NaiveExchange}. */
 class ExchangeModelTest {
-  static final long HEAP_BYTES = 16 << 20;
+  private static final long HEAP_BYTES = 16 << 20;
   private static final int COMMANDS_PER_RUN = 1_000;
 
   @Test
@@ -105,11 +108,24 @@ class ExchangeModelTest {
       } else if (kind < 140) {
         final byte[] query = messages.query(any.principal);
         compare(
-            "result", query, queries.answer(any.principal, query), harness.query(any.id, query));
+            "result",
+            query,
+            queries.answer(any.principal, query),
+            withoutEstimate(harness.query(any.id, query)));
       } else {
         final Session sender = kind < 200 ? any : trader;
         send(sender, messages.traderCommand(sender.principal));
       }
+    }
+
+    /** The model does not account for memory, so it cannot estimate the remaining ids. */
+    private static DirectBuffer withoutEstimate(final DirectBuffer result) {
+      final UnsafeBuffer copy = new UnsafeBuffer(result.byteArray().clone());
+      if (new MessageHeaderDecoder().wrap(copy, 0).templateId()
+          == AccountStateEncoder.TEMPLATE_ID) {
+        new AccountStateEncoder().wrap(copy, MessageHeaderDecoder.ENCODED_LENGTH).remainingIds(0);
+      }
+      return copy;
     }
 
     private void passTime() {

@@ -95,17 +95,6 @@ final class NaiveExchange {
         .orElse(account.pastIds.get(id));
   }
 
-  /** The runs never fill the pool, which has four fifths of the heap. */
-  long remainingIds(final NaiveAccount account) {
-    final long pool = ExchangeModelTest.HEAP_BYTES / 5 * 4 / 248;
-    final long free = pool - everyAccount().mapToLong(this::entries).sum();
-    return Math.min((2 * free - entries(account)) / 3, free - pool / 3);
-  }
-
-  private long entries(final NaiveAccount account) {
-    return account.pastIds.size() + 2L * market.select(o -> o.owner.equals(account.name)).size();
-  }
-
   private Stream<NaiveAccount> everyAccount() {
     return Stream.concat(market.accounts.values().stream(), closed.values().stream());
   }

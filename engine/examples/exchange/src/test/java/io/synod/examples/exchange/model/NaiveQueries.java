@@ -80,7 +80,8 @@ final class NaiveQueries {
             .lastSequence(account.lastSequence)
             .lastEvent(market.events.size())
             .dayEndNs(account.dayEndNs)
-            .remainingIds((int) exchange.remainingIds(account))
+            .remainingIds(0)
+            .usedIds(account.pastIds.size())
             .openNotional(
                 orders.stream().mapToLong(o -> o.price * o.leaves()).reduce(0, Math::addExact))
             .maxOrderQuantity(account.maxOrderQuantity)

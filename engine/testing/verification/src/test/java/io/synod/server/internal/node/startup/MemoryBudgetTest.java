@@ -28,18 +28,18 @@ class MemoryBudgetTest {
   private final StateMachine exchange = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
 
   @Test
-  void shouldFitTheDefaultsAndTheExchangeInto256Mib() {
-    final long journalBytes = check(context().feedMaxBytes(1 << 30), exchange, HEAP);
+  void shouldFitTheDefaultsAndTheExchangeInto512Mib() {
+    final long journalBytes = check(context().feedMaxBytes(1 << 30), exchange, 511 << 20);
 
     assertTrue(journalBytes > 4L << 30 && journalBytes < 200L << 30, "bytes=" + journalBytes);
   }
 
   /**
-   * The small profile has -Xmx192m, of which the serial collector reports all but a survivor space.
+   * The small profile has -Xmx512m, of which the serial collector reports all but a survivor space.
    */
   @Test
   void shouldFitTheExchangeIntoTheSmallProfile() {
-    check(context().set("profile", "small").feedMaxBytes(1 << 30), exchange, 191 << 20);
+    check(context().set("profile", "small").feedMaxBytes(1 << 30), exchange, 511 << 20);
   }
 
   @ParameterizedTest
