@@ -14,7 +14,6 @@ import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
-import io.synod.examples.exchange.protocol.Messages;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -33,8 +32,8 @@ final class ReplayedBook {
   /** The state of an open order. The quantity includes the filled shares. */
   private record Open(long fileId, long clientId, long price, long quantity, long leaves) {}
 
-  /** This holds more than 250,000 resting orders. */
-  private static final long HEAP_BYTES = 256L << 20;
+  /** This holds more than 250,000 resting orders and 20 million ids. */
+  private static final long HEAP_BYTES = 2L << 30;
 
   private final ExchangeMachine machine = new ExchangeMachine(HEAP_BYTES);
   private final Reports reports = new Reports();
@@ -148,10 +147,7 @@ final class ReplayedBook {
     bidLevels.clear();
     askLevels.clear();
     apply();
-    final Reason reason = reports.reason();
-    commands.setDayEnd(Messages.END_DAY_NOW);
-    apply();
-    return reason;
+    return reports.reason();
   }
 
   private void apply() {

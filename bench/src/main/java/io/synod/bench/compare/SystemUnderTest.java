@@ -33,7 +33,7 @@ enum SystemUnderTest {
           + SYMBOLS
           + " symbols of up to "
           + ORDERS_PER_SYMBOL
-          + " orders, sequential ids (fits into the CPU cache)";
+          + " orders, sequential ids, and a new trading day whenever the exchange is nearly full";
 
   private final String title;
 

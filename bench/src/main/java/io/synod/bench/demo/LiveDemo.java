@@ -109,6 +109,7 @@ final class LiveDemo {
           load.checkFailure();
           book.poll();
           failover.poll();
+          flow.reportEndedDays(new HashMap<>());
           TimeUnit.MILLISECONDS.sleep(POLL_MS);
         }
       }

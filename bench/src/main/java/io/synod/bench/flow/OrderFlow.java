@@ -9,24 +9,34 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Messages;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.MutableDirectBuffer;
 
 /**
  * A source of commands for the exchange. It has two roles: a maker, whose orders rest, and a taker,
- * whose orders trade with them. One account may play both. A flow can use more ids in a second than
- * the exchange holds, so it periodically ends the trading day of each role.
+ * whose orders trade with them. One account may play both. A fast flow uses the ids of a whole day
+ * in seconds. It ends the trading day of both roles when it has used nine tenths of the ids that
+ * the exchange can hold, because that number is an estimate.
  */
 public abstract class OrderFlow implements CommandSupplier {
+  /** About as many ids as one account can use in a new exchange of the default size. */
+  public static final long DEFAULT_CAPACITY = 3_200_000;
+
   /** One cent in the exchange's units. */
   static final long CENT = 100;
 
-  private static final int COMMANDS_PER_DAY = 1 << 13;
+  private static final int USED_PERCENT = 90;
+  private static final int ROLES = 2;
 
   private final ExchangeCommands commands = new ExchangeCommands();
   private final ClientOrderId id = new ClientOrderId();
 
-  /** The commands of the current trading day. */
-  private int count;
+  private long capacity = DEFAULT_CAPACITY;
+  private long usedIds;
+  private final AtomicInteger endedDays = new AtomicInteger();
+
+  /** The roles whose day has yet to be ended. */
+  private int endingRoles;
 
   private boolean isTaker;
   private boolean isDayEnd;
@@ -44,12 +54,35 @@ public abstract class OrderFlow implements CommandSupplier {
     return isTaker;
   }
 
+  /** Tells the flow how many ids its accounts have used today, and how many more they can use. */
+  public final void continueDay(final long used, final long remaining) {
+    usedIds = used;
+    capacity = used + remaining;
+  }
+
+  /** Ends the day early because other clients have used the room, unless that would free little. */
+  public final void onNoCapacity() {
+    if (usedIds > capacity / 16) {
+      usedIds = capacity;
+    }
+  }
+
+  /** Returns how often the flow has had to end the trading day. Any thread may call this. */
+  public final int endedDays() {
+    return endedDays.get();
+  }
+
   @Override
   public final int next(final MutableDirectBuffer buffer, final int offset) {
-    isDayEnd = ++count > COMMANDS_PER_DAY;
-    isTaker = count > COMMANDS_PER_DAY + 1;
+    if (usedIds * 100 > capacity * USED_PERCENT) {
+      usedIds = 0;
+      endedDays.incrementAndGet();
+      endingRoles = ROLES;
+    }
+    isDayEnd = endingRoles > 0;
+    isTaker = endingRoles == 1;
     if (isDayEnd) {
-      count = isTaker ? 0 : count;
+      endingRoles--;
       commands.setDayEnd(Messages.END_DAY_NOW);
     } else if (!encodeNext()) {
       return 0;
@@ -111,6 +144,7 @@ public abstract class OrderFlow implements CommandSupplier {
       final long quantity,
       final TimeInForce timeInForce) {
     commands.newOrder(id.set(orderId), symbol, side, price, quantity).timeInForce(timeInForce);
+    usedIds++;
     isTaker = timeInForce != TimeInForce.GTC;
   }
 

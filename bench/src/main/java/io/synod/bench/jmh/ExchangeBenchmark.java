@@ -40,6 +40,7 @@ public class ExchangeBenchmark extends ForkedBenchmark {
   @Param({"ITCH", "MARKET_MAKER"})
   private FlowProfile profile;
 
+  private GeneratedFlow orders;
   private CommandSupplier flow;
   private ExchangeMachine machine;
   private long applied;
@@ -47,7 +48,8 @@ public class ExchangeBenchmark extends ForkedBenchmark {
   /** Fills the books with orders. */
   @Setup
   public void open() {
-    flow = new GeneratedFlow(profile, SYMBOLS, ORDERS_PER_SYMBOL, 1, SEED).withDefinitions();
+    orders = new GeneratedFlow(profile, SYMBOLS, ORDERS_PER_SYMBOL, 1, SEED);
+    flow = orders.withDefinitions();
     machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
     for (int i = 0; i < FILLED; i++) {
       flowAndApply();
@@ -59,6 +61,14 @@ public class ExchangeBenchmark extends ForkedBenchmark {
   public void check() {
     WorkCheck.exactly(0, context.rejections(), "rejected commands");
     WorkCheck.atLeast(applied / MAX_COMMANDS_PER_TRADE, machine.exchange().tradeCount(), "trades");
+    reportEndedDays(applied > FILLED ? orders.endedDays() : 0);
+  }
+
+  /** Adds a note to the output of JMH. */
+  static void reportEndedDays(final long days) {
+    if (days > 0) {
+      System.out.print("(trading days that were ended for lack of ids: " + days + ") ");
+    }
   }
 
   /** Generates a command and applies it. */

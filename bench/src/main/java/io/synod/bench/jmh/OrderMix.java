@@ -11,7 +11,6 @@ import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
-import io.synod.examples.exchange.protocol.Messages;
 import io.synod.examples.exchange.protocol.Symbols;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Records the trading commands of 100 accounts. The same mix always gives the same recording. It
- * ends with empty books and the end of the trading day, so it can be repeated.
+ * ends with empty books, so it can be repeated with other ids.
  */
 public final class OrderMix {
   /** The shares of the commands in percent. The remainder changes the price of a resting order. */
@@ -56,7 +55,7 @@ public final class OrderMix {
   private static final int REACH = 400;
   private static final AccountLimits LIMITS =
       new AccountLimits(1000, 1L << 40, 1L << 40, 128, Long.MAX_VALUE, Integer.MAX_VALUE);
-  private static final List<String> PRINCIPALS =
+  static final List<String> PRINCIPALS =
       IntStream.range(0, ACCOUNTS).mapToObj(i -> "account" + i).toList();
 
   private final List<Step> definitions = new ArrayList<>();
@@ -94,8 +93,6 @@ public final class OrderMix {
     while (!open.isEmpty()) {
       cancel(pick());
     }
-    commands.setDayEnd(Messages.END_DAY_NOW);
-    PRINCIPALS.forEach(principal -> steps.add(apply(principal)));
   }
 
   /** Returns the commands that prepare a new exchange. */
@@ -105,6 +102,10 @@ public final class OrderMix {
 
   List<Step> steps() {
     return steps;
+  }
+
+  long idCount() {
+    return lastId;
   }
 
   long tradeCount() {

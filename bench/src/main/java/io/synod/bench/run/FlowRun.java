@@ -62,6 +62,7 @@ public final class FlowRun implements AutoCloseable {
   private long warmUpMs;
   private boolean isMissed;
   private long unsent;
+  private int reportedDays;
   private double compilerShare;
 
   /**
@@ -86,7 +87,10 @@ public final class FlowRun implements AutoCloseable {
                 Stream.generate(clients).limit(count), Stream.ofNullable(taker).map(Supplier::get))
             .iterator();
     sessions = new SessionPool(taker == null ? count : count + 1, window, contexts::next);
-    combined = options.hasBooks() ? new ResultCounts(sessions.combined()) : sessions.combined();
+    combined =
+        options.hasBooks()
+            ? new ResultCounts(sessions.combined(), options.flow())
+            : sessions.combined();
     traders.put(taker == null ? "position" : "maker position", connection().client());
     if (taker != null) {
       traders.put("taker position", sessions.connections().get(count).client());
@@ -96,7 +100,7 @@ public final class FlowRun implements AutoCloseable {
 
   /** Prepares the accounts for the order flow. See {@link Market#clear}. */
   public void clearAccounts() {
-    traders.values().forEach(new Market(options.flow())::clear);
+    new Market(options.flow()).clear(traders.values());
   }
 
   /**
@@ -290,9 +294,27 @@ public final class FlowRun implements AutoCloseable {
     out.println(System.lineSeparator() + latencies);
     if (combined instanceof ResultCounts rejections) {
       out.print(new Market(options.flow()).summarize(traders, results));
-      out.println(rejections.summarize(results) + System.lineSeparator());
+      out.println(rejections.summarize(results));
+      reportEndedDays(results);
+      out.println();
     }
     return results;
+  }
+
+  /**
+   * Says how often the flow had to end the trading day, unless that has been said, and adds it to
+   * the JSON results.
+   */
+  public void reportEndedDays(final Map<String, Object> results) {
+    final int days = options.hasBooks() ? options.flow().endedDays() : 0;
+    results.put("endedTradingDays", days);
+    if (days > reportedDays) {
+      reportedDays = days;
+      out.println(
+          "The load ended its trading day "
+              + (days == 1 ? "once" : days + " times")
+              + " to free order ids. See synod exchange capacity.");
+    }
   }
 
   private void warmUp(final LoadRun run, final FaultHook hook) throws InterruptedException {

@@ -201,6 +201,7 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     final Map<String, Object> results = options.flowToJson();
+    run.reportEndedDays(results);
     results.put("kneePerSecond", ramp.knee());
     results.put("saturated", ramp.saturated().toJson());
     results.put("missedPercents", ramp.missed());

@@ -21,6 +21,7 @@ import io.synod.examples.exchange.protocol.Symbols;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,8 +36,10 @@ public final class Market {
   private final ExchangeCommands commands = new ExchangeCommands();
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final List<InstrumentSpec> instruments;
+  private final OrderFlow flow;
 
   public Market(final OrderFlow flow) {
+    this.flow = flow;
     instruments = flow.instruments();
   }
 
@@ -59,11 +62,24 @@ public final class Market {
   }
 
   /**
-   * Cancels the orders and frees the ids that an earlier run left in a client's account.
+   * Cancels the orders that an earlier run left in the flow's accounts, and tells the flow how many
+   * ids remain.
    *
    * @throws UserException if the account or an instrument does not exist.
    */
-  public void clear(final SynodClient trader) {
+  void clear(final Collection<SynodClient> traders) {
+    traders.forEach(this::cancelAll);
+    long used = 0;
+    long remaining = Long.MAX_VALUE;
+    for (final SynodClient trader : traders) {
+      final AccountStateDecoder account = account(trader);
+      used += account.usedIds();
+      remaining = Math.min(remaining, account.remainingIds());
+    }
+    flow.continueDay(used, remaining);
+  }
+
+  private void cancelAll(final SynodClient trader) {
     for (final InstrumentSpec spec : instruments) {
       commands.massCancel().symbol(spec.symbol());
       final Reason reason = call(trader);
@@ -74,8 +90,6 @@ public final class Market {
                 .formatted(Symbols.unpack(spec.symbol()), reason, ExchangeMachine.OPERATOR));
       }
     }
-    commands.setDayEnd(Messages.END_DAY_NOW);
-    call(trader);
   }
 
   /**
@@ -120,14 +134,17 @@ public final class Market {
   }
 
   private long position(final SynodClient client, final long symbol) {
-    commands.accountQuery("");
-    for (final AccountStateDecoder.PositionsDecoder position :
-        new AccountStateDecoder().wrapAndApplyHeader(query(client), 0, header).positions()) {
+    for (final AccountStateDecoder.PositionsDecoder position : account(client).positions()) {
       if (position.symbol() == symbol) {
         return position.netQuantity();
       }
     }
     return 0;
+  }
+
+  private AccountStateDecoder account(final SynodClient client) {
+    commands.accountQuery("");
+    return new AccountStateDecoder().wrapAndApplyHeader(query(client), 0, header);
   }
 
   private static String cell(final Object value) {

@@ -1,5 +1,6 @@
 package io.synod.bench.run;
 
+import io.synod.bench.flow.OrderFlow;
 import io.synod.bench.load.Connection;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.ResultDecoder;
@@ -20,9 +21,11 @@ final class ResultCounts implements Connection, Connection.ReplyHandler {
 
   private final long[] counts = new long[1 << Byte.SIZE];
   private final Connection connection;
+  private final OrderFlow flow;
   private ReplyHandler handler;
 
-  ResultCounts(final Connection connection) {
+  ResultCounts(final Connection connection, final OrderFlow flow) {
+    this.flow = flow;
     this.connection = connection;
   }
 
@@ -40,7 +43,11 @@ final class ResultCounts implements Connection, Connection.ReplyHandler {
   @Override
   public void onReply(
       final long sequence, final DirectBuffer buffer, final int offset, final int length) {
-    counts[Byte.toUnsignedInt(buffer.getByte(offset + REASON_OFFSET))]++;
+    final int reason = Byte.toUnsignedInt(buffer.getByte(offset + REASON_OFFSET));
+    counts[reason]++;
+    if (reason == Reason.NO_CAPACITY.value()) {
+      flow.onNoCapacity();
+    }
     handler.onReply(sequence, buffer, offset, length);
   }
 

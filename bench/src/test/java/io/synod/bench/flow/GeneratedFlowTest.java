@@ -43,6 +43,24 @@ class GeneratedFlowTest {
   }
 
   @Test
+  void shouldEndTheDayOnlyWhenTheDefaultExchangeIsNearlyFull() {
+    final GeneratedFlow flow = new GeneratedFlow(FlowProfile.ITCH, 64, 512, 1, 1);
+    final FlowDriver driver = new FlowDriver(flow);
+    driver.run(5_000_000);
+    assertEquals(0, flow.endedDays());
+
+    driver.run(3_000_000);
+
+    assertEquals(1, flow.endedDays());
+    for (int i = 0; i < 2; i++) {
+      flow.onNoCapacity();
+      driver.run(10);
+      assertEquals(2, flow.endedDays());
+    }
+    assertEquals(0, driver.rejected);
+  }
+
+  @Test
   void shouldRemoveTheOrdersThatItHasLostTrackOf() {
     final FlowDriver driver = new FlowDriver(new GeneratedFlow(FlowProfile.ITCH, 1, 100, 1, 1));
     for (int i = 0; i < 1000; i++) {
