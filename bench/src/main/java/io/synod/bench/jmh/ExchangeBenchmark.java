@@ -50,7 +50,7 @@ public class ExchangeBenchmark extends ForkedBenchmark {
   public void open() {
     orders = new GeneratedFlow(profile, SYMBOLS, ORDERS_PER_SYMBOL, 1, SEED);
     flow = orders.withDefinitions();
-    machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
+    machine = TradingDays.afterFirstDay();
     for (int i = 0; i < FILLED; i++) {
       flowAndApply();
     }
@@ -61,14 +61,7 @@ public class ExchangeBenchmark extends ForkedBenchmark {
   public void check() {
     WorkCheck.exactly(0, context.rejections(), "rejected commands");
     WorkCheck.atLeast(applied / MAX_COMMANDS_PER_TRADE, machine.exchange().tradeCount(), "trades");
-    reportEndedDays(applied > FILLED ? orders.endedDays() : 0);
-  }
-
-  /** Adds a note to the output of JMH. */
-  static void reportEndedDays(final long days) {
-    if (days > 0) {
-      System.out.print("(trading days that were ended for lack of ids: " + days + ") ");
-    }
+    TradingDays.reportEnded(applied > FILLED ? orders.endedDays() : 0);
   }
 
   /** Generates a command and applies it. */

@@ -34,7 +34,7 @@ public class MatchingBenchmark extends ForkedBenchmark {
   private static final int NEW_ORDER_LENGTH = Messages.HEADER_LENGTH + NewOrderDecoder.BLOCK_LENGTH;
 
   private final ExchangeCommands dayEnd = new ExchangeCommands();
-  private final ExchangeMachine machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
+  private final ExchangeMachine machine = TradingDays.afterFirstDay();
   private final NoOpCommandContext context = new NoOpCommandContext();
 
   @Param private OrderMix.Shares mix;
@@ -81,7 +81,7 @@ public class MatchingBenchmark extends ForkedBenchmark {
     WorkCheck.exactly(0, context.rejections(), "rejected commands");
     WorkCheck.atLeast(1, tradesPerPass, "trades in the mix");
     WorkCheck.exactly(passes * tradesPerPass, machine.exchange().tradeCount(), "trades");
-    ExchangeBenchmark.reportEndedDays(passes / passesPerDay);
+    TradingDays.reportEnded(passes / passesPerDay);
   }
 
   /** Applies one command. */
