@@ -110,7 +110,7 @@ class WholeDayTest {
     members.forEach(this::send);
     sendOrder(2);
     pollUntil(() -> inFlight == 0);
-    print("the end of the day: longest gap %.1f ms", longestGapNs / 1e6);
+    System.out.printf("trading day: the end of the day: longest gap %.1f ms%n", longestGapNs / 1e6);
   }
 
   private void open(final Path directory) throws Exception {
@@ -166,8 +166,8 @@ class WholeDayTest {
       sendOrder(nextOrder++);
     }
     pollUntil(() -> inFlight == 0);
-    print(
-        "to order %,d, with %s: %,.0f orders/s, longest gap %.0f ms",
+    System.out.printf(
+        "trading day: to order %,d, with %s: %,.0f orders/s, longest gap %.0f ms%n",
         nextOrder,
         phase,
         (nextOrder - first) * 1e9 / (System.nanoTime() - startNs),
@@ -243,8 +243,8 @@ class WholeDayTest {
       sendOrder(order);
     }
     pollUntil(() -> inFlight == 0);
-    print(
-        "reconciled %,d orders and %,d trades; queried and resent %,d orders",
+    System.out.printf(
+        "trading day: reconciled %,d orders and %,d trades; queried and resent %,d orders%n",
         ORDERS, ledger.trades, sampled);
   }
 
@@ -258,7 +258,7 @@ class WholeDayTest {
       final String text =
           new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
       final long bytes = Long.parseLong(text.substring(text.lastIndexOf(' ') + 1));
-      print("node %d: %,d MiB of live heap", node, bytes >> 20);
+      System.out.printf("trading day: node %d: %,d MiB of live heap%n", node, bytes >> 20);
       assertTrue(bytes <= 2L << 30);
     }
     for (final int node : LoopbackCluster.IDS) {
@@ -335,9 +335,5 @@ class WholeDayTest {
   private void await(final FutureTask<?> task) throws Exception {
     pollUntil(task::isDone);
     task.get();
-  }
-
-  private static void print(final String format, final Object... arguments) {
-    System.out.println("trading day: " + format.formatted(arguments));
   }
 }
