@@ -23,7 +23,6 @@ struct link {
     int failures;
     int64_t max_send_interval_ns;
     int64_t down_ns, retry_ns, sent_ns, heard_ns, quiet_since_ns;
-    int64_t caught_up_ns;        /* The time of the last poll that began without a backlog. */
     int64_t linger_start_ns;     /* Since when the node has been silent during a backlog, or 0. */
     int64_t opened_ns, asked_ns; /* These two are on the awake clock. */
 };
@@ -39,7 +38,6 @@ struct synod_client {
     size_t claim_capacity;
     bool has_claim;
     uint64_t pending, probes;
-    int64_t alive_ns; /* When the last keep-alive arrived on an admitted link. */
 
     struct token token;
     int64_t epoch;
@@ -88,7 +86,7 @@ bool synod_session_connect(synod_client_t *client, struct link *link);
 void synod_session_keep_alive(struct link *link);
 void synod_session_disconnect(synod_client_t *client);
 
-/* Starts again with the oldest requests, but gives up the queries that may make nodes hang. */
+/* Starts again with the oldest requests, but gives up the queries that have had their attempts. */
 void synod_requests_on_admitted(synod_client_t *client);
 int synod_requests_send(synod_client_t *client);
 /* Fails the requests whose deadlines have passed, and sends tail-loss probes. */

@@ -288,7 +288,6 @@ static int receive(synod_client_t *client, struct link *link)
         int result = link == client->leader ? read_ahead(client, link) : 0;
         return result < 0 ? result : synod_session_receive(client, link);
     }
-    link->caught_up_ns = client->now_ns;
     int work = 0;
     for (int reads = 0; reads < MAX_READS; reads++) {
         ssize_t length = synod_conn_read(&link->conn);

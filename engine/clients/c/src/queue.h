@@ -16,7 +16,7 @@ struct request {
     uint64_t tag;
     /* A command gets its sequence when it is first sent, so any unsent one can be withdrawn. */
     int64_t number;
-    int64_t deadline_ns, sent_ns;
+    int64_t deadline_ns;
     uint32_t offset, length; /* Of its bytes in the ring. The length is the payload's. */
     enum request_state state;
     synod_consistency_t consistency; /* 0 for a command. */

@@ -14,9 +14,8 @@
 /* Requests leave this much of the output buffer to the other messages. */
 #define RESERVED_ROOM 256
 
-/* A query may be why a node was lost. A node that hangs sends keep-alives for 5 s by default. */
+/* A query may be why a node was lost. */
 #define MAX_QUERY_ATTEMPTS 3
-#define MAX_QUERY_HELD_NS (4 * SECOND)
 
 static bool is_query(const struct request *request)
 {
@@ -62,7 +61,7 @@ static void give_up(synod_client_t *client, struct request *request)
                                                  : SYNOD_E_UNKNOWN;
     const char *cause = client->problem.message;
     if (request->attempts >= MAX_QUERY_ATTEMPTS)
-        cause = "the query is not resent, because it may make nodes hang; see the nodes' logs";
+        cause = "the query is not resent, because it was in flight on three lost connections";
     else if (client->leader && client->leader->conn.is_behind)
         cause = "the deadline has passed; the callbacks are behind, so shorten their work";
     else if (client->leader)
@@ -164,7 +163,6 @@ static size_t take_batch(synod_client_t *client, struct queue *queue)
             break;
         if (request->number == 0)
             request->number = client->next_sequence++;
-        request->sent_ns = client->now_ns;
         size += request_size(request->length);
     }
     return size;
@@ -208,9 +206,7 @@ void synod_requests_on_admitted(synod_client_t *client)
     struct queue *queries = &client->queries;
     for (int64_t position = queries->first; position < queries->unsent; position++) {
         struct request *query = queue_at(queries, position);
-        bool was_held = client->alive_ns - query->sent_ns >= MAX_QUERY_HELD_NS;
-        query->attempts = was_held ? MAX_QUERY_ATTEMPTS : query->attempts + 1;
-        if (query->attempts >= MAX_QUERY_ATTEMPTS)
+        if (++query->attempts >= MAX_QUERY_ATTEMPTS)
             queries->deadline_ns = query->deadline_ns = client->now_ns;
     }
     synod_queue_rewind(queries);

@@ -229,7 +229,6 @@ static bool on_keep_alive_ack(synod_client_t *client, const struct frame *frame)
     if (!DECODE(session_keepAliveAck, &message, frame) ||
         !is_count(session_keepAliveAck_pushedThrough(&message)))
         return false;
-    client->alive_ns = client->leader->caught_up_ns; /* The frame may have waited since then. */
     skip_pushes(client, push_number(client, session_keepAliveAck_pushedThrough(&message)));
     return true;
 }

@@ -19,12 +19,12 @@ class Pending(asyncio.Future[Reply]):
     applied. The outcome of one that is cancelled later is unknown.
     """
 
-    __slots__ = "sequence", "_payload", "_kind", "_deadline", "_sent_at", "_attempts"
+    __slots__ = "sequence", "_payload", "_kind", "_deadline", "_is_sent", "_attempts"
     sequence: int
     _payload: bytes
     _kind: int
     _deadline: float
-    _sent_at: float
+    _is_sent: bool
     _attempts: int
 
     def _claim(self) -> bool:

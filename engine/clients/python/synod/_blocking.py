@@ -38,7 +38,7 @@ class _Request(Future[Reply]):
     _payload: bytes
     _kind: int
     _deadline: float
-    _sent_at: float
+    _is_sent: bool
     _attempts: int
     _claimed: bool | None = None
 

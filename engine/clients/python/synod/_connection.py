@@ -54,7 +54,6 @@ class Connection(asyncio.Protocol):
         self.patience = math.inf  # The seconds that may still be spent waiting for the node.
         self.silence_limit = 0.0  # If set, the patience that every received byte restores.
         self.heard_at = self.sent_at = monotonic()
-        self.caught_up_at = self.heard_at  # The current frame may have waited since then.
         self.lost_at = math.inf
         self.writable = True
         self._blocked_writes = 0
@@ -125,7 +124,6 @@ class Connection(asyncio.Protocol):
                     self._transport.resume_reading()
             else:
                 await self._fill()
-                self.caught_up_at = self.heard_at
         raise self._aborted
 
     def abort(self, failure: Failure | None = None) -> None:

@@ -18,9 +18,7 @@ OutcomeListener = Callable[[int, Reply | SynodError], object]
 DEFAULT_TIMEOUT = 30.0
 _KINDS = {None: 0, "linearizable": 1, "lease": 2, "stale": 3}
 _WRITE_LENGTH = 256 << 10
-# A query may be why a node was lost. A node that hangs sends keep-alives for 5 s by default.
-_MAX_QUERY_ATTEMPTS = 3
-_MAX_QUERY_HELD = 4.0
+_MAX_QUERY_ATTEMPTS = 3  # A query may be why a node was lost.
 
 
 class Request(Protocol):
@@ -30,7 +28,7 @@ class Request(Protocol):
     _payload: bytes
     _kind: int  # It is 0 for a command.
     _deadline: float
-    _sent_at: float  # It is infinite until the current connection has carried the request.
+    _is_sent: bool  # Whether the current connection has carried the request.
     _attempts: int  # Of a query, on earlier connections.
 
     def _claim(self) -> bool:
@@ -53,7 +51,7 @@ def prepare(
     if consistency not in _KINDS:
         raise ValueError(f"the consistency is linearizable, lease or stale, not {consistency!r}")
     request.sequence = request._attempts = 0
-    request._sent_at = math.inf
+    request._is_sent = False
     request._payload = payload if type(payload) is bytes else bytes(memoryview(payload))
     request._kind = _KINDS[consistency]
     request._deadline = math.inf if timeout is None else monotonic() + timeout
@@ -108,16 +106,15 @@ class Lane:
         """Makes `encode` start again with the oldest request in flight."""
         self._unwritten = deque(self.in_flight.values())
         for request in self._unwritten:
-            request._sent_at = math.inf
+            request._is_sent = False
 
-    def charge_attempt(self, alive_at: float) -> None:
-        """Gives up the queries that may make nodes hang, given the lost node's last keep-alive."""
-        for query in [each for each in self.in_flight.values() if each._sent_at < math.inf]:
+    def charge_attempt(self) -> None:
+        """Counts the lost connection against its queries, and gives up those that had three."""
+        for query in [each for each in self.in_flight.values() if each._is_sent]:
             query._attempts += 1
-            was_held = alive_at - query._sent_at >= _MAX_QUERY_HELD
-            if was_held or query._attempts >= _MAX_QUERY_ATTEMPTS:
+            if query._attempts >= _MAX_QUERY_ATTEMPTS:
                 del self.in_flight[query.sequence]
-                why = "it is not resent, because it may make nodes hang; see the nodes' logs"
+                why = "it is not resent, because it was in flight on three lost connections"
                 self._failures.add(partial(fail, query, why))
 
     def encode(self, last: int, max_length: int, confirmed: int) -> bytes:
@@ -125,7 +122,7 @@ class Lane:
         frames = []
         run: list[bytes] = []
         size = first = kind = 0
-        unwritten, now = self._unwritten, monotonic()
+        unwritten = self._unwritten
         while size < _WRITE_LENGTH and (unwritten or self._admit(last, max_length)):
             if unwritten[0].sequence > last:
                 break
@@ -137,7 +134,7 @@ class Lane:
                 run = []
             if not run:
                 first, kind = request.sequence, request._kind
-            request._sent_at = now
+            request._is_sent = True
             run.append(request._payload)
             size += len(request._payload) + 8
         if run:

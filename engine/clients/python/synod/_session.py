@@ -61,7 +61,6 @@ class Session(Router):
         self._replay_through = inf if resume_from else 0
         self._max_window = self._window = window
         self._max_length = 0
-        self._alive_at = -inf  # When the last keep-alive arrived on an admitted connection.
         self._pushed = self._pushes_reported = 0
         self._push_offset = 0  # Added to the leader's numbers, so that the application's ascend.
         self._flushing = False
@@ -145,7 +144,7 @@ class Session(Router):
         self._window = min(window, self._max_window) if window > 0 else self._max_window
         self._on_pushed(pushed + self._push_offset)
         commands.rewind()
-        self._queries.charge_attempt(self._alive_at)
+        self._queries.charge_attempt()
         self._queries.rewind()
         self.waiting_since = self._probe_at = inf
         self.on_writable()
@@ -168,7 +167,6 @@ class Session(Router):
             if self._slice.is_over():
                 await self._slice.rest()
         elif message is wire.KEEP_ALIVE_ACK:
-            self._alive_at = link.caught_up_at
             self._on_pushed(fields[0] + self._push_offset)
         elif message is wire.REJECTED:
             # A node that can send the client away does not hang, so its queries use up no attempt.

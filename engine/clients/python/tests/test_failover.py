@@ -59,31 +59,6 @@ def test_a_backlog_does_not_hide_a_silent_leader(node):
         client.detach()
 
 
-def test_an_old_acknowledgement_does_not_count_against_a_query(node, monkeypatch):
-    monkeypatch.setattr(_requests, "_MAX_QUERY_HELD", 0.0)
-
-    async def main():
-        client = await synod.AsyncClient(node.config, on_outcome=lambda *_: time.sleep(0.06))
-        peer = node.peer()
-        commands = [client.command(b"") for _ in range(10)]
-        await asyncio.to_thread(peer.command)
-        node.applied = len(commands)
-        for command in commands:
-            peer.reply(command.sequence)
-        peer.send(ACK)
-        await commands[1]
-        query = client.query(b"", timeout=PATIENCE)
-        await asyncio.to_thread(peer.expect, wire.QUERIES)
-        peer.reply(1)
-        await commands[-1]
-        peer.socket.close()
-        await asyncio.to_thread(lambda: node.peer().expect(wire.QUERIES))
-        assert query.cancel()
-        await client.detach()
-
-    asyncio.run(main())
-
-
 @pytest.mark.parametrize("cause", ["deadline", "attempts", "length"])
 def test_slow_callbacks_of_failed_requests_do_not_block_a_failover(node, monkeypatch, cause):
     monkeypatch.setattr(_requests, "_MAX_QUERY_ATTEMPTS", 1)

@@ -258,4 +258,12 @@
   <sbe:message name="PortUnreachable" id="42" description="The sender had a client to forward to the receiver, and cannot open a TCP connection to it. It is repeated while that lasts">
     <field name="sender" id="1" type="Sender"/>
   </sbe:message>
+
+  <sbe:message name="RunawayQuery" id="43" description="A query hangs the sender or fills its heap, so the receiver puts it in quarantine. It replaces the sender's previous one">
+    <field name="sender" id="1" type="Sender"/>
+    <field name="client" id="2" type="int64" description="Hash of the client's identity"/>
+    <field name="query" id="3" type="int64" description="Hash of the query and its principal"/>
+    <field name="ageMs" id="4" type="uint32" description="Time since the query began"/>
+    <field name="remainingMs" id="5" type="uint32" description="For how much longer the quarantine lasts"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -1,19 +1,25 @@
 package io.synod.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
+import io.synod.client.AsyncClient;
+import io.synod.client.QueryTimeoutException;
+import io.synod.client.RejectedException;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.observe.metrics.Metric;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -30,11 +36,13 @@ class SlowCallbackTest {
   private static final int BASE_PORT = TestPorts.reserve();
   private static final long ELECTION_TIMEOUT_MS = 1_000;
   private static final long SLOW_MS = 3 * ELECTION_TIMEOUT_MS;
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
 
   private final UnsafeBuffer request = new UnsafeBuffer(new byte[8]);
   private final AtomicInteger slowCalls = new AtomicInteger();
+  private byte[] garbage;
   private int answers;
 
   @Test
@@ -89,6 +97,79 @@ class SlowCallbackTest {
       final String log = cluster.runner(leader).events(0).toString();
       assertTrue(log.contains("counts as hung"), log);
       assertEquals(1, Set.copyOf(cluster.awaitHashes(1, 2, 3)).size());
+    }
+  }
+
+  @Test
+  void shouldLoseOnlyOneNodeToAClientThatRetriesHangingQueries() {
+    final CompletableFuture<Void> release = new CompletableFuture<>();
+    try (TestCluster cluster = cluster(ELECTION_TIMEOUT_MS);
+        AsyncClient client = AsyncClient.launch(cluster.clientContext(1, 2, 3))) {
+      try {
+        whenAsked(cluster, release::join);
+        for (int attempt = 0; attempt < 5; attempt++) {
+          request.putInt(0, attempt);
+          final RejectedException rejection =
+              assertThrows(
+                  RejectedException.class,
+                  () -> client.query(request, 0, 8, ReadConsistency.STALE, PATIENCE));
+          assertTrue(rejection.getMessage().contains("quarantine"), rejection::getMessage);
+        }
+        client.call(request, 0, 8, PATIENCE);
+        assertEquals(1, slowCalls.get());
+      } finally {
+        release.complete(null);
+      }
+    }
+  }
+
+  /** The query never counts as hung, so only its allocations can hold up its copy. */
+  @Test
+  void shouldNotStartAQueryThatIsFillingTheHeapOfAnotherNode() {
+    final CompletableFuture<Void> allocated = new CompletableFuture<>();
+    final CompletableFuture<Void> release = new CompletableFuture<>();
+    try (TestCluster cluster = cluster(60_000);
+        AsyncClient first = AsyncClient.launch(cluster.clientContext(1).readOnly(true));
+        AsyncClient second = AsyncClient.launch(cluster.clientContext(2).readOnly(true))) {
+      try {
+        first.query(request, 0, 8, ReadConsistency.LINEARIZABLE, PATIENCE);
+        second.query(request, 0, 8, ReadConsistency.LINEARIZABLE, PATIENCE);
+        whenAsked(cluster, () -> allocateUntil(release, allocated));
+        final var scan = first.queryAsync(request, 0, 8, ReadConsistency.STALE, PATIENCE);
+        allocated.join();
+        assertThrows(
+            QueryTimeoutException.class,
+            () -> second.query(request, 0, 8, ReadConsistency.STALE, Duration.ofSeconds(1)));
+        assertEquals(1, slowCalls.get());
+        scan.cancel(false);
+      } finally {
+        release.complete(null);
+      }
+      second.query(request, 0, 8, ReadConsistency.STALE, PATIENCE);
+    }
+  }
+
+  private void whenAsked(final TestCluster cluster, final Runnable query) {
+    for (int id = 1; id <= 3; id++) {
+      cluster
+          .machine(id)
+          .whenAsked(
+              () -> {
+                slowCalls.incrementAndGet();
+                query.run();
+              });
+    }
+  }
+
+  /** Allocates garbage, and reports when that amounts to half of the heap. */
+  private void allocateUntil(
+      final CompletableFuture<Void> release, final CompletableFuture<Void> allocated) {
+    for (long bytes = 0; !release.isDone(); bytes += garbage.length) {
+      garbage = new byte[1 << 20];
+      LockSupport.parkNanos(100_000);
+      if (bytes > Runtime.getRuntime().maxMemory() / 2) {
+        allocated.complete(null);
+      }
     }
   }
 

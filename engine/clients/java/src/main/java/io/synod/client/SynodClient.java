@@ -141,9 +141,8 @@ public final class SynodClient implements AutoCloseable {
   /**
    * Copies a query into the send buffer. The next {@link #poll} sends it, and its result goes to
    * the {@link QueryListener}. A query is not written to the log, and times out after {@link
-   * ClientContext#queryTimeoutMs}. It is resent after at most two failovers, and not if it seems to
-   * have made a node hang. Queries have their own in-flight window, of the same size as that of
-   * commands.
+   * ClientContext#queryTimeoutMs}. It is resent after at most two failovers. Queries have their own
+   * in-flight window, of the same size as that of commands.
    *
    * @return the query's positive number, one above that of the previous query; or {@link
    *     #NOT_CONNECTED}, {@link #BACK_PRESSURED} or {@link #WINDOW_FULL} if it was not accepted.

@@ -22,11 +22,6 @@ final class SlowNodeCases {
         repeated(
             SlowNodeCases::staysConnected,
             "A client must stay with a node that sends KeepAliveAcks."));
-    cases.put(
-        "queries-hanging",
-        repeated(
-            SlowNodeCases::dropsHeldQuery,
-            "A query that a node has held for 4 s must not be resent."));
     cases.put("queries-default-deadline", SlowNodeCases::defaultDeadline);
     cases.put("queries-three-attempts", SlowNodeCases::threeAttempts);
     cases.put("queries-sent-away", SlowNodeCases::sentAway);
@@ -69,21 +64,6 @@ final class SlowNodeCases {
       afterKeepAlive.run();
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(KEEP_ALIVE_MS));
     }
-  }
-
-  private static boolean dropsHeldQuery(final ScriptedCluster cluster) {
-    cluster.hold(true);
-    final TestedClient client = cluster.connect();
-    final int held = client.query(0, "stale", "held");
-    cluster.trial.await("A query must be sent.", () -> cluster.queries.size() == 1);
-    stall(cluster, () -> {});
-    final int recent = client.query(0, "stale", "recent");
-    cluster.trial.await("A query must be sent.", () -> cluster.queries.size() == 2);
-    cluster.queries.clear();
-    cluster.elect(1);
-    cluster.hold(false);
-    client.expectReply(recent, "3recent");
-    return client.outcome(held)[2].equals("timeout") && cluster.queries.size() == 1;
   }
 
   private static void defaultDeadline(final CaseRun trial) throws IOException {

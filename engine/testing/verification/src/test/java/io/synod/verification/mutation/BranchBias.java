@@ -59,7 +59,8 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
           with(Fault.LEADERSHIP_TRANSFER, Fault.CRASH)
               .reach("LeadershipTransfer", "TransferCoordinator"),
           with(Fault.PROTOCOL_CUT, Fault.PREFERRED_LEADER).reach("PortCheck"),
-          with(Fault.SLOW_SERIES).reach("TimeShare", "SlownessMeter"),
+          with(Fault.SLOW_SERIES)
+              .reach("TimeShare", "SlownessMeter", "QueryQuarantine", "QueryApplier.tryAnswer"),
           with(Fault.SLOW_CALLBACK).reach("CallbackWatchdog"),
           with(Fault.THROWING_CALLBACK, Fault.CLIENT_CUT)
               .reach("CallbackFailures", "FAILURE_RESENT"),

@@ -38,7 +38,7 @@ final class CallbackMutants {
               .edit("CallbackWatchdog", "if (ageNs < timeoutNs) {", "if (true) {")
               .caughtBy("was not replaced"),
           mutant("callback timed from an earlier one", "the timeout applies to a single callback")
-              .edit("CallbackWatchdog", "call == gate.calls()", "call != 0")
+              .edit("CallbackWatchdog", "call != gate.calls()", "call == 0")
               .caughtBy("a slow callback"),
           mutant("applying without a time slice", "a duty cycle is bounded by time")
               .edit("TimeShare", "!isSliceOver()", "true")
@@ -58,6 +58,12 @@ final class CallbackMutants {
           mutant("new clients need no rest", "slow calls rest whoever asks for them")
               .edit("TimeShare", "kinds.add(party.kind);", "")
               .failsTest(REQUESTS_TEST, "shouldRestAlthoughEachSlowQueryHasANewClient"),
+          mutant("hanging query not announced", "a runaway query stops only one node")
+              .edit("CallbackWatchdog", "(ageNs >= timeoutNs || host", "(host")
+              .failsTest(SERVICE_TEST, "shouldConfineAHangingQueryToOneNode"),
+          mutant("full heap not foreseen", "a runaway query stops only one node")
+              .edit("CallbackWatchdog", ">= RUNAWAY_HEAP_SHARE", ">= 1")
+              .failsTest(SERVICE_TEST, "shouldConfineAQueryThatFillsTheHeapToOneNode"),
           mutant("window ignores the cost", "a light client waits for no backlog")
               .edit("CommandWindow", "MAX_PROPOSED_NS / costNs", "MAX_PROPOSED_NS")
               .failsTest(REQUESTS_TEST, "shouldCommitForALightClientAfterAFewSlowCommands"),

@@ -32,14 +32,9 @@ final class ClientCoreMutants {
               .failsTest(
                   "client.internal.core.ClientCoreTest", "shouldTimeOutAQueryWhileDisconnected"),
           mutant("query resent for ever", "a query has three attempts")
-              .edit("QueryStream", "query.attemptsLeft - 1", "query.attemptsLeft")
+              .edit("QueryStream", "--query.attemptsLeft", "query.attemptsLeft")
               .failsTest(
                   "client.internal.core.ClientCoreTest", "shouldSendAQueryToAtMostThreeLeaders"),
-          mutant("hanging query resent", "a query that hung a node is not resent")
-              .edit("ClientCore", "queries.onAlive();", "")
-              .failsTest(
-                  "client.internal.core.ClientCoreTest",
-                  "shouldNotResendAQueryThatANodeHeldForLong"),
           mutant("rejection costs an attempt", "a node that rejects a client does not hang")
               .edit("ClientCore", "queries.rewind();", "")
               .failsTest(

@@ -142,10 +142,15 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               List.of(
                   "CallbackWatchdog",
                   "CallbackFailures",
+                  "QueryQuarantine",
                   "TimeShare",
                   "SlownessMeter",
                   "CommandWindow"),
-              Map.of("CallbackWatchdog.excuse:", "only the host paces bursts")),
+              Map.of(
+                  "CallbackWatchdog.excuse:",
+                  "only the host paces bursts",
+                  "QueryQuarantine.repeatAnnouncement:",
+                  "a run ends less than a minute after its last runaway")),
           new ProtocolArea(
               "reads",
               List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),

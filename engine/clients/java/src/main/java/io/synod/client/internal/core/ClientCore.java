@@ -445,7 +445,6 @@ public final class ClientCore {
 
     @Override
     public void onAlive(final long pushedThrough) {
-      queries.onAlive();
       if (!isClosed) {
         pushes.advanceTo(pushedThrough);
       }

@@ -86,7 +86,6 @@ final class LeaderConnection {
   private boolean isPermanentlyRejected;
   private boolean isClosed;
   private long nowNs;
-  private long caughtUpNs;
   private long standbyPolledNs;
   private long nextOpenNs;
   private long leaderLostNs;
@@ -111,7 +110,6 @@ final class LeaderConnection {
     scratch = new FrameChannel.Scratch(ByteBuffer.allocateDirect(readLength));
     idleIntervalNs = Math.max(config.idleKeepAliveIntervalNs(), config.keepAliveIntervalNs());
     nextOpenNs = nowNs;
-    caughtUpNs = nowNs;
     leaderLostNs = nowNs;
     standbyPolledNs = nowNs;
     rejectedNs = nowNs - REJECTION_TTL_NS;
@@ -120,14 +118,6 @@ final class LeaderConnection {
   /** Returns the time of the latest duty cycle. */
   long polledNs() {
     return nowNs;
-  }
-
-  /**
-   * Returns the time of the latest duty cycle that began without a backlog. The frame that is being
-   * delivered may have waited since then.
-   */
-  long caughtUpNs() {
-    return caughtUpNs;
   }
 
   boolean isConnected() {
@@ -224,9 +214,6 @@ final class LeaderConnection {
   private int poll(final NodeLink link, final boolean isWaiting, final long maxSendIntervalNs) {
     final FrameChannel channel = link.channel();
     final long receivedBytes = channel.receivedBytes();
-    if (link == leader && !channel.isBackPressured()) {
-      caughtUpNs = nowNs;
-    }
     final int result = receive(link, channel);
     int work = result < 0 ? 1 : result;
     if (link.channel() == channel) {

@@ -4,7 +4,6 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.QueryListener;
 import io.synod.net.protocol.FrameChannel;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -16,19 +15,12 @@ import org.agrona.concurrent.NanoClock;
 final class QueryStream extends Retransmitter {
   private static final int MAX_ATTEMPTS = 3;
 
-  /**
-   * A node that hangs in a query sends keep-alives for {@code callback.timeout.ms}, by default 5 s.
-   * A query that a lost node had held for nearly that long would probably hang the next one too.
-   */
-  private static final long MAX_HELD_NS = TimeUnit.SECONDS.toNanos(4);
-
   /** Keeps the difference of two deadlines from overflowing. */
   private static final long MAX_TIMEOUT_NS = Long.MAX_VALUE / 4;
 
   private static final class Query {
     ReadConsistency consistency;
     long deadlineNs;
-    long sentNs;
     int attemptsLeft;
   }
 
@@ -45,9 +37,6 @@ final class QueryStream extends Retransmitter {
   /** No query times out before this time. */
   private long nextDeadlineNs;
 
-  /** When the last keep-alive arrived on an admitted connection. */
-  private long aliveNs;
-
   QueryStream(
       final ClientConfig config,
       final LeaderConnection connection,
@@ -59,7 +48,6 @@ final class QueryStream extends Retransmitter {
     this.listener = listener;
     this.clock = clock;
     nextDeadlineNs = connection.polledNs();
-    aliveNs = connection.polledNs();
     maxInFlight = config.maxInFlightCommands();
     maxBytes = config.maxInFlightBytes();
   }
@@ -97,10 +85,6 @@ final class QueryStream extends Retransmitter {
     inFlight.complete(number);
   }
 
-  void onAlive() {
-    aliveNs = connection.caughtUpNs();
-  }
-
   /** Charges an attempt to the queries that the previous connection left unanswered. */
   void onConnected() {
     if (inFlight == null) {
@@ -108,8 +92,7 @@ final class QueryStream extends Retransmitter {
     }
     for (long number = inFlight.first(); number < nextToSend(); number++) {
       final Query query = query(number);
-      query.attemptsLeft = aliveNs - query.sentNs >= MAX_HELD_NS ? 0 : query.attemptsLeft - 1;
-      if (query.attemptsLeft == 0) {
+      if (--query.attemptsLeft == 0) {
         expireAt(query, connection.polledNs());
       }
     }
@@ -186,10 +169,6 @@ final class QueryStream extends Retransmitter {
       final long end,
       final int offset,
       final int length) {
-    final long nowNs = clock.nanoTime();
-    for (long number = first; number < end; number++) {
-      query(number).sentNs = nowNs;
-    }
     publisher.queries(channel, first, query(first).consistency, inFlight.buffer(), offset, length);
   }
 
@@ -200,7 +179,7 @@ final class QueryStream extends Retransmitter {
 
   private String describeTimeout(final Query query) {
     if (query.attemptsLeft <= 0) {
-      return "the query is not resent, because it may make nodes hang; see the nodes' logs";
+      return "the query is not resent, because it was in flight on three lost connections";
     }
     return connection.isConnected()
         ? "queryTimeoutMs has passed; the node could not confirm that it is up to date, or is busy"

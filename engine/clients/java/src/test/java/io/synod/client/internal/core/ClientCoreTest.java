@@ -358,26 +358,6 @@ class ClientCoreTest {
   }
 
   @Test
-  void shouldNotResendAQueryThatANodeHeldForLong() {
-    final Node leader = start("a:1").lead(1);
-    run(500);
-    final Node standby = nodes.get("b:1").accept(2).name(1, 0);
-    query();
-    query();
-    leader.stall(2000);
-    final long recent = query();
-    leader.stall(3000);
-    // The time after the node's last keep-alive does not count.
-    run(2000);
-
-    assertThrows(QueryTimeoutException.class, () -> standby.name(2, 20).admit(20));
-    assertThrows(QueryTimeoutException.class, () -> run(1));
-    standby.reply(ReplyKind.QUERY, recent);
-    assertEquals(1, Collections.frequency(standby.received, "Queries"));
-    assertEquals(List.of(recent), answered);
-  }
-
-  @Test
   void shouldStayWithASlowNodeBeforeAndAfterItsAdmission() {
     final Node leader = start("a:1").accept(1).stall(5000).name(1, 10).stall(5000).admit(10);
     core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
@@ -440,17 +420,6 @@ class ClientCoreTest {
     start("a:1").lead(1).push(20);
     run(20);
     assertTrue(core.isConnected());
-  }
-
-  @Test
-  void shouldResendAQueryAfterAnOldAcknowledgementFromABacklog() {
-    pushes = (instance, buffer, offset, length) -> nowNs += 100 * MS;
-    final Node leader = start("a:1").lead(1);
-    query();
-    leader.push(50).send(leader.keepAliveAck()).name(1, 11);
-    run(50);
-    leader.admit(11);
-    assertEquals(2, Collections.frequency(leader.received, "Queries"));
   }
 
   @Test

@@ -407,6 +407,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     }
     hasConnected = true;
     counts.connectRequests++;
+    connection.queries.identify(connect.clientId(), connect.nonce());
     connection.quota.onRequests(1, clock.nanoTime());
     admission.onConnect(
         connection,

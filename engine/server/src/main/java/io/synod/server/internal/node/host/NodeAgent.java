@@ -118,6 +118,8 @@ public final class NodeAgent implements Agent {
   private StorageCheck storage;
   private ProgressFile archiveProgress;
 
+  private final ThreadMXBean allocation = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
   /** Null unless the state machine must be saved and loaded on the node's thread. */
   private StandInWorker stateWorker;
 
@@ -685,9 +687,7 @@ public final class NodeAgent implements Agent {
     metrics.register(Metric.DUTY_CYCLE_MAX_NANOSECONDS, () -> longestCycleNs);
     metrics.register(Metric.DUTY_CYCLE_BUSY_NANOSECONDS, () -> busyNs);
     // Only the node's thread publishes the metrics.
-    metrics.register(
-        Metric.DUTY_CYCLE_ALLOCATED_BYTES,
-        ManagementFactory.getPlatformMXBean(ThreadMXBean.class)::getCurrentThreadAllocatedBytes);
+    metrics.register(Metric.DUTY_CYCLE_ALLOCATED_BYTES, allocation::getCurrentThreadAllocatedBytes);
     metrics.register(Metric.JOURNAL_COMPACTED_INSTANCE, journal::truncatedThrough);
     metrics.register(Metric.JOURNAL_WRITTEN_BYTES, journal::appendedBytes);
     metrics.register(Metric.JOURNAL_SEGMENTS, journal::segments);
@@ -722,6 +722,12 @@ public final class NodeAgent implements Agent {
     @Override
     public StackTraceElement[] stackTrace() {
       return thread.getStackTrace();
+    }
+
+    @Override
+    public double allocatedHeaps() {
+      final long bytes = allocation.getThreadAllocatedBytes(thread.getId());
+      return (double) bytes / Runtime.getRuntime().maxMemory();
     }
   }
 

@@ -28,6 +28,7 @@ import io.synod.codec.peer.RequestCheckpointDecoder;
 import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
+import io.synod.codec.peer.RunawayQueryDecoder;
 import io.synod.codec.peer.SenderDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
 import io.synod.codec.peer.StateHashDecoder;
@@ -45,6 +46,7 @@ import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.VoteRanges;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 
@@ -114,10 +116,12 @@ public final class PeerDecoder {
   private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
   private final MemberProbeDecoder memberProbe = new MemberProbeDecoder();
   private final MemberReportDecoder memberReport = new MemberReportDecoder();
+  private final RunawayQueryDecoder runawayQuery = new RunawayQueryDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private MemberHandler members = MemberHandler.NONE;
 
   private IntConsumer portHandler = from -> {};
+  private RunawayQueryHandler runaways = (from, client, query, ageNs, remainingNs) -> {};
   private Durability agreedDurability;
   private int latestNumber;
 
@@ -169,6 +173,11 @@ public final class PeerDecoder {
   /** Sets the handler for the id of a peer that cannot forward clients to this node. */
   public void portUnreachableHandler(final IntConsumer value) {
     portHandler = value;
+  }
+
+  /** Sets the handler for runaway queries, which are ignored by default. */
+  public void runawayQueryHandler(final RunawayQueryHandler value) {
+    runaways = value;
   }
 
   /** Replaces the fingerprint that messages must have. */
@@ -322,6 +331,7 @@ public final class PeerDecoder {
       case MEMBER_PROBE -> onMemberProbe(from, buffer, body);
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case PORT_UNREACHABLE -> onPortUnreachable(from);
+      case RUNAWAY_QUERY -> onRunawayQuery(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
       case REQUEST_CHECKPOINT -> onRequestCheckpoint(from, buffer, body);
 
@@ -645,6 +655,17 @@ public final class PeerDecoder {
 
   private boolean onPortUnreachable(final int from) {
     portHandler.accept(from);
+    return true;
+  }
+
+  private boolean onRunawayQuery(final int from, final DirectBuffer buffer, final int body) {
+    runawayQuery.wrap(buffer, body, blockLength, version);
+    runaways.onRunawayQuery(
+        from,
+        runawayQuery.client(),
+        runawayQuery.query(),
+        TimeUnit.MILLISECONDS.toNanos(runawayQuery.ageMs()),
+        TimeUnit.MILLISECONDS.toNanos(runawayQuery.remainingMs()));
     return true;
   }
 

@@ -29,6 +29,7 @@ import io.synod.codec.peer.RequestCheckpointEncoder;
 import io.synod.codec.peer.ResendEncoder;
 import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
+import io.synod.codec.peer.RunawayQueryEncoder;
 import io.synod.codec.peer.SenderEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
 import io.synod.codec.peer.StateHashEncoder;
@@ -42,6 +43,7 @@ import io.synod.paxos.StateHashSender;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.VoteRanges;
 import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -80,6 +82,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
 
   private final MemberProbeEncoder memberProbe = new MemberProbeEncoder();
   private final PortUnreachableEncoder portUnreachable = new PortUnreachableEncoder();
+  private final RunawayQueryEncoder runawayQuery = new RunawayQueryEncoder();
   private final MemberReportEncoder memberReport = new MemberReportEncoder();
 
   private final PeerOutput output;
@@ -493,6 +496,21 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
     return commit();
   }
 
+  /** Announces a query to the {@link RunawayQueryHandler} of a node. */
+  public boolean runawayQuery(
+      final int to, final long client, final long query, final long ageNs, final long remainingNs) {
+    if (!claim(to, MessageKind.RUNAWAY_QUERY)) {
+      return false;
+    }
+    runawayQuery
+        .wrapAndApplyHeader(buffer, offset, header)
+        .client(client)
+        .query(query)
+        .ageMs(toUnsignedMs(ageNs))
+        .remainingMs(toUnsignedMs(remainingNs));
+    return commit();
+  }
+
   /** Answers the probe with the given nonce. */
   public boolean memberReport(final int to, final long nonce, final MemberReport report) {
     if (!claim(to, MessageKind.MEMBER_REPORT)) {
@@ -626,6 +644,10 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
     buffer.putBytes(
         offset + MessageHeaderEncoder.ENCODED_LENGTH, sender, 0, SenderEncoder.ENCODED_LENGTH);
     return true;
+  }
+
+  private static long toUnsignedMs(final long ns) {
+    return Math.min(TimeUnit.NANOSECONDS.toMillis(ns), RunawayQueryEncoder.ageMsMaxValue());
   }
 
   private static PeerStream streamOf(final int to, final MessageKind kind) {

@@ -3,7 +3,9 @@ package io.synod.server.internal.replica.group;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.replica.rsm.Callback;
 import io.synod.server.internal.replica.rsm.CallbackGate;
+import io.synod.server.internal.replica.rsm.QueryQuarantine;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -11,7 +13,8 @@ import java.util.concurrent.TimeoutException;
  * Keeps a node alive in the eyes of its peers and clients while slow callbacks hold up its duty
  * cycle. An election would not help, because the next leader would run the same command or be sent
  * the same query. A single callback that exceeds {@code callback.timeout.ms} counts as hung, and
- * the node then falls silent.
+ * the node then falls silent. The watchdog also reports runaway queries to the {@link
+ * QueryQuarantine}.
  *
  * <p>One thread other than the node's calls {@link #check} every few milliseconds.
  */
@@ -26,6 +29,12 @@ public final class CallbackWatchdog {
 
   private static final long TRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
+  /**
+   * A query that has allocated this part of the heap is a runaway. A state within its declared
+   * limit leaves a fifth of the heap, so the long collections have yet to begin.
+   */
+  private static final double RUNAWAY_HEAP_SHARE = 1.0 / 16;
+
   /** The node's host. Its methods are called while the watchdog has borrowed the engine. */
   public interface Host {
     /** Sends the queued messages to the peers, and keeps the transport alive. */
@@ -33,16 +42,21 @@ public final class CallbackWatchdog {
 
     /** Returns the stack of the node's thread. */
     StackTraceElement[] stackTrace();
+
+    /** Returns all that the node's thread has allocated, as a multiple of the maximum heap. */
+    double allocatedHeaps();
   }
 
   private final CallbackGate gate;
   private final Replica replica;
   private final ClientFrontend frontend;
+  private final QueryQuarantine quarantine;
   private final ErrorLogger logger;
   private final long slowNs;
   private final long timeoutNs;
   private long call;
   private long callStartNs;
+  private double callStartHeaps;
   private long ageNs;
   private long clientsToldNs;
 
@@ -51,10 +65,12 @@ public final class CallbackWatchdog {
       final CallbackGate gate,
       final Replica replica,
       final ClientFrontend frontend,
+      final QueryQuarantine quarantine,
       final ErrorLogger logger) {
     this.gate = gate;
     this.replica = replica;
     this.frontend = frontend;
+    this.quarantine = quarantine;
     this.logger = logger;
     slowNs = Math.min(SLOW_NS, config.replica().heartbeatIntervalNs());
     timeoutNs = config.callbackTimeoutNs();
@@ -71,6 +87,9 @@ public final class CallbackWatchdog {
     }
     try {
       measure(nowNs, host);
+      if (isRunawayQuery(host)) {
+        quarantine.onRunaway(ageNs);
+      }
       if (ageNs < timeoutNs) {
         keepAlive(nowNs);
       }
@@ -89,14 +108,22 @@ public final class CallbackWatchdog {
 
   private void measure(final long nowNs, final Host host) {
     final long previousAgeNs = ageNs;
-    callStartNs = call == gate.calls() ? callStartNs : nowNs;
-    call = gate.calls();
+    if (call != gate.calls()) {
+      callStartNs = nowNs;
+      callStartHeaps = host.allocatedHeaps();
+      call = gate.calls();
+    }
     ageNs = nowNs - callStartNs;
     if (previousAgeNs < timeoutNs && ageNs >= timeoutNs) {
       logStack("exceeded callback.timeout.ms and counts as hung: it has spent ", host);
     } else if (previousAgeNs < TRACE_NS && ageNs >= TRACE_NS) {
       logStack("keeps its clients waiting: it has spent ", host);
     }
+  }
+
+  private boolean isRunawayQuery(final Host host) {
+    return gate.callback() == Callback.QUERY
+        && (ageNs >= timeoutNs || host.allocatedHeaps() - callStartHeaps >= RUNAWAY_HEAP_SHARE);
   }
 
   private void keepAlive(final long nowNs) {

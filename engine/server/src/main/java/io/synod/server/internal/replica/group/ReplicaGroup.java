@@ -5,6 +5,7 @@ import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.DivergenceDetector;
+import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaListener;
 import io.synod.paxos.ReplicaSettings;
@@ -40,6 +41,7 @@ import io.synod.server.internal.replica.rsm.HashMismatch;
 import io.synod.server.internal.replica.rsm.LifecycleInvoker;
 import io.synod.server.internal.replica.rsm.PeerClocks;
 import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.QueryQuarantine;
 import io.synod.server.internal.replica.rsm.ReplayPhase;
 import io.synod.server.internal.replica.rsm.TimeShare;
 import io.synod.server.internal.replica.rsm.TimerService;
@@ -85,6 +87,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final PeerNetwork peers;
 
   private final LogStore store;
+  private final EventSink events;
   private final Metrics metrics;
   private final CommitTracer tracer;
   private final ErrorLogger logger;
@@ -99,6 +102,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final SnapshotManager snapshots;
   private final LogReaders logReaders;
   private final ArchiveProgress archive;
+  private final QueryQuarantine quarantine;
   private final QueryApplier queries;
   private final ReplayGuard replay;
   private final DivergenceDetector divergence;
@@ -141,6 +145,7 @@ public final class ReplicaGroup implements AutoCloseable {
     snapshotPolicy = stateMachine.declaration().snapshotPolicy();
     peers = env.peers();
     store = env.store();
+    events = env.events();
     metrics = env.metrics();
     tracer = env.tracer();
     logger = env.logger();
@@ -159,7 +164,9 @@ public final class ReplicaGroup implements AutoCloseable {
     applier = createApplier(stateMachine, env);
     time = applier.code().time();
     slowness = new SlownessMeter(time, clock.nanoTime());
-    watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
+    quarantine =
+        new QueryQuarantine(nodeId, config.callbackTimeoutNs(), clock, this::announceRunaway);
+    watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, quarantine, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
 
@@ -190,7 +197,8 @@ public final class ReplicaGroup implements AutoCloseable {
             health.contact()::isDown,
             encoder::portUnreachable);
     decoder.portUnreachableHandler(port::onReport);
-    final MemberSurvey survey = createSurvey(config.replica(), env.events());
+    decoder.runawayQueryHandler(quarantine::onAnnounced);
+    final MemberSurvey survey = createSurvey(config.replica());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes = createChangeCoordinator(introductions, survey);
     transferRule =
@@ -532,6 +540,15 @@ public final class ReplicaGroup implements AutoCloseable {
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
 
+  private void announceRunaway(
+      final long client, final long query, final long ageNs, final long remainingNs) {
+    for (final Member member : replica.status().latestConfiguration().members()) {
+      if (member.id() != nodeId) {
+        encoder.runawayQuery(member.id(), client, query, ageNs, remainingNs);
+      }
+    }
+  }
+
   /** An archiver never reads from a witness, which therefore keeps no log for it. */
   private long archivedThrough() {
     return isLearner ? archive.archivedThrough() : ArchiveProgress.NONE;
@@ -623,7 +640,7 @@ public final class ReplicaGroup implements AutoCloseable {
             stateMachine,
             interceptor.replies(frontend.replies()),
             interceptor.pushes(frontend.pushes()),
-            env.events());
+            events);
     created.warnings(logger::onWarning);
     created
         .code()
@@ -662,6 +679,7 @@ public final class ReplicaGroup implements AutoCloseable {
         replica,
         env.clock(),
         this::isStateBusy,
+        quarantine,
         config.frontend().maxCommandLength());
   }
 
@@ -698,7 +716,7 @@ public final class ReplicaGroup implements AutoCloseable {
         logger);
   }
 
-  private MemberSurvey createSurvey(final ReplicaSettings settings, final EventSink events) {
+  private MemberSurvey createSurvey(final ReplicaSettings settings) {
     final Capabilities capabilities = config.capabilities();
     final int minVersion = isLearner ? applier.supportedVersions().min() : 0;
     final int maxVersion = isLearner ? applier.supportedVersions().max() : 0;
@@ -819,7 +837,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
     @Override
     public boolean hasTimeAfter(final int delivered) {
-      return time.mayApply(delivered);
+      return events.hasRoom() && time.mayApply(delivered);
     }
 
     @Override

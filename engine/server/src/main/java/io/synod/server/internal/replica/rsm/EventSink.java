@@ -20,6 +20,14 @@ public interface EventSink {
   void onEvent(long number, long clusterTimeNs, DirectBuffer buffer, int offset, int length);
 
   /**
+   * Returns false if the node should apply no further instance for now, because the sink is far
+   * behind. Only the node's thread may call this method.
+   */
+  default boolean hasRoom() {
+    return true;
+  }
+
+  /**
    * Holds back the events after a number, because they come from a replay that may still prove
    * wrong. A later call releases more of them, and {@link Long#MAX_VALUE} releases all.
    */

@@ -3,6 +3,7 @@ package io.synod.server.internal.replica.rsm;
 import io.synod.codec.client.QueryConsistency;
 import io.synod.net.protocol.BufferBudget;
 import io.synod.paxos.Replica;
+import io.synod.server.internal.replica.rsm.QueryQuarantine.Verdict;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -44,10 +45,17 @@ public final class QueryApplier {
 
   /** The queries of one connection. */
   public static final class Client {
+    final String principal;
+    final TimeShare.Party party = new TimeShare.Party(Callback.QUERY);
+
+    private final long id;
     private final QueryQueue ready;
 
     /** Stale queries need no leader, so they must not wait behind these. */
     private final QueryQueue unconfirmed;
+
+    /** Identifies the client to the quarantine of every node. */
+    private long identity;
 
     /**
      * Creates a client without queries.
@@ -56,9 +64,15 @@ public final class QueryApplier {
      * @param budget is charged for the memory of its queues.
      */
     public Client(final long id, final String principal, final BufferBudget budget) {
-      final TimeShare.Party party = new TimeShare.Party(Callback.QUERY);
-      ready = new QueryQueue(id, principal, party, budget);
-      unconfirmed = new QueryQueue(id, principal, party, budget);
+      this.id = id;
+      this.principal = principal;
+      ready = new QueryQueue(this, budget);
+      unconfirmed = new QueryQueue(this, budget);
+    }
+
+    /** Sets the numbers that the client states on all its connections. */
+    public void identify(final long clientId, final long nonce) {
+      identity = Hash.add(Hash.add(principal.hashCode(), clientId), nonce);
     }
 
     /** Gives back the memory of empty queues. */
@@ -87,6 +101,7 @@ public final class QueryApplier {
   private final int queryCapacity;
   private final QueryInvoker invoker;
   private final TimeShare time;
+  private final QueryQuarantine quarantine;
 
   /** The queues that may have queries. The first has the next turn. */
   private final ArrayDeque<QueryQueue> rotation = new ArrayDeque<>();
@@ -113,11 +128,13 @@ public final class QueryApplier {
       final Replica replica,
       final NanoClock clock,
       final BooleanSupplier isStateBusy,
+      final QueryQuarantine quarantine,
       final int maxQueryLength) {
     this.sink = sink;
     this.replica = replica;
     this.clock = clock;
     this.isStateBusy = isStateBusy;
+    this.quarantine = quarantine;
     this.maxQueryLength = maxQueryLength;
     queryCapacity = maxQueryLength;
     invoker = new QueryInvoker(applier);
@@ -141,7 +158,7 @@ public final class QueryApplier {
     return answered;
   }
 
-  /** Returns the number of queries that threw, were too long or were not authorised. */
+  /** Returns the number of queries that threw or were refused. */
   public long rejected() {
     return rejected;
   }
@@ -165,7 +182,7 @@ public final class QueryApplier {
       final int offset,
       final int length) {
     if (length > maxQueryLength) {
-      reject(client.ready.clientId, number, "max.command.length=" + maxQueryLength);
+      reject(client.id, number, "max.command.length=" + maxQueryLength);
       return true;
     }
     // The state is current at this clock reading, which follows the query's arrival. The query sees
@@ -198,12 +215,12 @@ public final class QueryApplier {
 
   /** Answers the queries that are ready, for one time slice, and returns their number. */
   public int doWork() {
+    quarantine.doWork();
     time.beginSlice(TIME_SLICE_NS);
     int count = 0;
     for (int turns = rotation.size(); turns > 0 && hasTimeAfter(count); turns--) {
       final QueryQueue queue = rotation.remove();
-      while (hasTimeAfter(count) && mayAnswer(queue)) {
-        send(queue.clientId, queue.runFirst(invoker, replica.status().appliedThrough()));
+      while (hasTimeAfter(count) && mayAnswer(queue) && tryAnswer(queue)) {
         count++;
       }
       queue.isListed = false;
@@ -220,8 +237,25 @@ public final class QueryApplier {
     return !queue.isEmpty()
         && queue.round() <= replica.reads().readable()
         && isReadable()
-        && time.mayCall(queue.party)
-        && sink.hasCapacity(queue.clientId);
+        && time.mayCall(queue.client.party)
+        && sink.hasCapacity(queue.client.id);
+  }
+
+  /** Returns false if the first query must wait in quarantine. */
+  private boolean tryAnswer(final QueryQueue queue) {
+    final Verdict verdict = quarantine.verdict(queue.client.identity, queue.hash());
+    if (verdict == Verdict.WAIT) {
+      return false;
+    }
+    if (verdict == Verdict.REJECT) {
+      invoker.reject(QueryQuarantine.REJECTION);
+    } else {
+      quarantine.onStart(queue.client.identity, queue.hash());
+      queue.runFirst(invoker, replica.status().appliedThrough());
+      quarantine.onReturn(invoker.isRejected());
+    }
+    send(queue.client.id, queue.removeFirst());
+    return true;
   }
 
   private boolean isReadable() {

@@ -8,29 +8,22 @@ import org.agrona.DirectBuffer;
 final class QueryQueue {
   private static final int NUMBER_OFFSET = 0;
   private static final int ROUND_OFFSET = 8;
-  private static final int LENGTH_OFFSET = 16;
-  private static final int HEADER_LENGTH = 20;
+  private static final int HASH_OFFSET = 16;
+  private static final int LENGTH_OFFSET = 24;
+  private static final int HEADER_LENGTH = 28;
 
   /** Further queries wait in the client's socket. */
   private static final int MAX_BYTES = 64 << 10;
 
-  final long clientId;
-  final String principal;
-  final TimeShare.Party party;
+  final QueryApplier.Client client;
 
   /** Whether the queue is in the rotation of its {@link QueryApplier}. */
   boolean isListed;
 
   private final ByteQueue bytes;
 
-  QueryQueue(
-      final long clientId,
-      final String principal,
-      final TimeShare.Party party,
-      final BufferBudget budget) {
-    this.clientId = clientId;
-    this.principal = principal;
-    this.party = party;
+  QueryQueue(final QueryApplier.Client client, final BufferBudget budget) {
+    this.client = client;
     bytes = new ByteQueue(budget);
   }
 
@@ -53,9 +46,11 @@ final class QueryQueue {
       final DirectBuffer query,
       final int offset,
       final int length) {
+    final long hash = Hash.add(client.principal.hashCode(), query, offset, length);
     final int index = bytes.claim(HEADER_LENGTH + length);
     bytes.buffer().putLong(index + NUMBER_OFFSET, number);
     bytes.buffer().putLong(index + ROUND_OFFSET, round);
+    bytes.buffer().putLong(index + HASH_OFFSET, hash);
     bytes.buffer().putInt(index + LENGTH_OFFSET, length);
     bytes.buffer().putBytes(index + HEADER_LENGTH, query, offset, length);
   }
@@ -65,13 +60,22 @@ final class QueryQueue {
     return bytes.buffer().getLong(bytes.head() + ROUND_OFFSET);
   }
 
-  /** Runs and removes the first query, and returns its number. */
-  long runFirst(final QueryInvoker invoker, final long appliedThrough) {
-    final int index = bytes.head();
-    final int length = bytes.buffer().getInt(index + LENGTH_OFFSET);
-    invoker.invoke(party, principal, appliedThrough, bytes.buffer(), index + HEADER_LENGTH, length);
-    bytes.remove(HEADER_LENGTH + length);
-    return bytes.buffer().getLong(index + NUMBER_OFFSET);
+  /** Returns a hash of the first query and its principal. */
+  long hash() {
+    return bytes.buffer().getLong(bytes.head() + HASH_OFFSET);
+  }
+
+  void runFirst(final QueryInvoker invoker, final long appliedThrough) {
+    final int offset = bytes.head() + HEADER_LENGTH;
+    invoker.invoke(
+        client.party, client.principal, appliedThrough, bytes.buffer(), offset, firstLength());
+  }
+
+  /** Removes the first query, and returns its number. */
+  long removeFirst() {
+    final long number = bytes.buffer().getLong(bytes.head() + NUMBER_OFFSET);
+    bytes.remove(HEADER_LENGTH + firstLength());
+    return number;
   }
 
   void trim() {
@@ -81,5 +85,9 @@ final class QueryQueue {
   void clear() {
     bytes.remove(bytes.size());
     trim();
+  }
+
+  private int firstLength() {
+    return bytes.buffer().getInt(bytes.head() + LENGTH_OFFSET);
   }
 }

@@ -58,6 +58,11 @@ public final class CheckingHandler
     check(from, true);
   }
 
+  void onRunawayQuery(
+      final int from, final long client, final long query, final long ageNs, final long leftNs) {
+    check(from, ageNs >= 0 && leftNs >= 0);
+  }
+
   void onPortUnreachable(final int from) {
     check(from, true);
   }

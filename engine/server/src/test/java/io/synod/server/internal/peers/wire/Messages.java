@@ -28,6 +28,7 @@ import io.synod.codec.peer.RequestCheckpointEncoder;
 import io.synod.codec.peer.ResendEncoder;
 import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
+import io.synod.codec.peer.RunawayQueryEncoder;
 import io.synod.codec.peer.SenderEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
 import io.synod.codec.peer.StateHashEncoder;
@@ -199,6 +200,11 @@ public final class Messages {
           case MEMBER_REPORT -> memberReport();
           case PORT_UNREACHABLE ->
               new PortUnreachableEncoder().wrapAndApplyHeader(buffer, 0, header).encodedLength();
+          case RUNAWAY_QUERY -> {
+            final var message = new RunawayQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
+            message.client(-3).query(4).ageMs(5).remainingMs(6);
+            yield message.encodedLength();
+          }
           case REQUEST_CHECKPOINT ->
               new RequestCheckpointEncoder()
                   .wrapAndApplyHeader(buffer, 0, header)

@@ -59,6 +59,7 @@ class PeerDecoderTest {
   PeerDecoderTest() {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
+    decoder.runawayQueryHandler(handler::onRunawayQuery);
   }
 
   @ParameterizedTest

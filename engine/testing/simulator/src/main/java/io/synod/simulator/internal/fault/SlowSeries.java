@@ -45,7 +45,7 @@ public final class SlowSeries {
     }
     stop();
     switch (random.nextInt(3)) {
-      case 0 -> startScans();
+      case 0 -> startScans(random.nextInt(4) == 0 ? drawHangNs() : drawDurationNs());
       case 1 -> {
         final long durationNs = drawDurationNs() >> random.nextInt(8);
         final double share = random.nextBoolean() ? 1 : random.nextDouble();
@@ -64,7 +64,7 @@ public final class SlowSeries {
       return;
     }
     stop();
-    startScans();
+    startScans(drawDurationNs());
     final long before = chosenCount.getAsLong();
     if (!cluster.runUntil(
         () -> chosenCount.getAsLong() > before || clients.areDone(), TIMEOUT_NS)) {
@@ -73,8 +73,8 @@ public final class SlowSeries {
     stop();
   }
 
-  private void startScans() {
-    final Scan scan = new Scan(drawDurationNs(), random.nextInt(4) == 0);
+  private void startScans(final long durationNs) {
+    final Scan scan = new Scan(durationNs, random.nextInt(4) == 0);
     final ReadConsistency consistency =
         random.nextInt(4) == 0 ? ReadConsistency.LINEARIZABLE : ReadConsistency.STALE;
     for (final SimulatedNode node : drawNodes()) {
@@ -94,6 +94,10 @@ public final class SlowSeries {
 
   private long drawDurationNs() {
     return SimulationPlan.MILLISECOND + random.nextLong(MAX_ELECTION_TIMEOUTS * plan.electionNs());
+  }
+
+  private long drawHangNs() {
+    return plan.callbackTimeoutNs() + drawDurationNs();
   }
 
   /** Returns the leader, any one node with a state machine, or all of those. */

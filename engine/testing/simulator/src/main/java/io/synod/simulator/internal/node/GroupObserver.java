@@ -13,6 +13,7 @@ import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.rsm.EventSink;
 import io.synod.server.internal.replica.rsm.PushSink;
 import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.QueryQuarantine;
 import io.synod.server.internal.replica.rsm.ReplySink;
 import io.synod.server.internal.replica.rsm.UserCode;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
@@ -53,6 +54,7 @@ final class GroupObserver implements Interceptor, EventSink {
   private final SimulatedMachine machine;
 
   private ReplicaGroup group;
+  private SimulatedWatchdog watchdog;
   private ServiceState state;
   private ReplyCacheCheck replyCache;
   private ReactionCheck reactions;
@@ -86,6 +88,7 @@ final class GroupObserver implements Interceptor, EventSink {
     machine.hooks(watchdog::onCallback, this::onLoaded);
     machine.spendTimeWith(node::spend);
     this.group = group;
+    this.watchdog = watchdog;
     changedCode = new ChangedCode(node, group, machine, checker);
     state = new ServiceState(machine, group.applier());
     replyCache = new ReplyCacheCheck(node.id(), group.applier().sessions(), checker.executions());
@@ -384,7 +387,14 @@ final class GroupObserver implements Interceptor, EventSink {
 
   private boolean isExpectedRejection(final String reason) {
     return REJECTION.matcher(reason).lookingAt()
-        || (reason.startsWith(THROTTLED) && machine.isThrottled());
+        || (reason.startsWith(THROTTLED) && machine.isThrottled())
+        || (reason.equals(QueryQuarantine.REJECTION) && mayKnowRunaway());
+  }
+
+  /** A node that is alone announces nothing. */
+  private boolean mayKnowRunaway() {
+    return watchdog.knowsRunaway()
+        || group.replica().status().latestConfiguration().members().size() == 1;
   }
 
   private final class Replies implements ReplySink {

@@ -32,23 +32,36 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   public static final long INTERVAL_NS = 4 * SimulationPlan.MILLISECOND;
 
   private static final double CHECKED_CALLBACKS = 0.1;
+  private static final int FILL_ELECTION_TIMEOUTS = 8;
 
   private final SimulatedNode node;
   private final CallbackWatchdog watchdog;
   private final SeededRandom random;
   private final boolean isEnabled;
+  private final long startNs;
   private Runnable delay = () -> {};
   private Message.Accepted lastAccepted;
+  private double heapsPerNs;
   private long checkedNs;
   private boolean isChecking;
   private boolean hasLoggedHang;
+  private boolean knowsRunaway;
 
   SimulatedWatchdog(
       final SimulatedNode node, final SimulationPlan plan, final CallbackWatchdog watchdog) {
     this.node = node;
     this.watchdog = watchdog;
+    startNs = node.monotonicNs();
     random = plan.random("watchdog " + node.id() + " " + node.incarnation());
     isEnabled = plan.has(Fault.SLOW_CALLBACK);
+    if (plan.oneIn(2, "allocating callbacks")) {
+      fillHeapIn(FILL_ELECTION_TIMEOUTS * plan.electionNs());
+    }
+  }
+
+  /** Makes the callbacks allocate so fast that they would fill the heap in the given time. */
+  public void fillHeapIn(final long durationNs) {
+    heapsPerNs = 1.0 / durationNs;
   }
 
   /** Sets an action that runs inside each callback. It may let simulated time pass. */
@@ -73,6 +86,11 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
 
   public boolean hasLoggedHang() {
     return hasLoggedHang;
+  }
+
+  /** Returns true if the node has announced a runaway query, or has heard of one. */
+  boolean knowsRunaway() {
+    return knowsRunaway;
   }
 
   /** The real thread can step in at any callback of a late cycle, whatever the node's state is. */
@@ -106,8 +124,15 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   }
 
   @Override
+  public double allocatedHeaps() {
+    return (node.monotonicNs() - startNs) * heapsPerNs;
+  }
+
+  @Override
   public void onSend(final int to, final Message message, final boolean isSent) {
-    if (isChecking && !isKeepAlive(message)) {
+    if (message instanceof Message.RunawayQuery) {
+      knowsRunaway = true;
+    } else if (isChecking && !isKeepAlive(message)) {
       throw new SimulationFailure(
           "a keep-alive may extend a lease or count as a vote: node=" + node.id() + " " + message);
     }
@@ -117,7 +142,9 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   }
 
   @Override
-  public void afterReceive(final int from, final Message message) {}
+  public void afterReceive(final int from, final Message message) {
+    knowsRunaway |= message instanceof Message.RunawayQuery;
+  }
 
   private void check(final long stalledNs) {
     isChecking = true;

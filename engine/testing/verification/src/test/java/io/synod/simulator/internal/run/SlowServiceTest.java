@@ -88,6 +88,57 @@ class SlowServiceTest {
   }
 
   @Test
+  void shouldConfineAHangingQueryToOneNode() {
+    final Scan endless = new Scan(3_600 * SECOND, false);
+    scan(leader, endless);
+    cluster.runFor(SuccessorTest.plan().callbackTimeoutNs() + SECOND);
+
+    scanFollowers(endless);
+    // The hung node keeps renewing its quarantine.
+    cluster.runFor(100 * SECOND);
+    final List<ScanningClient> retries = scanFollowers(endless);
+
+    commit();
+    cluster.runFor(SECOND);
+    retries.forEach(retry -> assertEquals(2, retry.answers()));
+  }
+
+  /** The pause stands for a full collection, which begins long before the query counts as hung. */
+  @Test
+  void shouldConfineAQueryThatFillsTheHeapToOneNode() {
+    final Scan greedy = new Scan(3_600 * SECOND, true);
+    pauseLeaderIn(greedy);
+
+    scanFollowers(greedy);
+
+    commit();
+  }
+
+  @Test
+  void shouldLiftTheQuarantineOfANodeThatHasDied() {
+    final Scan large = new Scan(600 * MILLISECOND, false);
+    pauseLeaderIn(large);
+    cluster.crash(leader.id());
+    cluster.runFor(61 * SECOND);
+
+    final ScanningClient scanner = scan(followers().get(0), large);
+
+    assertTrue(cluster.runUntil(() -> scanner.answers() > 5, 20 * SECOND));
+  }
+
+  @Test
+  void shouldLetLargeScansTakeTurnsOnSeveralNodes() {
+    followers().forEach(node -> GroupProcess.of(node).watchdog().fillHeapIn(SECOND));
+    final ScanningClient first = scan(followers().get(0));
+    cluster.runFor(300 * MILLISECOND);
+    final ScanningClient second = scan(followers().get(1));
+
+    cluster.runFor(30 * SECOND);
+
+    assertTrue(first.answers() >= 20 && second.answers() >= 20);
+  }
+
+  @Test
   void shouldBackOffIfTheSlownessFollowsTheLeadership() {
     cluster
         .nodes()
@@ -119,12 +170,22 @@ class SlowServiceTest {
   }
 
   private ScanningClient scan(final SimulatedNode node) {
-    return new ScanningClient(
-        run.clients().network(),
-        node.id(),
-        new Scan(600 * MILLISECOND, false),
-        ReadConsistency.STALE,
-        2);
+    return scan(node, new Scan(600 * MILLISECOND, false));
+  }
+
+  private ScanningClient scan(final SimulatedNode node, final Scan scan) {
+    return new ScanningClient(run.clients().network(), node.id(), scan, ReadConsistency.STALE, 2);
+  }
+
+  private List<ScanningClient> scanFollowers(final Scan scan) {
+    return followers().stream().map(node -> scan(node, scan)).toList();
+  }
+
+  private void pauseLeaderIn(final Scan scan) {
+    GroupProcess.of(leader).watchdog().fillHeapIn(SECOND);
+    scan(leader, scan);
+    cluster.runFor(200 * MILLISECOND);
+    cluster.pause(leader.id(), true);
   }
 
   private void commit() {

@@ -25,6 +25,7 @@ import io.synod.server.internal.observe.latency.CommitTracer;
 import io.synod.server.internal.replica.rsm.CommandApplier;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.QueryQuarantine;
 import io.synod.simulator.internal.client.HostileClient;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -110,8 +111,11 @@ public final class ScriptedNode implements ReplicaListener {
             PackageSettings.frontend(config), this::poll, CommitTracer.UNTIMED, warnings::add);
     proposer = new CommandProposer(replica, () -> nowNs, 64, LENGTH, LENGTH);
     applier = new CommandApplier(machine, frontend.replies());
+    final QueryQuarantine quarantine =
+        new QueryQuarantine(1, Long.MAX_VALUE, () -> nowNs, (client, query, ageNs, leftNs) -> {});
     queries =
-        new QueryApplier(frontend.answers(), applier, replica, () -> nowNs, () -> false, LENGTH);
+        new QueryApplier(
+            frontend.answers(), applier, replica, () -> nowNs, () -> false, quarantine, LENGTH);
     frontend.start(applier, proposer, new Room(), queries, () -> nowNs, () -> isSnapshotInProgress);
     applier.code().time().clock(() -> nowNs);
     replica.start(0, 0, null);

@@ -64,6 +64,7 @@ class QueryApplierTest {
             leader,
             () -> cluster.nowNs() + pausedNs,
             () -> isSnapshotInProgress,
+            new QueryQuarantine(1, MS, cluster::nowNs, (sender, query, ageNs, leftNs) -> {}),
             MAX_LENGTH);
     queries.start();
   }
