@@ -15,9 +15,12 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * A ring buffer that passes events from the node's thread to the feed's thread. If the buffer is
- * full, the node's thread waits for a bounded time and then drops the event. The feed later fetches
- * dropped events from another node, if there is one.
+ * A ring buffer that passes events from the node's thread to the feed's thread. All replicas
+ * publish the same events at the same time, so none may drop them merely because it is busy. If the
+ * buffer is nearly full, the node therefore stops applying the log, and continues to vote.
+ *
+ * <p>Events are dropped only if the feed cannot store them, or if its thread has been stuck for
+ * seconds. The feed later fetches them from another node.
  */
 final class EventBuffer implements EventSink {
   /** The message type of an event's frame. */
@@ -28,14 +31,14 @@ final class EventBuffer implements EventSink {
 
   private static final int CAPACITY = 16 << 20;
 
-  /** The wait if other nodes store events. It is well below the election timeout. */
-  static final long SHORT_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** The rest of the buffer is left for the events of the instance that is being applied. */
+  private static final int HIGH_WATER_MARK = CAPACITY / 4 * 3;
 
   /**
-   * The wait if no other node can supply a dropped event. It is well below the timeout after which
-   * a media driver considers its client dead.
+   * The feed's thread counts as stuck if it takes nothing from the buffer for this long. That is
+   * well below the timeout after which a media driver considers its client dead.
    */
-  static final long LONG_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+  private static final long STUCK_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final OneToOneRingBuffer ring =
       new OneToOneRingBuffer(
@@ -46,12 +49,12 @@ final class EventBuffer implements EventSink {
   private final LongPredicate lacks;
   private final Consumer<BooleanSupplier> syncer;
 
-  /**
-   * Starts with the long wait, because all nodes may be starting and would drop the same events.
-   */
-  private volatile long maxWaitNs = LONG_WAIT_NS;
+  private volatile boolean canStore = true;
 
-  private boolean isFull;
+  /** The position of the feed's thread when the node last had to wait, and since when it is so. */
+  private long awaitedPosition = -1;
+
+  private long awaitedSinceNs;
   private long reportedThrough;
   private long skipped;
   private long messages;
@@ -111,6 +114,11 @@ final class EventBuffer implements EventSink {
   }
 
   @Override
+  public boolean hasRoom() {
+    return ring.size() <= HIGH_WATER_MARK || !isDraining();
+  }
+
+  @Override
   public void holdAfter(final long number) {
     gate.holdAfter(number);
   }
@@ -139,32 +147,34 @@ final class EventBuffer implements EventSink {
     return skipped;
   }
 
-  /** Passes buffered messages to a handler. Only the feed's thread may call this method. */
-  int read(final ControlledMessageHandler handler, final int limit) {
-    return gate.read(handler, limit);
+  /** Passes buffered messages to a handler, as {@link EventGate#read} does. */
+  int read(final ControlledMessageHandler handler, final int limit, final boolean hasGap) {
+    return gate.read(handler, limit, hasGap);
   }
 
-  /** Sets how long the node's thread waits for space. The feed's thread calls this method. */
-  void longestWait(final long ns) {
-    if (ns != maxWaitNs) {
-      maxWaitNs = ns;
+  /** Sets whether the feed stores events. The node does not wait for a feed that does not. */
+  void canStore(final boolean value) {
+    if (value != canStore) {
+      canStore = value;
     }
   }
 
   private int claim(final int length) {
     int index = ring.tryClaim(EVENT, length);
-    if (index < 0 && !isFull) {
-      final long startNs = System.nanoTime();
-      boolean isLate = false;
-      while (index < 0 && !isLate) {
-        YieldingIdleStrategy.INSTANCE.idle();
-        // Check the limit before the last attempt. The feed's thread first frees space and only
-        // then lowers the limit, so that attempt sees the space.
-        isLate = System.nanoTime() - startNs >= maxWaitNs;
-        index = ring.tryClaim(EVENT, length);
-      }
+    while (index < 0 && isDraining()) {
+      YieldingIdleStrategy.INSTANCE.idle();
+      index = ring.tryClaim(EVENT, length);
     }
-    isFull = index < 0;
     return index;
+  }
+
+  private boolean isDraining() {
+    final long nowNs = System.nanoTime();
+    final long position = ring.consumerPosition();
+    if (position != awaitedPosition) {
+      awaitedPosition = position;
+      awaitedSinceNs = nowNs;
+    }
+    return canStore && nowNs - awaitedSinceNs < STUCK_NS;
   }
 }

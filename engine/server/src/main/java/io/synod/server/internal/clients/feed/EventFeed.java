@@ -44,10 +44,7 @@ public final class EventFeed implements AutoCloseable {
 
   private static final int READ_LIMIT = 256;
 
-  /**
-   * Bounds a fetch from another node. The buffer fills meanwhile, so a node that is down must not
-   * make this one drop events.
-   */
+  /** Missing events count as lost if no node has supplied any of them for this long. */
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** The interval at which a full disk is checked for free space. */
@@ -72,6 +69,12 @@ public final class EventFeed implements AutoCloseable {
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
   private final Runnable faultReporter = NodeThread.repeatable(this::reportFault);
+  private final Runnable storeLoop = NodeThread.repeatable(this::storeUntilClosed);
+
+  /** The loop must not begin again after this, because Chronicle may have written a part. */
+  private final RuntimeException tornWrite =
+      new IllegalStateException("the heap was full while a file was being written");
+
   private Throwable fault;
   private EventQueue queue;
   private volatile EventOrder order;
@@ -134,7 +137,7 @@ public final class EventFeed implements AutoCloseable {
     try {
       queue = new EventQueue(settings, freeSpace, logger::onWarning);
     } catch (final Exception | AssertionError | InternalError e) {
-      buffer.longestWait(0);
+      buffer.canStore(false);
       throw new IllegalStateException(
           e.getMessage() + "; repair or delete " + settings.directory(), e);
     }
@@ -239,22 +242,27 @@ public final class EventFeed implements AutoCloseable {
   }
 
   private void run() {
-    final IdleStrategy idle = new BackoffIdleStrategy(SPINS, YIELDS, MIN_PARK_NS, MAX_PARK_NS);
     try {
-      while (isRunning) {
-        idle.idle(doWork());
-      }
-      while (buffer.read(handler, READ_LIMIT) > 0) {
-        // Drain the buffer. A restart does not publish the events before the last snapshot again.
-      }
-    } catch (final Exception | AssertionError | InternalError | OutOfMemoryError e) {
-      // Neither a fault of the feed's files nor a full heap may keep the node from voting. The loop
-      // cannot begin again, because an event may be half written. Any other error fails the node.
+      storeLoop.run();
+    } catch (final Exception | AssertionError | InternalError e) {
+      // A fault of the feed's files must not keep the node from voting. Any other error fails it.
       fault = e;
       faultReporter.run();
     } finally {
       hasEnded = true;
-      buffer.longestWait(0);
+      buffer.canStore(false);
+    }
+  }
+
+  private void storeUntilClosed() {
+    // If the heap was full, a part of another node's response may have been lost.
+    requests.close();
+    final IdleStrategy idle = new BackoffIdleStrategy(SPINS, YIELDS, MIN_PARK_NS, MAX_PARK_NS);
+    while (isRunning) {
+      idle.idle(doWork());
+    }
+    while (buffer.read(handler, READ_LIMIT, false) > 0) {
+      // Drain the buffer. A restart does not publish the events before the last snapshot again.
     }
   }
 
@@ -275,7 +283,7 @@ public final class EventFeed implements AutoCloseable {
   }
 
   private int storeEvents(final long nowNs) {
-    int work = buffer.read(handler, READ_LIMIT);
+    int work = buffer.read(handler, READ_LIMIT, order.isMissing());
     if (order.next() > 0) {
       final FeedMembers latest = members;
       sources.update(latest.configuration(), latest.sources());
@@ -284,10 +292,8 @@ public final class EventFeed implements AutoCloseable {
       } catch (final OutOfSpaceException e) {
         onOutOfSpace(e);
       }
-      final long maxWaitNs =
-          sources.size() == 0 ? EventBuffer.LONG_WAIT_NS : EventBuffer.SHORT_WAIT_NS;
-      buffer.longestWait(order.isMissing() || isWaitingForSpace ? 0 : maxWaitNs);
     }
+    buffer.canStore(!isWaitingForSpace);
     return work;
   }
 
@@ -303,6 +309,9 @@ public final class EventFeed implements AutoCloseable {
       return order.take(source, index, length) ? Action.CONTINUE : Action.ABORT;
     } catch (final OutOfSpaceException e) {
       onOutOfSpace(e);
+      return Action.ABORT;
+    } catch (final OutOfMemoryError e) {
+      // The ring buffer would skip the message if its handler threw.
       return Action.ABORT;
     }
   }
@@ -329,7 +338,11 @@ public final class EventFeed implements AutoCloseable {
       message.wrap(source, index, length);
       first = message.number();
     }
-    queue.open(first);
+    try {
+      queue.open(first);
+    } catch (final OutOfMemoryError e) {
+      throw tornWrite;
+    }
     order.begin(queue.next());
   }
 
@@ -341,7 +354,11 @@ public final class EventFeed implements AutoCloseable {
         isWaitingForSpace = false;
         problem = "";
       }
-      queue.append(event);
+      try {
+        queue.append(event);
+      } catch (final OutOfMemoryError e) {
+        throw tornWrite;
+      }
     }
 
     @Override

@@ -67,12 +67,16 @@ final class EventGate {
     return isHolding() || (ring.consumerPosition() >= position && spill.isEmpty());
   }
 
-  /** Passes the messages that are not held to a handler, and returns the work count. */
-  int read(final ControlledMessageHandler handler, final int limit) {
+  /**
+   * Passes the messages that are not held to a handler, and returns the work count.
+   *
+   * @param hasGap whether the handler refuses messages until it has fetched earlier events.
+   */
+  int read(final ControlledMessageHandler handler, final int limit, final boolean hasGap) {
     target = handler;
     final int passed =
         spill.isEmpty() ? readRing(limit) : spill.read(passer, SPILL_READ_FACTOR * limit);
-    final boolean blocksRing = isHolding() || (passed > 0 && !spill.isEmpty());
+    final boolean blocksRing = hasGap || isHolding() || (passed > 0 && !spill.isEmpty());
     return blocksRing && ring.size() > ring.capacity() / 2
         ? passed + ring.controlledRead(spiller, limit)
         : passed;

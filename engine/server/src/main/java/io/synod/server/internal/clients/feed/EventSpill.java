@@ -16,9 +16,10 @@ import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.ControlledMessageHandler.Action;
 
 /**
- * A queue in a nameless file for the held messages that the {@link EventBuffer} has no room for. A
- * replay can publish any number of events between two recorded hashes, and no peer may have them.
- * Only the feed's thread may use it, except for {@link #isEmpty}.
+ * A queue in a nameless file for the waiting messages that the {@link EventBuffer} has no room for.
+ * Messages wait while a replay is unconfirmed, and while the feed fetches earlier events. Any
+ * number of events can be published meanwhile, and no peer may have them. Only the feed's thread
+ * may use it, except for {@link #isEmpty}.
  */
 final class EventSpill implements AutoCloseable {
   private static final int HEADER_LENGTH = 2 * Integer.BYTES;

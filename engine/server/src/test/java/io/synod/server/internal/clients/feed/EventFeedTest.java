@@ -15,6 +15,7 @@ import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,9 +138,68 @@ class EventFeedTest {
   }
 
   @Test
-  void shouldNotFailItsNodeIfTheHeapIsFull() {
-    failTheThread(new OutOfMemoryError("expected")).check();
-    assertTrue(logged.toString().contains("stores no more events"), logged::toString);
+  void shouldStoreEveryEventAfterTheHeapWasFull() {
+    final AtomicLong failures = new AtomicLong(3);
+    final FreeSpaceProbe probe =
+        ignored -> {
+          if (failures.getAndDecrement() > 0) {
+            throw new OutOfMemoryError("expected");
+          }
+          return Long.MAX_VALUE;
+        };
+    try (EventFeed feed = feed(settings(), probe)) {
+      publish(feed.events(), 1, 10);
+      feed.events().sync();
+      assertEquals("", feed.problem());
+    }
+
+    assertEquals(LongStream.rangeClosed(1, 10).boxed().toList(), tail());
+  }
+
+  /** The other node may be just as busy, so this one must not count on fetching events from it. */
+  @Test
+  void shouldHoldUpTheLogInsteadOfDroppingEventsWhileTheThreadPauses() throws IOException {
+    final CompletableFuture<Void> resumed = new CompletableFuture<>();
+    try (ServerSocket other = new ServerSocket(0);
+        EventFeed feed = feed(settingsWith(other), pausingAtTheSecondFile(resumed))) {
+      int published = 0;
+      while (feed.events().hasRoom() && published < 4 * MANY) {
+        published++;
+        publish(feed.events(), published, published);
+      }
+      resumed.completeOnTimeout(null, 200, TimeUnit.MILLISECONDS);
+      assertTrue(published < 4 * MANY, "the feed never asked the node to wait");
+      publish(feed.events(), published + 1, published + MANY);
+      feed.events().sync();
+
+      assertEquals(LongStream.rangeClosed(1, published + MANY).boxed().toList(), tail());
+    }
+  }
+
+  @Test
+  void shouldKeepTheEventsThatArePublishedWhileItFetchesEarlierOnes() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0);
+        EventFeed feed = feed(settingsWith(silent), FreeSpaceProbe.SYSTEM)) {
+      publish(feed.events(), 6, MANY);
+      feed.events().sync();
+    }
+
+    assertEquals(LongStream.rangeClosed(6, MANY).boxed().toList(), tail());
+  }
+
+  private static FreeSpaceProbe pausingAtTheSecondFile(final CompletableFuture<Void> resumed) {
+    final AtomicLong files = new AtomicLong();
+    return ignored -> {
+      if (files.incrementAndGet() > 2) {
+        resumed.join();
+      }
+      return Long.MAX_VALUE;
+    };
+  }
+
+  private EventFeed feed(final FeedSettings settings, final FreeSpaceProbe probe) {
+    return new EventFeed(
+        settings, port.listener, admission, probe, Disk.SYSTEM, errorLog(this::log));
   }
 
   private ThreadSupervisor failTheThread(final Throwable thrown) {
@@ -275,6 +335,11 @@ class EventFeedTest {
 
   private FeedSettings settings() {
     return new FeedSettings(1, directory, 64 << 20, 0, 8, new FeedMembers(1, Map.of(), Map.of()));
+  }
+
+  private FeedSettings settingsWith(final ServerSocket otherNode) {
+    final Map<String, Integer> sources = Map.of("127.0.0.1:" + otherNode.getLocalPort(), 2);
+    return new FeedSettings(1, directory, 64 << 20, 0, 8, new FeedMembers(1, sources, sources));
   }
 
   private void log(final String message, final Throwable thrown) {
