@@ -146,8 +146,8 @@ class ArchiveTest {
       quoteCharacter = '"',
       value = {
         "17 | synod status 'a b' '*' | <a b><*> | --enable-native-access",
-        "25 | synod status | <--enable-native-access=ALL-UNNAMED> | -Xmx",
-        "17 | SYNOD_CLASS_PATH='/a b/*' synod | /lib/*:/a b/*> | -Xmx",
+        "25 | synod status | <--enable-native-access=ALL-UNNAMED> | HeapSizeLimit",
+        "17 | SYNOD_CLASS_PATH='/a b/*' synod | /lib/*:/a b/*> | HeapSizeLimit",
         "17 | SYNOD_JAVA_OPTS='-XX:+UseZGC -Da=b' synod node | <-XX:+UseZGC><-Da=b> | SerialGC",
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod status | <-Db> | <-Da>",
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod --debug node | <-Da> | <-Db>",
@@ -159,19 +159,19 @@ class ArchiveTest {
         "17 | JAVA_TOOL_OPTIONS=-XX:+UseZGC synod status | ParallelGC | ZGC",
         "17 | JAVA_TOOL_OPTIONS=-XX:+UseZGC synod node | <-XX:+UseZGC> | SerialGC",
         "17 | synod node small | SerialGC | ZGC",
-        "17 | SYNOD_PROFILE=small synod node | -Xmx | ZGC",
-        "17 | SYNOD_PROFILE=default synod node small | ZGC | -Xmx",
-        "17 | SYNOD_PROFILE=default synod node --set profile=small | -Xmx | ZGC",
+        "17 | SYNOD_PROFILE=small synod node | HeapSizeLimit | ZGC",
+        "17 | SYNOD_PROFILE=default synod node small | ZGC | HeapSizeLimit",
+        "17 | SYNOD_PROFILE=default synod node --set profile=small | HeapSizeLimit | ZGC",
         "17 | synod node | <-XX:+UseZGC> | InitialRAM",
         "21 | synod node | <-XX:+ZGenerational> | -Xmn",
         "25 | synod node | <-XX:+UseZGC> | ZGenerational",
         "17 | REFUSED=-XX:+UseZGC synod node | MetaspaceSize | GC>",
         "21 | SYNOD_JAVA_OPTS=-XX:+UseSerialGC synod node | <-Xmn8m> | ZG",
         "17 | SYNOD_JAVA_OPTS=-XX:+UseShenandoahGC synod node | Shenandoah | -Xmn",
-        "17 | SYNOD_JAVA_OPTS=-XX:+UseG1GC synod node small | -Xmx | -Xmn",
-        "17 | synod bench agent | /bench/*: | -Xmx",
+        "17 | SYNOD_JAVA_OPTS=-XX:+UseG1GC synod node small | HeapSizeLimit | -Xmn",
+        "17 | synod bench agent | /bench/*: | HeapSizeLimit",
         "17 | synod node bench | /lib/*> | /bench/",
-        "17 | synod status small | ParallelGC | -Xmx"
+        "17 | synod status small | ParallelGC | HeapSizeLimit"
       })
   void shouldPassTheRightArgumentsToJava(
       final int release, final String command, final String present, final String absent)

@@ -35,7 +35,7 @@ class MemoryBudgetTest {
   }
 
   /**
-   * The small profile has -Xmx512m, of which the serial collector reports all but a survivor space.
+   * Its heap is at most 512 MiB, of which the serial collector reports all but a survivor space.
    */
   @Test
   void shouldFitTheExchangeIntoTheSmallProfile() {
