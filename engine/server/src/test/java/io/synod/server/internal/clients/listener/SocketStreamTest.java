@@ -23,18 +23,24 @@ import io.synod.net.socket.TestDns;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
+import io.synod.server.ChildJvm;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +62,7 @@ class SocketStreamTest {
 
   @AfterEach
   void closePort() {
-    port.close();
+    CloseHelper.close(port);
   }
 
   private void listen(final boolean hasTls) throws IOException {
@@ -86,6 +92,31 @@ class SocketStreamTest {
     assertFalse(last.hasRemaining());
     assertEquals("the connection was closed by the other side", awaitFailure(caller));
     assertFalse(caller.isRefused());
+  }
+
+  /** The JDK copies a heap buffer into direct memory, of which this JVM has too little. */
+  static final class LargeWrite {
+    public static void main(final String[] arguments) throws IOException {
+      final InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+      try (ServerSocketChannel server = ServerSocketChannel.open().bind(any);
+          SocketChannel channel = SocketChannel.open(server.getLocalAddress())) {
+        channel.configureBlocking(false);
+        final SocketStream stream =
+            SocketStream.accepted(channel, "", null, SocketStream.Owner.NONE);
+        stream.write(ByteBuffer.allocate(4 << 20));
+        System.out.println("ended: " + stream.failure());
+      }
+    }
+  }
+
+  @Test
+  void shouldEndIfAWriteLacksMemory() throws Exception {
+    final List<String> options = List.of("-XX:MaxDirectMemorySize=1m");
+
+    final String output =
+        ChildJvm.run(ChildJvm.command(null, options, LargeWrite.class), directory);
+
+    assertTrue(output.contains("ended: this JVM ran out of memory during a write"), output);
   }
 
   @Test

@@ -25,7 +25,6 @@ import io.synod.server.internal.storage.journal.HistoryDirectory;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.LogSpace;
 import io.synod.server.internal.storage.journal.TestSettings;
-import io.synod.server.internal.storage.journal.Truncation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +81,7 @@ class CompactionTest {
   private final List<Long> newestAtSyncs = new ArrayList<>();
   private SnapshotDirectory directory;
   private Journal journal;
-  private LongFunction<Truncation> truncations;
+  private LongFunction<LogSpace.Deletion> truncations;
   private Replica replica;
   private SnapshotManager snapshots;
   private CompletableFuture<Long> question;
@@ -96,6 +95,7 @@ class CompactionTest {
   private long reported;
   private long spareBytes = Long.MAX_VALUE;
   private final FixedPhase replay = new FixedPhase();
+  private boolean isHeapFull;
   private long nowNs;
 
   @AfterEach
@@ -275,6 +275,40 @@ class CompactionTest {
     // Only the active segment and the preallocated one remain.
     assertTrue(files() <= 2, () -> before + " files before");
     assertEquals(1, errors.size());
+  }
+
+  @Test
+  void shouldRetryADeletionAfterTheHeapWasFull() {
+    start(SERVERS, 0, 1, 0);
+    followThrough(100);
+    truncations = through -> new ShortOfMemory(journal.truncate(through));
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+    assertTrue(errors.toString().contains("OutOfMemoryError"), errors::toString);
+
+    pass(LONG_NS);
+    work(ofFiles);
+
+    assertTrue(files() <= 2);
+  }
+
+  @Test
+  void shouldReportAnUnreadableHistoryAfterTheHeapWasFull() throws IOException {
+    historyBytes = 1;
+    start(SERVERS, 0, 1, 0);
+    followThrough(20);
+    take();
+    pass(RETRY_NS);
+    work(ofFiles);
+    final Path loop = temp.resolve("journal").resolve("snapshots");
+    Files.createSymbolicLink(loop, loop);
+    isHeapFull = true;
+
+    pass(RETRY_NS);
+    work(ofFiles);
+
+    assertTrue(errors.toString().contains("could not read its history"), errors::toString);
   }
 
   /** The journal releases nothing while an old segment may be the only evidence of corruption. */
@@ -663,6 +697,29 @@ class CompactionTest {
         .length;
   }
 
+  /** A deletion whose first attempt fails. */
+  private static final class ShortOfMemory implements LogSpace.Deletion {
+    private final LogSpace.Deletion deletion;
+    private int attempts;
+
+    ShortOfMemory(final LogSpace.Deletion deletion) {
+      this.deletion = deletion;
+    }
+
+    @Override
+    public boolean isEmpty() {
+      return deletion.isEmpty();
+    }
+
+    @Override
+    public void run() {
+      if (++attempts == 1) {
+        throw new OutOfMemoryError("expected");
+      }
+      deletion.run();
+    }
+  }
+
   private final class Others extends SilentSnapshotSender {
     @Override
     public boolean fetchSnapshot(final int to, final long instance, final long position) {
@@ -711,6 +768,10 @@ class CompactionTest {
 
     @Override
     public void onError(final String words, final Throwable cause) {
+      if (isHeapFull) {
+        isHeapFull = false;
+        throw new OutOfMemoryError("expected");
+      }
       errors.add(words + ": " + cause);
     }
   }

@@ -26,6 +26,7 @@ import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.node.runtime.NodeThread;
 import io.synod.server.internal.node.runtime.Worker;
 import io.synod.server.internal.peers.wire.PeerEncoder;
 import io.synod.server.internal.peers.wire.PeerStream;
@@ -601,6 +602,11 @@ class SnapshotManagerTest {
 
     @Override
     public void idle() {}
+
+    @Override
+    protected Runnable repeatable(final Runnable step) {
+      return NodeThread.repeatable(step);
+    }
   }
 
   static final class Counter implements StateMachine {
