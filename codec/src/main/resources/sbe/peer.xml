@@ -259,11 +259,12 @@
     <field name="sender" id="1" type="Sender"/>
   </sbe:message>
 
-  <sbe:message name="RunawayQuery" id="43" description="A query hangs the sender or fills its heap, so the receiver puts it in quarantine. It replaces the sender's previous one">
+  <sbe:message name="SlowQuery" id="43" description="The sender runs a slow query, or has just done so. The receiver puts the query and its client in quarantine">
     <field name="sender" id="1" type="Sender"/>
     <field name="client" id="2" type="int64" description="Hash of the client's identity"/>
     <field name="query" id="3" type="int64" description="Hash of the query and its principal"/>
     <field name="ageMs" id="4" type="uint32" description="Time since the query began"/>
     <field name="remainingMs" id="5" type="uint32" description="For how much longer the quarantine lasts"/>
+    <field name="runaway" id="6" type="Flag" description="Whether the query is hanging the sender or filling its heap"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -258,4 +258,13 @@
   <sbe:message name="PortUnreachable" id="42" description="The sender had a client to forward to the receiver, and cannot open a TCP connection to it. It is repeated while that lasts">
     <field name="sender" id="1" type="Sender"/>
   </sbe:message>
+
+  <sbe:message name="SlowQuery" id="43" description="The sender runs a slow query, or has just done so. The receiver puts the query and its client in quarantine">
+    <field name="sender" id="1" type="Sender"/>
+    <field name="client" id="2" type="int64" description="Hash of the client's identity"/>
+    <field name="query" id="3" type="int64" description="Hash of the query and its principal"/>
+    <field name="ageMs" id="4" type="uint32" description="Time since the query began"/>
+    <field name="remainingMs" id="5" type="uint32" description="For how much longer the quarantine lasts"/>
+    <field name="runaway" id="6" type="Flag" description="Whether the query is hanging the sender or filling its heap"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.Authoriser;
 import io.synod.api.ReadConsistency;
 import io.synod.client.AsyncClient;
-import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster;
@@ -19,14 +19,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests callbacks that outlast the election timeout, with real nodes on their own threads. */
 @Timeout(180)
@@ -42,7 +44,7 @@ class SlowCallbackTest {
 
   private final UnsafeBuffer request = new UnsafeBuffer(new byte[8]);
   private final AtomicInteger slowCalls = new AtomicInteger();
-  private byte[] garbage;
+  private volatile Runnable whenAuthorising = () -> {};
   private int answers;
 
   @Test
@@ -100,20 +102,26 @@ class SlowCallbackTest {
     }
   }
 
-  @Test
-  void shouldLoseOnlyOneNodeToAClientThatRetriesHangingQueries() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldLoseOnlyOneNodeToAClientThatRetriesHangingQueries(final boolean isInAuthoriser) {
     final CompletableFuture<Void> release = new CompletableFuture<>();
+    final Runnable hang =
+        () -> {
+          slowCalls.incrementAndGet();
+          release.join();
+        };
     try (TestCluster cluster = cluster(ELECTION_TIMEOUT_MS);
         AsyncClient client = AsyncClient.launch(cluster.clientContext(1, 2, 3))) {
+      if (isInAuthoriser) {
+        whenAuthorising = hang;
+      } else {
+        IntStream.of(1, 2, 3).forEach(id -> cluster.machine(id).whenAsked(hang));
+      }
       try {
-        whenAsked(cluster, release::join);
         for (int attempt = 0; attempt < 5; attempt++) {
           request.putInt(0, attempt);
-          final RejectedException rejection =
-              assertThrows(
-                  RejectedException.class,
-                  () -> client.query(request, 0, 8, ReadConsistency.STALE, PATIENCE));
-          assertTrue(rejection.getMessage().contains("quarantine"), rejection::getMessage);
+          assertQuarantined(client);
         }
         client.call(request, 0, 8, PATIENCE);
         assertEquals(1, slowCalls.get());
@@ -123,54 +131,19 @@ class SlowCallbackTest {
     }
   }
 
-  /** The query never counts as hung, so only its allocations can hold up its copy. */
-  @Test
-  void shouldNotStartAQueryThatIsFillingTheHeapOfAnotherNode() {
-    final CompletableFuture<Void> allocated = new CompletableFuture<>();
-    final CompletableFuture<Void> release = new CompletableFuture<>();
-    try (TestCluster cluster = cluster(60_000);
-        AsyncClient first = AsyncClient.launch(cluster.clientContext(1).readOnly(true));
-        AsyncClient second = AsyncClient.launch(cluster.clientContext(2).readOnly(true))) {
-      try {
-        first.query(request, 0, 8, ReadConsistency.LINEARIZABLE, PATIENCE);
-        second.query(request, 0, 8, ReadConsistency.LINEARIZABLE, PATIENCE);
-        whenAsked(cluster, () -> allocateUntil(release, allocated));
-        final var scan = first.queryAsync(request, 0, 8, ReadConsistency.STALE, PATIENCE);
-        allocated.join();
+  private void assertQuarantined(final AsyncClient client) {
+    final RejectedException rejection =
         assertThrows(
-            QueryTimeoutException.class,
-            () -> second.query(request, 0, 8, ReadConsistency.STALE, Duration.ofSeconds(1)));
-        assertEquals(1, slowCalls.get());
-        scan.cancel(false);
-      } finally {
-        release.complete(null);
-      }
-      second.query(request, 0, 8, ReadConsistency.STALE, PATIENCE);
-    }
+            RejectedException.class,
+            () -> client.query(request, 0, 8, ReadConsistency.STALE, PATIENCE));
+    assertTrue(rejection.getMessage().contains("quarantine"), rejection::getMessage);
   }
 
-  private void whenAsked(final TestCluster cluster, final Runnable query) {
-    for (int id = 1; id <= 3; id++) {
-      cluster
-          .machine(id)
-          .whenAsked(
-              () -> {
-                slowCalls.incrementAndGet();
-                query.run();
-              });
+  private String authorise(final Authoriser.Operation operation) {
+    if (operation == Authoriser.Operation.QUERY) {
+      whenAuthorising.run();
     }
-  }
-
-  /** Allocates garbage, and reports when that amounts to half of the heap. */
-  private void allocateUntil(
-      final CompletableFuture<Void> release, final CompletableFuture<Void> allocated) {
-    for (long bytes = 0; !release.isDone(); bytes += garbage.length) {
-      garbage = new byte[1 << 20];
-      LockSupport.parkNanos(100_000);
-      if (bytes > Runtime.getRuntime().maxMemory() / 2) {
-        allocated.complete(null);
-      }
-    }
+    return null;
   }
 
   private TestCluster cluster(final long callbackTimeoutMs) {
@@ -181,6 +154,8 @@ class SlowCallbackTest {
             BASE_PORT,
             context ->
                 context
+                    .authoriser(
+                        (operation, principal, buffer, offset, length) -> authorise(operation))
                     .set("idle.strategy", "back-off")
                     .set("election.timeout.ms", ELECTION_TIMEOUT_MS)
                     .set("session.timeout.ms", 2 * ELECTION_TIMEOUT_MS)

@@ -58,12 +58,15 @@ final class CallbackMutants {
           mutant("new clients need no rest", "slow calls rest whoever asks for them")
               .edit("TimeShare", "kinds.add(party.kind);", "")
               .failsTest(REQUESTS_TEST, "shouldRestAlthoughEachSlowQueryHasANewClient"),
-          mutant("hanging query not announced", "a runaway query stops only one node")
-              .edit("CallbackWatchdog", "(ageNs >= timeoutNs || host", "(host")
+          mutant("slow query not announced", "a runaway query stops only one node")
+              .edit("CallbackWatchdog", "isRunaway || ageNs >= SLOW_QUERY_NS", "isRunaway")
               .failsTest(SERVICE_TEST, "shouldConfineAHangingQueryToOneNode"),
           mutant("full heap not foreseen", "a runaway query stops only one node")
               .edit("CallbackWatchdog", ">= RUNAWAY_HEAP_SHARE", ">= 1")
               .failsTest(SERVICE_TEST, "shouldConfineAQueryThatFillsTheHeapToOneNode"),
+          mutant("quarantine of a dead voter ends", "a runaway query stops only one node")
+              .edit("QueryQuarantine", "&& isVoterDown.test(suspect.nodeId)", "&& false")
+              .failsTest(SERVICE_TEST, "shouldKeepARunawayInQuarantineUntilItsNodeIsBack"),
           mutant("window ignores the cost", "a light client waits for no backlog")
               .edit("CommandWindow", "MAX_PROPOSED_NS / costNs", "MAX_PROPOSED_NS")
               .failsTest(REQUESTS_TEST, "shouldCommitForALightClientAfterAFewSlowCommands"),

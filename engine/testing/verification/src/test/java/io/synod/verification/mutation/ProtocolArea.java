@@ -149,8 +149,10 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               Map.of(
                   "CallbackWatchdog.excuse:",
                   "only the host paces bursts",
+                  "QueryQuarantine.beginCheck:",
+                  "a simulated check ends before the watchdog looks at it",
                   "QueryQuarantine.repeatAnnouncement:",
-                  "a run ends less than a minute after its last runaway")),
+                  "a run ends less than a minute after its last slow query")),
           new ProtocolArea(
               "reads",
               List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),

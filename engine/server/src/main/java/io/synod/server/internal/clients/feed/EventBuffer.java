@@ -50,6 +50,7 @@ final class EventBuffer implements EventSink {
   private final Consumer<BooleanSupplier> syncer;
 
   private volatile boolean canStore = true;
+  private Runnable backPressure = YieldingIdleStrategy.INSTANCE::idle;
 
   /** The position of the feed's thread when the node last had to wait, and since when it is so. */
   private long awaitedPosition = -1;
@@ -119,6 +120,11 @@ final class EventBuffer implements EventSink {
   }
 
   @Override
+  public void backPressure(final Runnable wait) {
+    backPressure = wait;
+  }
+
+  @Override
   public void holdAfter(final long number) {
     gate.holdAfter(number);
   }
@@ -162,7 +168,7 @@ final class EventBuffer implements EventSink {
   private int claim(final int length) {
     int index = ring.tryClaim(EVENT, length);
     while (index < 0 && isDraining()) {
-      YieldingIdleStrategy.INSTANCE.idle();
+      backPressure.run();
       index = ring.tryClaim(EVENT, length);
     }
     return index;

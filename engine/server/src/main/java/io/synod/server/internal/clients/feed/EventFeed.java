@@ -310,9 +310,6 @@ public final class EventFeed implements AutoCloseable {
     } catch (final OutOfSpaceException e) {
       onOutOfSpace(e);
       return Action.ABORT;
-    } catch (final OutOfMemoryError e) {
-      // The ring buffer would skip the message if its handler threw.
-      return Action.ABORT;
     }
   }
 

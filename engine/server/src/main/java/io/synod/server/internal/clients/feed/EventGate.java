@@ -22,8 +22,8 @@ final class EventGate {
   private final EventSpill spill;
   private final LongPredicate lacks;
   private final EventMessage message = new EventMessage();
-  private final ControlledMessageHandler passer = this::pass;
-  private final ControlledMessageHandler spiller = this::spill;
+  private final ControlledMessageHandler passer = keepingMessage(this::pass);
+  private final ControlledMessageHandler spiller = keepingMessage(this::spill);
   private ControlledMessageHandler target;
   private final AtomicLong passedMessages = new AtomicLong();
   private volatile long heldAfter = Long.MAX_VALUE;
@@ -87,6 +87,17 @@ final class EventGate {
     final long before = ring.consumerPosition();
     final int count = ring.controlledRead(passer, limit);
     return ring.consumerPosition() > before ? Math.max(1, count) : 0;
+  }
+
+  /** The ring buffer would skip a message if its handler threw, even for a passing lack of heap. */
+  private static ControlledMessageHandler keepingMessage(final ControlledMessageHandler handler) {
+    return (type, source, index, length) -> {
+      try {
+        return handler.onMessage(type, source, index, length);
+      } catch (final OutOfMemoryError e) {
+        return Action.ABORT;
+      }
+    };
   }
 
   private boolean isHolding() {

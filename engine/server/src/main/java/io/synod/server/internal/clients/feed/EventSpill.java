@@ -107,10 +107,9 @@ final class EventSpill implements AutoCloseable {
   /** The journal grows too, so the file claims only a small part of the free space at a time. */
   private boolean hasSpace(final int length) throws IOException {
     if (tail + length > limit) {
-      limit =
-          tail
-              + (freeSpace.freeBytes(settings.directory()) - settings.reserveBytes())
-                  / CLAIM_DIVISOR;
+      // The queue could not take the messages back without room for its next files.
+      final long keptBytes = settings.reserveBytes() + 2 * settings.maxBytes() / EventQueue.FILES;
+      limit = tail + (freeSpace.freeBytes(settings.directory()) - keptBytes) / CLAIM_DIVISOR;
     }
     return tail + length <= limit;
   }

@@ -15,6 +15,7 @@ import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.replica.rsm.CommandProposer;
 import io.synod.server.internal.replica.rsm.CommandRun;
 import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.replica.rsm.QueryQuarantine;
 import io.synod.server.internal.replica.rsm.SessionWindow;
 import io.synod.server.internal.replica.rsm.TimeShare;
 import java.util.concurrent.TimeUnit;
@@ -373,7 +374,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean offerNextQuery(final QueryConsistency kind) {
-    if (connection.replies.isBlocked() || !checks.check(connection, Throttle.Request.QUERY, run)) {
+    if (connection.replies.isBlocked() || !checkNextQuery()) {
       return false;
     }
     if (connection.verdict.rejection() != null) {
@@ -389,6 +390,23 @@ final class IngressAdapter implements FrameChannel.Handler {
     }
     connection.verdict.clear();
     return true;
+  }
+
+  /** Returns false if the query must wait. The application's checks can hang too. */
+  private boolean checkNextQuery() {
+    if (checks.isEmpty() || connection.verdict.isPending()) {
+      return true;
+    }
+    final QueryQuarantine.Verdict verdict =
+        queryApplier.beginCheck(
+            connection.queries, run.buffer(), run.commandOffset(), run.length());
+    if (verdict != QueryQuarantine.Verdict.RUN) {
+      return verdict == QueryQuarantine.Verdict.REJECT
+          && connection.verdict.decide(QueryQuarantine.REJECTION);
+    }
+    final boolean isDecided = checks.check(connection, Throttle.Request.QUERY, run);
+    queryApplier.endCheck();
+    return isDecided;
   }
 
   private boolean onConnect(final DirectBuffer buffer, final int offset) {

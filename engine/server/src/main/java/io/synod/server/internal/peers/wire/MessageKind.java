@@ -24,7 +24,7 @@ import io.synod.codec.peer.RequestCheckpointDecoder;
 import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
-import io.synod.codec.peer.RunawayQueryDecoder;
+import io.synod.codec.peer.SlowQueryDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
@@ -85,8 +85,8 @@ public enum MessageKind {
   /** The sender cannot forward clients to the receiver. */
   PORT_UNREACHABLE(
       PortUnreachableDecoder.TEMPLATE_ID, PortUnreachableDecoder.BLOCK_LENGTH, Tail.NONE),
-  /** A query hangs the sender or fills its heap. */
-  RUNAWAY_QUERY(RunawayQueryDecoder.TEMPLATE_ID, RunawayQueryDecoder.BLOCK_LENGTH, Tail.NONE),
+  /** Puts a slow query in quarantine. */
+  SLOW_QUERY(SlowQueryDecoder.TEMPLATE_ID, SlowQueryDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The latest configuration that the sender knows. */
   LATEST_CONFIGURATION(
       LatestConfigurationDecoder.TEMPLATE_ID, LatestConfigurationDecoder.BLOCK_LENGTH, Tail.VALUE);

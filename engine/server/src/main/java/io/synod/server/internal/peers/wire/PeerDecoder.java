@@ -28,8 +28,8 @@ import io.synod.codec.peer.RequestCheckpointDecoder;
 import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
-import io.synod.codec.peer.RunawayQueryDecoder;
 import io.synod.codec.peer.SenderDecoder;
+import io.synod.codec.peer.SlowQueryDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
@@ -116,12 +116,12 @@ public final class PeerDecoder {
   private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
   private final MemberProbeDecoder memberProbe = new MemberProbeDecoder();
   private final MemberReportDecoder memberReport = new MemberReportDecoder();
-  private final RunawayQueryDecoder runawayQuery = new RunawayQueryDecoder();
+  private final SlowQueryDecoder slowQuery = new SlowQueryDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private MemberHandler members = MemberHandler.NONE;
 
   private IntConsumer portHandler = from -> {};
-  private RunawayQueryHandler runaways = (from, client, query, ageNs, remainingNs) -> {};
+  private SlowQueryHandler slowQueries = (from, client, query, ageNs, remainingNs, isRunaway) -> {};
   private Durability agreedDurability;
   private int latestNumber;
 
@@ -175,9 +175,9 @@ public final class PeerDecoder {
     portHandler = value;
   }
 
-  /** Sets the handler for runaway queries, which are ignored by default. */
-  public void runawayQueryHandler(final RunawayQueryHandler value) {
-    runaways = value;
+  /** Sets the handler for slow queries, which are ignored by default. */
+  public void slowQueryHandler(final SlowQueryHandler value) {
+    slowQueries = value;
   }
 
   /** Replaces the fingerprint that messages must have. */
@@ -331,7 +331,7 @@ public final class PeerDecoder {
       case MEMBER_PROBE -> onMemberProbe(from, buffer, body);
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case PORT_UNREACHABLE -> onPortUnreachable(from);
-      case RUNAWAY_QUERY -> onRunawayQuery(from, buffer, body);
+      case SLOW_QUERY -> onSlowQuery(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
       case REQUEST_CHECKPOINT -> onRequestCheckpoint(from, buffer, body);
 
@@ -658,14 +658,18 @@ public final class PeerDecoder {
     return true;
   }
 
-  private boolean onRunawayQuery(final int from, final DirectBuffer buffer, final int body) {
-    runawayQuery.wrap(buffer, body, blockLength, version);
-    runaways.onRunawayQuery(
+  private boolean onSlowQuery(final int from, final DirectBuffer buffer, final int body) {
+    slowQuery.wrap(buffer, body, blockLength, version);
+    if (slowQuery.runawayRaw() > Flag.YES.value()) {
+      return false;
+    }
+    slowQueries.onSlowQuery(
         from,
-        runawayQuery.client(),
-        runawayQuery.query(),
-        TimeUnit.MILLISECONDS.toNanos(runawayQuery.ageMs()),
-        TimeUnit.MILLISECONDS.toNanos(runawayQuery.remainingMs()));
+        slowQuery.client(),
+        slowQuery.query(),
+        TimeUnit.MILLISECONDS.toNanos(slowQuery.ageMs()),
+        TimeUnit.MILLISECONDS.toNanos(slowQuery.remainingMs()),
+        slowQuery.runaway() == Flag.YES);
     return true;
   }
 

@@ -29,8 +29,8 @@ import io.synod.codec.peer.RequestCheckpointEncoder;
 import io.synod.codec.peer.ResendEncoder;
 import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
-import io.synod.codec.peer.RunawayQueryEncoder;
 import io.synod.codec.peer.SenderEncoder;
+import io.synod.codec.peer.SlowQueryEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
 import io.synod.codec.peer.StateHashEncoder;
 import io.synod.codec.peer.VotedValueEncoder;
@@ -82,7 +82,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
 
   private final MemberProbeEncoder memberProbe = new MemberProbeEncoder();
   private final PortUnreachableEncoder portUnreachable = new PortUnreachableEncoder();
-  private final RunawayQueryEncoder runawayQuery = new RunawayQueryEncoder();
+  private final SlowQueryEncoder slowQuery = new SlowQueryEncoder();
   private final MemberReportEncoder memberReport = new MemberReportEncoder();
 
   private final PeerOutput output;
@@ -496,18 +496,24 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
     return commit();
   }
 
-  /** Announces a query to the {@link RunawayQueryHandler} of a node. */
-  public boolean runawayQuery(
-      final int to, final long client, final long query, final long ageNs, final long remainingNs) {
-    if (!claim(to, MessageKind.RUNAWAY_QUERY)) {
+  /** Announces a query to the {@link SlowQueryHandler} of a node. */
+  public boolean slowQuery(
+      final int to,
+      final long client,
+      final long query,
+      final long ageNs,
+      final long remainingNs,
+      final boolean isRunaway) {
+    if (!claim(to, MessageKind.SLOW_QUERY)) {
       return false;
     }
-    runawayQuery
+    slowQuery
         .wrapAndApplyHeader(buffer, offset, header)
         .client(client)
         .query(query)
         .ageMs(toUnsignedMs(ageNs))
-        .remainingMs(toUnsignedMs(remainingNs));
+        .remainingMs(toUnsignedMs(remainingNs))
+        .runaway(isRunaway ? Flag.YES : Flag.NO);
     return commit();
   }
 
@@ -647,7 +653,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   }
 
   private static long toUnsignedMs(final long ns) {
-    return Math.min(TimeUnit.NANOSECONDS.toMillis(ns), RunawayQueryEncoder.ageMsMaxValue());
+    return Math.min(TimeUnit.NANOSECONDS.toMillis(ns), SlowQueryEncoder.ageMsMaxValue());
   }
 
   private static PeerStream streamOf(final int to, final MessageKind kind) {

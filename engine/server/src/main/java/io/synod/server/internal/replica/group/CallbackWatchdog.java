@@ -3,7 +3,6 @@ package io.synod.server.internal.replica.group;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.replica.rsm.Callback;
 import io.synod.server.internal.replica.rsm.CallbackGate;
 import io.synod.server.internal.replica.rsm.QueryQuarantine;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +12,7 @@ import java.util.concurrent.TimeoutException;
  * Keeps a node alive in the eyes of its peers and clients while slow callbacks hold up its duty
  * cycle. An election would not help, because the next leader would run the same command or be sent
  * the same query. A single callback that exceeds {@code callback.timeout.ms} counts as hung, and
- * the node then falls silent. The watchdog also reports runaway queries to the {@link
+ * the node then falls silent. The watchdog also reports slow queries to the {@link
  * QueryQuarantine}.
  *
  * <p>One thread other than the node's calls {@link #check} every few milliseconds.
@@ -28,6 +27,9 @@ public final class CallbackWatchdog {
   private static final long CLIENT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long TRACE_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Hardly any application gives up on a query and repeats it elsewhere within this time. */
+  private static final long SLOW_QUERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * A query that has allocated this part of the heap is a runaway. A state within its declared
@@ -87,8 +89,8 @@ public final class CallbackWatchdog {
     }
     try {
       measure(nowNs, host);
-      if (isRunawayQuery(host)) {
-        quarantine.onRunaway(ageNs);
+      if (quarantine.servesQuery(gate.callback())) {
+        watchQuery(host);
       }
       if (ageNs < timeoutNs) {
         keepAlive(nowNs);
@@ -121,9 +123,12 @@ public final class CallbackWatchdog {
     }
   }
 
-  private boolean isRunawayQuery(final Host host) {
-    return gate.callback() == Callback.QUERY
-        && (ageNs >= timeoutNs || host.allocatedHeaps() - callStartHeaps >= RUNAWAY_HEAP_SHARE);
+  private void watchQuery(final Host host) {
+    final boolean isRunaway =
+        ageNs >= timeoutNs || host.allocatedHeaps() - callStartHeaps >= RUNAWAY_HEAP_SHARE;
+    if (isRunaway || ageNs >= SLOW_QUERY_NS) {
+      quarantine.onSlowQuery(ageNs, isRunaway);
+    }
   }
 
   private void keepAlive(final long nowNs) {

@@ -163,7 +163,7 @@ final class ReplayGuard implements SnapshotListener {
   }
 
   void doWork(final long nowNs) {
-    if (isLive() || replica.status().isApplyingPaused()) {
+    if (isLive() || replica.status().isApplyingPaused() || !applier.events().hasRoom()) {
       return;
     }
     if (round == NO_ROUND || (round == AWAITING_SPACE && replica.status().hasCapacity())) {

@@ -165,7 +165,8 @@ public final class ReplicaGroup implements AutoCloseable {
     time = applier.code().time();
     slowness = new SlownessMeter(time, clock.nanoTime());
     quarantine =
-        new QueryQuarantine(nodeId, config.callbackTimeoutNs(), clock, this::announceRunaway);
+        new QueryQuarantine(
+            nodeId, config.callbackTimeoutNs(), clock, this::announceSlowQuery, this::isVoterDown);
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, quarantine, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
@@ -197,7 +198,7 @@ public final class ReplicaGroup implements AutoCloseable {
             health.contact()::isDown,
             encoder::portUnreachable);
     decoder.portUnreachableHandler(port::onReport);
-    decoder.runawayQueryHandler(quarantine::onAnnounced);
+    decoder.slowQueryHandler(quarantine::onAnnounced);
     final MemberSurvey survey = createSurvey(config.replica());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes = createChangeCoordinator(introductions, survey);
@@ -337,9 +338,13 @@ public final class ReplicaGroup implements AutoCloseable {
     return fullHashRequests.submit();
   }
 
-  /** Lets a long burst wait for its readers. The host's clock must advance during a callback. */
+  /**
+   * Lets a long burst wait for its readers and the feed. The host's clock must advance during a
+   * callback.
+   */
   public void paceBursts(final IdleStrategy idleStrategy) {
     applier.gate().backPressure(() -> pacer.awaitReaders(idleStrategy));
+    events.backPressure(() -> applier.gate().lendDuring(idleStrategy));
   }
 
   /** The watchdog, which the host must run on another thread. */
@@ -540,13 +545,24 @@ public final class ReplicaGroup implements AutoCloseable {
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
 
-  private void announceRunaway(
-      final long client, final long query, final long ageNs, final long remainingNs) {
+  private void announceSlowQuery(
+      final long client,
+      final long query,
+      final long ageNs,
+      final long remainingNs,
+      final boolean isRunaway) {
     for (final Member member : replica.status().latestConfiguration().members()) {
       if (member.id() != nodeId) {
-        encoder.runawayQuery(member.id(), client, query, ageNs, remainingNs);
+        encoder.slowQuery(member.id(), client, query, ageNs, remainingNs, isRunaway);
       }
     }
+  }
+
+  private boolean isVoterDown(final int id) {
+    final Configuration current = replica.status().configuration();
+    return current.indexOf(id) >= 0
+        && current.member(id).isAcceptor()
+        && health.contact().isDown(id);
   }
 
   /** An archiver never reads from a witness, which therefore keeps no log for it. */
@@ -837,7 +853,11 @@ public final class ReplicaGroup implements AutoCloseable {
 
     @Override
     public boolean hasTimeAfter(final int delivered) {
-      return events.hasRoom() && time.mayApply(delivered);
+      if (events.hasRoom()) {
+        return time.mayApply(delivered);
+      }
+      slowness.onHeldUp(delivered);
+      return false;
     }
 
     @Override

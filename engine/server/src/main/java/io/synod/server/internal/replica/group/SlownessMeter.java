@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures the share of the last seconds in which the node kept everybody waiting, in slow
- * instances or in pauses of its process. All nodes apply the same log, so a node whose share far
- * exceeds another's has a slow host.
+ * instances, in pauses of its process or in stalls of its event feed. All nodes apply the same log,
+ * so a node whose share far exceeds another's has a slow host.
  */
 final class SlownessMeter {
   /** A shorter duty cycle may only have waited for the scheduler. */
@@ -19,6 +19,12 @@ final class SlownessMeter {
   private long nowNs;
   private long updatedNs;
   private double share;
+
+  /** Whether the event feed has kept this duty cycle from applying anything. */
+  private boolean isHeldUp;
+
+  /** For how long the feed has done so without a break. */
+  private long heldUpNs;
 
   SlownessMeter(final TimeShare time, final long nowNs) {
     this.time = time;
@@ -35,11 +41,19 @@ final class SlownessMeter {
     // A node's work for its own clients says nothing about its host, so that time is left out.
     final long excusedNs = time.localWorkNs();
     updatedNs += Math.min(excusedNs, cycleNs);
-    final long lostNs = (cycleNs >= PAUSE_NS ? cycleNs : time.slowLogNs()) - excusedNs;
+    heldUpNs = isHeldUp ? heldUpNs + cycleNs : 0;
+    isHeldUp = false;
+    final boolean isPause = cycleNs >= PAUSE_NS || heldUpNs >= PAUSE_NS;
+    final long lostNs = (isPause ? cycleNs : time.slowLogNs()) - excusedNs;
     if (lostNs > 0) {
       share = share * decay(nowNs - updatedNs) + 1 - decay(lostNs);
       updatedNs = nowNs;
     }
+  }
+
+  /** Notes that the event feed has no room, after the duty cycle has applied so many instances. */
+  void onHeldUp(final int applied) {
+    isHeldUp = applied == 0;
   }
 
   /** Returns a number from 0 to 100. */

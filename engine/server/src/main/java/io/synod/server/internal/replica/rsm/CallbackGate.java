@@ -68,6 +68,15 @@ public final class CallbackGate {
     return calls;
   }
 
+  /**
+   * Lets the watchdog keep the node alive while its thread waits to deliver a callback's output.
+   */
+  public void lendDuring(final IdleStrategy wait) {
+    release();
+    wait.idle();
+    reclaim();
+  }
+
   void awaitReaders() {
     backPressure.run();
   }

@@ -27,6 +27,9 @@ public interface EventSink {
     return true;
   }
 
+  /** Sets what the node's thread does repeatedly while {@link #onEvent} waits for room. */
+  default void backPressure(final Runnable wait) {}
+
   /**
    * Holds back the events after a number, because they come from a replay that may still prove
    * wrong. A later call releases more of them, and {@link Long#MAX_VALUE} releases all.

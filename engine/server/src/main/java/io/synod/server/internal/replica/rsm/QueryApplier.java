@@ -86,6 +86,11 @@ public final class QueryApplier {
       ready.clear();
       unconfirmed.clear();
     }
+
+    /** The same bytes may mean something else for another principal. */
+    long hashOf(final DirectBuffer query, final int offset, final int length) {
+      return Hash.add(principal.hashCode(), query, offset, length);
+    }
   }
 
   /** These limits bound a duty cycle's queries, for which heartbeats and all commands must wait. */
@@ -202,6 +207,19 @@ public final class QueryApplier {
     return true;
   }
 
+  /**
+   * Asks the quarantine whether the throttle and the authoriser may check a query. If they may,
+   * call {@link #endCheck} afterwards.
+   */
+  public Verdict beginCheck(
+      final Client client, final DirectBuffer buffer, final int offset, final int length) {
+    return quarantine.beginCheck(client.identity, client.hashOf(buffer, offset, length));
+  }
+
+  public void endCheck() {
+    quarantine.endCheck();
+  }
+
   /** Rejects a query without calling the state machine. */
   public void reject(final long clientId, final long number, final String reason) {
     invoker.reject(reason);
@@ -243,16 +261,15 @@ public final class QueryApplier {
 
   /** Returns false if the first query must wait in quarantine. */
   private boolean tryAnswer(final QueryQueue queue) {
-    final Verdict verdict = quarantine.verdict(queue.client.identity, queue.hash());
+    final Verdict verdict = quarantine.begin(queue.client.identity, queue.hash());
     if (verdict == Verdict.WAIT) {
       return false;
     }
     if (verdict == Verdict.REJECT) {
       invoker.reject(QueryQuarantine.REJECTION);
     } else {
-      quarantine.onStart(queue.client.identity, queue.hash());
       queue.runFirst(invoker, replica.status().appliedThrough());
-      quarantine.onReturn(invoker.isRejected());
+      quarantine.end(invoker.isRejected());
     }
     send(queue.client.id, queue.removeFirst());
     return true;

@@ -46,11 +46,10 @@ final class QueryQueue {
       final DirectBuffer query,
       final int offset,
       final int length) {
-    final long hash = Hash.add(client.principal.hashCode(), query, offset, length);
     final int index = bytes.claim(HEADER_LENGTH + length);
     bytes.buffer().putLong(index + NUMBER_OFFSET, number);
     bytes.buffer().putLong(index + ROUND_OFFSET, round);
-    bytes.buffer().putLong(index + HASH_OFFSET, hash);
+    bytes.buffer().putLong(index + HASH_OFFSET, client.hashOf(query, offset, length));
     bytes.buffer().putInt(index + LENGTH_OFFSET, length);
     bytes.buffer().putBytes(index + HEADER_LENGTH, query, offset, length);
   }

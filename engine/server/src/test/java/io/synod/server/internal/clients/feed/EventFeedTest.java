@@ -167,9 +167,11 @@ class EventFeedTest {
         published++;
         publish(feed.events(), published, published);
       }
-      resumed.completeOnTimeout(null, 200, TimeUnit.MILLISECONDS);
+      // The thread stays paused until the node has had to wait.
+      feed.events().backPressure(() -> resumed.complete(null));
       assertTrue(published < 4 * MANY, "the feed never asked the node to wait");
       publish(feed.events(), published + 1, published + MANY);
+      assertTrue(resumed.isDone());
       feed.events().sync();
 
       assertEquals(LongStream.rangeClosed(1, published + MANY).boxed().toList(), tail());

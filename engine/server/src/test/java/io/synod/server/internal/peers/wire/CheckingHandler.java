@@ -58,8 +58,13 @@ public final class CheckingHandler
     check(from, true);
   }
 
-  void onRunawayQuery(
-      final int from, final long client, final long query, final long ageNs, final long leftNs) {
+  void onSlowQuery(
+      final int from,
+      final long client,
+      final long query,
+      final long ageNs,
+      final long leftNs,
+      final boolean isRunaway) {
     check(from, ageNs >= 0 && leftNs >= 0);
   }
 

@@ -28,8 +28,8 @@ import io.synod.codec.peer.RequestCheckpointEncoder;
 import io.synod.codec.peer.ResendEncoder;
 import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
-import io.synod.codec.peer.RunawayQueryEncoder;
 import io.synod.codec.peer.SenderEncoder;
+import io.synod.codec.peer.SlowQueryEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
 import io.synod.codec.peer.StateHashEncoder;
 import io.synod.codec.peer.VotedValueEncoder;
@@ -200,9 +200,9 @@ public final class Messages {
           case MEMBER_REPORT -> memberReport();
           case PORT_UNREACHABLE ->
               new PortUnreachableEncoder().wrapAndApplyHeader(buffer, 0, header).encodedLength();
-          case RUNAWAY_QUERY -> {
-            final var message = new RunawayQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
-            message.client(-3).query(4).ageMs(5).remainingMs(6);
+          case SLOW_QUERY -> {
+            final var message = new SlowQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
+            message.client(-3).query(4).ageMs(5).remainingMs(6).runaway(Flag.YES);
             yield message.encodedLength();
           }
           case REQUEST_CHECKPOINT ->

@@ -59,7 +59,7 @@ class PeerDecoderTest {
   PeerDecoderTest() {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
-    decoder.runawayQueryHandler(handler::onRunawayQuery);
+    decoder.slowQueryHandler(handler::onSlowQuery);
   }
 
   @ParameterizedTest

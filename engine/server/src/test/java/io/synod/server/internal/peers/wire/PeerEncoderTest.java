@@ -114,7 +114,7 @@ class PeerEncoderTest {
             listener);
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
-    decoder.runawayQueryHandler(handler::onRunawayQuery);
+    decoder.slowQueryHandler(handler::onSlowQuery);
     decoder.onMessage(0, buffer, offset, length);
     assertEquals(1, handler.calls());
     assertEquals(1, listener.allReceived());
@@ -161,7 +161,7 @@ class PeerEncoderTest {
       case MEMBER_PROBE -> encoder.memberProbe(2, -8);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
-      case RUNAWAY_QUERY -> encoder.runawayQuery(2, -3, 4, 5_000_000, 6_000_000);
+      case SLOW_QUERY -> encoder.slowQuery(2, -3, 4, 5_000_000, 6_000_000, true);
       case REQUEST_CHECKPOINT -> encoder.requestCheckpoint(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1, new StateOrigin(2, -9, true));
     };

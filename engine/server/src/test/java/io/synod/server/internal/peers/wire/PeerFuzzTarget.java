@@ -38,7 +38,7 @@ public final class PeerFuzzTarget implements FuzzTarget {
   public PeerFuzzTarget() {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
-    decoder.runawayQueryHandler(handler::onRunawayQuery);
+    decoder.slowQueryHandler(handler::onSlowQuery);
   }
 
   @Override

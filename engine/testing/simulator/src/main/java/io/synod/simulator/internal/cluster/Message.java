@@ -270,7 +270,7 @@ public sealed interface Message {
   record PortUnreachable() implements Message {}
 
   /** Puts a query of the sender in quarantine, or ends that. */
-  public record RunawayQuery(long ageMs, long remainingMs) implements Message {}
+  public record SlowQuery(long ageMs, long remainingMs) implements Message {}
 
   /** Answers a {@link MemberProbe}. The fields that no checker reads are omitted. */
   record MemberReport(long nonce, int configuration, long storedThrough) implements Message {}

@@ -24,7 +24,7 @@ import io.synod.codec.peer.RequestCheckpointDecoder;
 import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
-import io.synod.codec.peer.RunawayQueryDecoder;
+import io.synod.codec.peer.SlowQueryDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
@@ -171,9 +171,9 @@ public abstract class MessageOutput implements PeerOutput {
         yield new Message.MemberReport(m.nonce(), m.configuration(), m.storedThrough());
       }
       case PORT_UNREACHABLE -> new Message.PortUnreachable();
-      case RUNAWAY_QUERY -> {
-        final var m = new RunawayQueryDecoder().wrapAndApplyHeader(buffer, 0, header);
-        yield new Message.RunawayQuery(m.ageMs(), m.remainingMs());
+      case SLOW_QUERY -> {
+        final var m = new SlowQueryDecoder().wrapAndApplyHeader(buffer, 0, header);
+        yield new Message.SlowQuery(m.ageMs(), m.remainingMs());
       }
       case LATEST_CONFIGURATION ->
           new Message.LatestConfiguration(ConfigurationCodec.decode(value));

@@ -45,7 +45,7 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   private long checkedNs;
   private boolean isChecking;
   private boolean hasLoggedHang;
-  private boolean knowsRunaway;
+  private boolean knowsSlowQuery;
 
   SimulatedWatchdog(
       final SimulatedNode node, final SimulationPlan plan, final CallbackWatchdog watchdog) {
@@ -88,9 +88,9 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     return hasLoggedHang;
   }
 
-  /** Returns true if the node has announced a runaway query, or has heard of one. */
-  boolean knowsRunaway() {
-    return knowsRunaway;
+  /** Returns true if the node has announced a slow query, or has heard of one. */
+  boolean knowsSlowQuery() {
+    return knowsSlowQuery;
   }
 
   /** The real thread can step in at any callback of a late cycle, whatever the node's state is. */
@@ -130,8 +130,8 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
 
   @Override
   public void onSend(final int to, final Message message, final boolean isSent) {
-    if (message instanceof Message.RunawayQuery) {
-      knowsRunaway = true;
+    if (message instanceof Message.SlowQuery) {
+      knowsSlowQuery = true;
     } else if (isChecking && !isKeepAlive(message)) {
       throw new SimulationFailure(
           "a keep-alive may extend a lease or count as a vote: node=" + node.id() + " " + message);
@@ -143,7 +143,7 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
 
   @Override
   public void afterReceive(final int from, final Message message) {
-    knowsRunaway |= message instanceof Message.RunawayQuery;
+    knowsSlowQuery |= message instanceof Message.SlowQuery;
   }
 
   private void check(final long stalledNs) {

@@ -91,10 +91,9 @@ class SlowServiceTest {
   void shouldConfineAHangingQueryToOneNode() {
     final Scan endless = new Scan(3_600 * SECOND, false);
     scan(leader, endless);
-    cluster.runFor(SuccessorTest.plan().callbackTimeoutNs() + SECOND);
+    cluster.runFor(300 * MILLISECOND);
 
     scanFollowers(endless);
-    // The hung node keeps renewing its quarantine.
     cluster.runFor(100 * SECOND);
     final List<ScanningClient> retries = scanFollowers(endless);
 
@@ -110,20 +109,39 @@ class SlowServiceTest {
     pauseLeaderIn(greedy);
 
     scanFollowers(greedy);
+    cluster.runFor(3 * SECOND);
 
     commit();
   }
 
   @Test
-  void shouldLiftTheQuarantineOfANodeThatHasDied() {
+  void shouldKeepARunawayInQuarantineUntilItsNodeIsBack() {
     final Scan large = new Scan(600 * MILLISECOND, false);
-    pauseLeaderIn(large);
+    pauseLeaderIn(large).close();
     cluster.crash(leader.id());
-    cluster.runFor(61 * SECOND);
+    cluster.runFor(70 * SECOND);
+    final ScanningClient early = scan(followers().get(0), large);
+    cluster.runFor(10 * SECOND);
+    assertEquals(2, early.answers(), "two rejections");
 
-    final ScanningClient scanner = scan(followers().get(0), large);
+    cluster.pause(leader.id(), false);
+    cluster.start(leader.id());
+    cluster.runFor(70 * SECOND);
 
-    assertTrue(cluster.runUntil(() -> scanner.answers() > 5, 20 * SECOND));
+    final ScanningClient late = scan(followers().get(0), large);
+    assertTrue(cluster.runUntil(() -> late.answers() > 5, 20 * SECOND));
+  }
+
+  @Test
+  void shouldRepeatAQueryThatWasMerelySlowWhenItsNodeDied() {
+    GroupProcess.of(leader).watchdog().fillHeapIn(3_600 * SECOND);
+    scan(leader);
+    cluster.runFor(300 * MILLISECOND);
+    cluster.crash(leader.id());
+
+    final ScanningClient retry = scan(followers().get(0));
+
+    assertTrue(cluster.runUntil(() -> retry.answers() > 5, 20 * SECOND));
   }
 
   @Test
@@ -181,11 +199,12 @@ class SlowServiceTest {
     return followers().stream().map(node -> scan(node, scan)).toList();
   }
 
-  private void pauseLeaderIn(final Scan scan) {
+  private ScanningClient pauseLeaderIn(final Scan scan) {
     GroupProcess.of(leader).watchdog().fillHeapIn(SECOND);
-    scan(leader, scan);
+    final ScanningClient scanner = scan(leader, scan);
     cluster.runFor(200 * MILLISECOND);
     cluster.pause(leader.id(), true);
+    return scanner;
   }
 
   private void commit() {

@@ -64,7 +64,7 @@ class QueryApplierTest {
             leader,
             () -> cluster.nowNs() + pausedNs,
             () -> isSnapshotInProgress,
-            new QueryQuarantine(1, MS, cluster::nowNs, (sender, query, ageNs, leftNs) -> {}),
+            new QueryQuarantine(1, MS, cluster::nowNs, null, id -> false),
             MAX_LENGTH);
     queries.start();
   }

@@ -1,8 +1,8 @@
 package io.synod.server.internal.peers.wire;
 
-/** Receives the announcements of the queries that hang a peer or fill its heap. */
+/** Receives the announcements of the slow queries that the peers run. */
 @FunctionalInterface
-public interface RunawayQueryHandler {
+public interface SlowQueryHandler {
   /**
    * Handles an announcement.
    *
@@ -10,6 +10,8 @@ public interface RunawayQueryHandler {
    * @param query the hash of the query.
    * @param ageNs the time since the query began.
    * @param remainingNs for how much longer the query is in quarantine.
+   * @param isRunaway whether the query is hanging the peer or filling its heap.
    */
-  void onRunawayQuery(int from, long client, long query, long ageNs, long remainingNs);
+  void onSlowQuery(
+      int from, long client, long query, long ageNs, long remainingNs, boolean isRunaway);
 }
