@@ -14,6 +14,7 @@ import io.synod.paxos.ValueView;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
+import io.synod.server.internal.clients.frontend.ClientTransport;
 import io.synod.server.internal.node.config.Capabilities;
 import io.synod.server.internal.node.runtime.AdminCommandQueue;
 import io.synod.server.internal.node.runtime.ErrorLogger;
@@ -164,9 +165,7 @@ public final class ReplicaGroup implements AutoCloseable {
     applier = createApplier(stateMachine, env);
     time = applier.code().time();
     slowness = new SlownessMeter(time, clock.nanoTime());
-    quarantine =
-        new QueryQuarantine(
-            nodeId, config.callbackTimeoutNs(), clock, this::announceSlowQuery, this::isVoterDown);
+    quarantine = createQuarantine();
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, quarantine, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
@@ -190,14 +189,7 @@ public final class ReplicaGroup implements AutoCloseable {
     crashes =
         new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), logger);
     decoder = createDecoder();
-    port =
-        new PortCheck(
-            replica.status(),
-            env.clients(),
-            frontend,
-            health.contact()::isDown,
-            encoder::portUnreachable);
-    decoder.portUnreachableHandler(port::onReport);
+    port = createPortCheck(env.clients());
     decoder.slowQueryHandler(quarantine::onAnnounced);
     final MemberSurvey survey = createSurvey(config.replica());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
@@ -697,6 +689,23 @@ public final class ReplicaGroup implements AutoCloseable {
         this::isStateBusy,
         quarantine,
         config.frontend().maxCommandLength());
+  }
+
+  private QueryQuarantine createQuarantine() {
+    return new QueryQuarantine(
+        nodeId, config.callbackTimeoutNs(), clock, this::announceSlowQuery, this::isVoterDown);
+  }
+
+  private PortCheck createPortCheck(final ClientTransport clients) {
+    final PortCheck check =
+        new PortCheck(
+            replica.status(),
+            clients,
+            frontend,
+            health.contact()::isDown,
+            encoder::portUnreachable);
+    decoder.portUnreachableHandler(check::onReport);
+    return check;
   }
 
   private NodeHealth createHealth() {
