@@ -21,11 +21,6 @@
       <artifactId>synod-codec</artifactId>
     </dependency>
     <dependency>
-      <!-- Only for ProbeTimer, which is as pure as this module. ArchitectureTest enforces both. -->
-      <groupId>io.synod</groupId>
-      <artifactId>synod-net</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>

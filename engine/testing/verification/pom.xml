@@ -202,7 +202,7 @@
         </plugins>
       </build>
       <properties>
-        <pit.classes>io.synod.paxos.*,io.synod.server.internal.replica.rsm.*Session*,io.synod.server.internal.replica.rsm.CommandApplier*,io.synod.server.internal.replica.rsm.ReplyCache,io.synod.server.internal.clients.frontend.SessionAdmission*</pit.classes>
+        <pit.classes>io.synod.paxos.*,io.synod.server.internal.statemachine.*Session*,io.synod.server.internal.statemachine.CommandApplier*,io.synod.server.internal.statemachine.ReplyCache,io.synod.server.internal.clients.frontend.SessionAdmission*</pit.classes>
       </properties>
     </profile>
   </profiles>

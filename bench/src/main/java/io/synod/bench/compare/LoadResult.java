@@ -2,7 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.PauseMeter.Pauses;
-import io.synod.server.internal.observe.latency.LatencyStats;
+import io.synod.server.internal.latency.LatencyStats;
 import org.HdrHistogram.Histogram;
 
 /**

@@ -13,7 +13,7 @@ import io.synod.cli.process.ProcessCluster;
 import io.synod.examples.echo.EchoApplication;
 import io.synod.examples.exchange.ExchangeApplication;
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

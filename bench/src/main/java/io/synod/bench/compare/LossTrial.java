@@ -5,7 +5,7 @@ import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.run.Measurement;
 import io.synod.cli.process.LoopbackCluster;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.util.Map;
 

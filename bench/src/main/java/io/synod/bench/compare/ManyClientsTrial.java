@@ -11,7 +11,7 @@ import io.synod.bench.run.Measurement;
 import io.synod.bench.run.SessionPool;
 import io.synod.cli.UserException;
 import io.synod.cli.process.LoopbackCluster;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -8,7 +8,7 @@ import io.synod.bench.load.SynodConnection;
 import io.synod.cli.process.LoopbackCluster;
 import io.synod.cli.process.ProcessCluster;
 import io.synod.client.ClientContext;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.cli.Durations;
-import io.synod.server.internal.observe.latency.LatencyStats;
+import io.synod.server.internal.latency.LatencyStats;
 import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;

@@ -14,7 +14,7 @@ import io.synod.bench.report.Spread;
 import io.synod.bench.report.Table;
 import io.synod.cli.Choice;
 import io.synod.cli.Durations;
-import io.synod.server.internal.observe.latency.LatencyStats;
+import io.synod.server.internal.latency.LatencyStats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.run.Measurement;
 import io.synod.cli.process.LoopbackCluster;
-import io.synod.server.internal.observe.latency.LatencyStats;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.latency.LatencyStats;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 
 /** Measures the loads of a trial in sequence, for each of its lengths. */

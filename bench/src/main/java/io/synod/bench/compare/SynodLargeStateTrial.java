@@ -5,7 +5,7 @@ import io.synod.cli.Synod;
 import io.synod.cli.UserException;
 import io.synod.cli.process.LoopbackCluster;
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

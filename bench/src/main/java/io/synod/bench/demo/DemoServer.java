@@ -7,7 +7,7 @@ import io.synod.cli.AdminClient;
 import io.synod.cli.Json;
 import io.synod.cli.UserException;
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.observe.admin.AdminResponse;
+import io.synod.server.internal.node.admin.AdminResponse;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.synod.bench.jmh;
 
 import io.synod.api.ReadConsistency;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -1,10 +1,10 @@
 package io.synod.bench.jmh;
 
 import io.synod.examples.echo.EchoMachine;
-import io.synod.server.internal.replica.rsm.BatchBuilder;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.ReplySink;
-import io.synod.server.internal.replica.rsm.SessionTable;
+import io.synod.server.internal.statemachine.BatchBuilder;
+import io.synod.server.internal.statemachine.CommandApplier;
+import io.synod.server.internal.statemachine.ReplySink;
+import io.synod.server.internal.statemachine.SessionTable;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -4,7 +4,7 @@ import io.synod.bench.flow.NoOpCommandContext;
 import io.synod.bench.flow.RestingOrders;
 import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.engine.ExchangeMachine;
-import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.statemachine.SnapshotHash;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,7 +1,7 @@
 package io.synod.bench.load;
 
 import io.synod.client.internal.SharedCoreIdleStrategy;
-import io.synod.server.internal.node.runtime.AutoIdleStrategy;
+import io.synod.server.internal.runtime.AutoIdleStrategy;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;

@@ -7,7 +7,7 @@ import io.synod.bench.load.Pacing;
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.Report;
 import io.synod.cli.Json;
-import io.synod.server.internal.observe.latency.LatencyStats;
+import io.synod.server.internal.latency.LatencyStats;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -8,7 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.cli.CommandRun;
 import io.synod.cli.process.ChildProcess;
-import io.synod.server.internal.node.runtime.OwnedDirectory;
+import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

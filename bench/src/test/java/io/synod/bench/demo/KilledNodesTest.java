@@ -10,7 +10,7 @@ import io.synod.cli.status.NodeStatus;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.engine.Book;
-import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.statemachine.SnapshotHash;
 import java.lang.management.ManagementFactory;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;

@@ -9,7 +9,7 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.synod.api.Lifecycle;
 import io.synod.api.LocalNode;
-import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.statemachine.SnapshotBytes;
 import io.synod.simulator.internal.check.ForwardingContext;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import static io.synod.paxos.Invariant.PROPOSAL_HELD;
 import static io.synod.paxos.Invariant.SENT_IN_ORDER;
 import static io.synod.paxos.Invariant.WITHIN_WINDOW;
 
-import io.synod.net.loss.ProbeTimer;
+import io.synod.codec.loss.ProbeTimer;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

@@ -20,7 +20,7 @@ import io.synod.client.ReplyListener;
 import io.synod.client.SynodClient;
 import io.synod.net.tls.Identity.Role;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

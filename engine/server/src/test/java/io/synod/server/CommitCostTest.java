@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.peers.transport.DriverTuning;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.journal.FailingJournals;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -19,7 +19,7 @@ import io.synod.net.socket.TestDns;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

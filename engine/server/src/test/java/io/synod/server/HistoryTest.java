@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.clients.export.ExportClient;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.node.export.ExportClient;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.node.startup.Founding;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.StoredMembership;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.synod.api.Durability;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import io.synod.server.internal.storage.journal.tools.UnsafeRecovery;
 import java.io.IOException;

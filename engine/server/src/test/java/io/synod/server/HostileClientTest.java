@@ -9,7 +9,7 @@ import io.synod.codec.client.MessageHeaderEncoder;
 import io.synod.codec.client.QueriesEncoder;
 import io.synod.codec.frame.CommandEntry;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.socket.HostLookup;
-import io.synod.server.internal.node.config.HostNames;
+import io.synod.server.internal.config.HostNames;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
-import io.synod.server.internal.observe.latency.LatencyEvent;
-import io.synod.server.internal.observe.latency.LatencyStats;
-import io.synod.server.internal.observe.latency.Stage;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.latency.LatencyEvent;
+import io.synod.server.internal.latency.LatencyStats;
+import io.synod.server.internal.latency.Stage;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;

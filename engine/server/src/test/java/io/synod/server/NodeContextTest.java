@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Durability;
 import io.synod.server.common.IdleStrategyType;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.startup.PackageSettings;
-import io.synod.server.internal.observe.health.NodeWarnings;
+import io.synod.server.internal.replica.health.NodeWarnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

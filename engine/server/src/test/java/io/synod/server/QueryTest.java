@@ -9,7 +9,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.QueryListener;
 import io.synod.client.QueryTimeoutException;
 import io.synod.client.SynodClient;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

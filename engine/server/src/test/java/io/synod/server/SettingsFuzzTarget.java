@@ -1,6 +1,6 @@
 package io.synod.server;
 
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.test.FuzzTarget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

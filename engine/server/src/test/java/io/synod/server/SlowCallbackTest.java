@@ -11,7 +11,7 @@ import io.synod.client.RejectedException;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Path;

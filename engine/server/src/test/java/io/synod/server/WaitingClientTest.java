@@ -7,7 +7,7 @@ import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.codec.client.ConnectedDecoder;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

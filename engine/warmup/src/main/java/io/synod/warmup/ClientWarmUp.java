@@ -1,9 +1,9 @@
 package io.synod.warmup;
 
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.node.runtime.NodeLibraries;
-import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.runtime.NodeLibraries;
+import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.storage.journal.RequiredJvmFlags;
 import io.synod.warmup.internal.WarmUp;
 import java.time.Duration;

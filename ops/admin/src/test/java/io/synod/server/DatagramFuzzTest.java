@@ -11,7 +11,7 @@ import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.common.Membership;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

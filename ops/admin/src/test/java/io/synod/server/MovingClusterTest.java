@@ -13,7 +13,7 @@ import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

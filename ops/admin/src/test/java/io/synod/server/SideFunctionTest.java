@@ -7,7 +7,7 @@ import io.synod.client.SynodClient;
 import io.synod.net.protocol.Endpoint;
 import io.synod.server.internal.clients.feed.EventFeed;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
-import io.synod.server.internal.observe.metrics.CountersFile;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.CountersFile;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.synod.archive;
 
 import io.synod.archive.ArchiveException.Kind;
 import io.synod.archive.Catalog.Mark;
-import io.synod.server.internal.clients.export.ExportClient;
-import io.synod.server.internal.clients.export.LogCompactedException;
+import io.synod.server.internal.node.export.ExportClient;
+import io.synod.server.internal.node.export.LogCompactedException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

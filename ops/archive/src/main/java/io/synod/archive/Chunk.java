@@ -2,7 +2,7 @@ package io.synod.archive;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
-import io.synod.server.internal.replica.rsm.BatchReader;
+import io.synod.server.internal.statemachine.BatchReader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

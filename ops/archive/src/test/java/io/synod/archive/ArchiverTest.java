@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.internal.clients.export.ExportClient;
+import io.synod.server.internal.node.export.ExportClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

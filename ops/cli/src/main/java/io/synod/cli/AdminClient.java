@@ -8,7 +8,7 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.socket.HostLookup;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.node.admin.AdminSource;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import java.io.IOException;
 import java.io.PrintWriter;

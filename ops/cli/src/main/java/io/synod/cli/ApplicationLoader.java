@@ -7,7 +7,7 @@ import io.synod.api.ApplicationFormatter;
 import io.synod.api.StateMachine;
 import io.synod.api.WarmUpWorkload;
 import io.synod.server.NodeApplication;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Constructor;

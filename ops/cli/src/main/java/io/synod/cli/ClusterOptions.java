@@ -1,10 +1,10 @@
 package io.synod.cli;
 
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.node.config.ClusterMember;
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.node.config.Setting;
+import io.synod.server.internal.config.ClusterMember;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.Setting;
 import io.synod.server.internal.node.startup.EndpointCheck;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.StoredMembership;

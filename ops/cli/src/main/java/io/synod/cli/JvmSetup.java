@@ -1,7 +1,7 @@
 package io.synod.cli;
 
-import io.synod.server.internal.node.runtime.HostLimits;
-import io.synod.server.internal.node.runtime.NativeLibraries;
+import io.synod.server.internal.runtime.HostLimits;
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.synod.cli;
 
 import io.synod.codec.frame.Bytes;
-import io.synod.server.internal.replica.rsm.InputView;
+import io.synod.server.internal.statemachine.InputView;
 import java.util.HexFormat;
 import org.agrona.DirectBuffer;
 

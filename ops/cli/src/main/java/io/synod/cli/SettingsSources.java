@@ -1,9 +1,9 @@
 package io.synod.cli;
 
-import io.synod.server.internal.node.config.EnvironmentSettings;
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.node.config.Setting;
+import io.synod.server.internal.config.EnvironmentSettings;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.Setting;
 import io.synod.server.internal.node.startup.NodeEntry;
 import io.synod.server.internal.storage.datadir.StoredMembership;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.synod.cli;
 
 import io.synod.api.Application;
 import io.synod.api.StateMachine;
-import io.synod.server.internal.replica.rsm.SupportedVersions;
-import io.synod.server.internal.replica.rsm.SystemState;
-import io.synod.server.internal.replica.rsm.UnsupportedVersionException;
+import io.synod.server.internal.statemachine.SupportedVersions;
+import io.synod.server.internal.statemachine.SystemState;
+import io.synod.server.internal.statemachine.UnsupportedVersionException;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;

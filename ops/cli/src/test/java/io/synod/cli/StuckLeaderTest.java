@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.StateMachine;
 import io.synod.net.protocol.Endpoint;
 import io.synod.server.internal.node.host.NodeRunner;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,7 +1,7 @@
 package io.synod.cli;
 
 import io.synod.api.StateMachine;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.host.InProcessCluster;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.synod.cli;
 import io.synod.api.Durability;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.VoteStore;
-import io.synod.server.internal.replica.rsm.ReplySink;
+import io.synod.server.internal.statemachine.ReplySink;
 import io.synod.server.internal.storage.datadir.Enrollment;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.Journal;

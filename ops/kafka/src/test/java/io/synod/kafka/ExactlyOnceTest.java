@@ -9,7 +9,7 @@ import io.synod.cli.process.Hosts;
 import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.AsyncClient;
 import io.synod.net.tls.Identity;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

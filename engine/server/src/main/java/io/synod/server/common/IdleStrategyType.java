@@ -1,7 +1,7 @@
 package io.synod.server.common;
 
 import io.synod.client.internal.SharedCoreIdleStrategy;
-import io.synod.server.internal.node.runtime.AutoIdleStrategy;
+import io.synod.server.internal.runtime.AutoIdleStrategy;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;

@@ -9,7 +9,7 @@ import io.synod.codec.client.RepliesDecoder;
 import io.synod.codec.frame.ReplyBuilder;
 import io.synod.server.RawClient;
 import io.synod.server.TestCluster;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;

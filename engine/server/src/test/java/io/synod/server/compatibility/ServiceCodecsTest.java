@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.clients.export.ExportCodec;
-import io.synod.server.internal.clients.export.ExportMessage;
-import io.synod.server.internal.clients.export.ExportMessage.ArchiveReport;
-import io.synod.server.internal.clients.export.ExportMessage.ReadSnapshot;
-import io.synod.server.internal.clients.export.ExportMessage.ReadValues;
+import io.synod.server.internal.node.export.ExportCodec;
+import io.synod.server.internal.node.export.ExportMessage;
+import io.synod.server.internal.node.export.ExportMessage.ArchiveReport;
+import io.synod.server.internal.node.export.ExportMessage.ReadSnapshot;
+import io.synod.server.internal.node.export.ExportMessage.ReadValues;
 import io.synod.server.internal.peers.cipher.KeyOffer;
 import io.synod.server.internal.peers.control.ControlCodec;
 import io.synod.server.internal.peers.control.ControlMessage;

@@ -1,6 +1,6 @@
 package io.synod.simulator;
 
-import io.synod.server.internal.node.runtime.ComparedJvm;
+import io.synod.server.internal.runtime.ComparedJvm;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.run.SimulationRun;
 import java.io.IOException;

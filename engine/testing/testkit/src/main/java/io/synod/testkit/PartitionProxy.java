@@ -1,8 +1,8 @@
 package io.synod.testkit;
 
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.node.config.NetworkTap;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.config.NetworkTap;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -8,7 +8,7 @@ import io.synod.client.PushListener;
 import io.synod.client.SynodClient;
 import io.synod.examples.quickstart.AuctionMachine;
 import io.synod.examples.quickstart.HouseBidder;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

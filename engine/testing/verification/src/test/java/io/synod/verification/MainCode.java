@@ -11,14 +11,14 @@ import java.util.List;
 public final class MainCode {
   public static final List<String> DETERMINISTIC_PACKAGES =
       List.of(
-          "io.synod.net.loss..",
+          "io.synod.codec.loss..",
           "io.synod.paxos..",
           "io.synod.client.internal.core..",
           "io.synod.server.internal.replica.group..",
           "io.synod.server.internal.replica.membership..",
-          "io.synod.server.internal.observe.health..",
+          "io.synod.server.internal.replica.health..",
           "io.synod.server.internal.clients.frontend..",
-          "io.synod.server.internal.replica.rsm..",
+          "io.synod.server.internal.statemachine..",
           "io.synod.server.internal.peers.wire..");
 
   public static final DescribedPredicate<JavaClass> IS_DETERMINISTIC =

@@ -1,8 +1,8 @@
 package io.synod.warmup.internal;
 
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.host.WarmUpProvider;
-import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.runtime.NodeLogger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 

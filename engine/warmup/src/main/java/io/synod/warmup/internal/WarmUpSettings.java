@@ -2,11 +2,11 @@ package io.synod.warmup.internal;
 
 import io.synod.client.ClientContext;
 import io.synod.server.common.DriverMode;
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.node.config.Profile;
-import io.synod.server.internal.node.config.Setting;
-import io.synod.server.internal.node.runtime.HostLimits;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.Profile;
+import io.synod.server.internal.config.Setting;
+import io.synod.server.internal.runtime.HostLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

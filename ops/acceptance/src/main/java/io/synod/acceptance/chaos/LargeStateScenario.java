@@ -2,7 +2,7 @@ package io.synod.acceptance.chaos;
 
 import io.synod.cli.Choice;
 import io.synod.cli.UserException;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;

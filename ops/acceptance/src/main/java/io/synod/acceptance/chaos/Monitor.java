@@ -3,7 +3,7 @@ package io.synod.acceptance.chaos;
 import io.synod.cli.AdminClient;
 import io.synod.cli.UserException;
 import io.synod.cli.status.NodeStatus;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.synod.cli.Json;
 import io.synod.cli.UserException;
 import io.synod.server.common.Membership;
 import io.synod.server.common.Membership.Role;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.simulator.internal.history.Operation;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.synod.acceptance.conformance;
 
 import io.synod.cli.process.ChildProcess;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

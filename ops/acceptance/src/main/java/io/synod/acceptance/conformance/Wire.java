@@ -3,7 +3,7 @@ package io.synod.acceptance.conformance;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.EOFException;
 import java.io.FilterOutputStream;
 import java.io.IOException;

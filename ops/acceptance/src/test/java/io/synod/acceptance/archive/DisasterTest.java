@@ -19,7 +19,7 @@ import io.synod.cli.process.Shell;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import io.synod.archive.StoreOptions;
 import io.synod.client.ClientContext;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.clients.export.ExportClient;
+import io.synod.server.internal.node.export.ExportClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

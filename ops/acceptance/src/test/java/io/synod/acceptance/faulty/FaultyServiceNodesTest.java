@@ -12,7 +12,7 @@ import io.synod.api.StateMachine;
 import io.synod.cli.CommandRun;
 import io.synod.cli.SumCluster;
 import io.synod.cli.journal.Rehearsal;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

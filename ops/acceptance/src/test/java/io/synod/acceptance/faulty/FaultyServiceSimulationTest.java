@@ -13,7 +13,7 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Role;
 import io.synod.server.internal.replica.membership.Edit;
-import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.statemachine.ReplayPhase;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

@@ -21,10 +21,10 @@ import io.synod.api.Lifecycle;
 import io.synod.api.StateMachine;
 import io.synod.api.Throttle;
 import io.synod.cli.ApplicationLoader;
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.runtime.NodeThread;
-import io.synod.server.internal.replica.rsm.SnapshotBytes;
-import io.synod.server.internal.replica.rsm.UserCode;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.runtime.NodeThread;
+import io.synod.server.internal.statemachine.SnapshotBytes;
+import io.synod.server.internal.statemachine.UserCode;
 import io.synod.verification.MainCode;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -52,7 +52,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -77,19 +76,18 @@ class ArchitectureTest {
     "io.synod.simulator.."
   };
 
-  /** A package may use the packages in its own layer and below. */
+  /** The folders of the server's internals. Each may use only those that follow it. */
   private static final List<String> SERVER_LAYERS =
       List.of(
-          "host",
-          "startup",
-          "feed export admin transport",
-          "listener control",
-          "group",
-          "health",
-          "membership frontend snapshot journal",
-          "datadir",
+          "node",
+          "replica",
+          "clients",
+          "storage",
+          "peers",
+          "latency",
           "config",
-          "cipher rsm wire metrics latency runtime");
+          "statemachine",
+          "runtime");
 
   private static final JavaClasses CLASSES = MainCode.CLASSES;
 
@@ -167,7 +165,7 @@ class ArchitectureTest {
         .resideInAPackage("io.synod.server.internal..")
         .and()
         .resideOutsideOfPackages(
-            "..node.config", "..node.host", "..node.startup", "..observe.admin")
+            "..internal.config", "..node.host", "..node.startup", "..node.admin")
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(NodeConfig.class)
@@ -175,22 +173,25 @@ class ArchitectureTest {
   }
 
   @Test
-  void shouldLayerThePackagesOfTheServer() {
+  void shouldImportNothingFromAHigherLayerOfTheServer() {
     final List<String> above = new ArrayList<>();
     for (final String layer : SERVER_LAYERS) {
-      final String[] packages =
-          Stream.of(layer.split(" "))
-              .map(name -> "io.synod.server.internal.*." + name + "..")
-              .toArray(String[]::new);
+      final String packages = "io.synod.server.internal." + layer + "..";
       noClasses()
           .that()
-          .resideInAnyPackage(packages)
+          .resideInAPackage(packages)
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(above.toArray(String[]::new))
           .check(CLASSES);
-      above.addAll(List.of(packages));
+      above.add(packages);
     }
+    classes()
+        .that()
+        .resideInAPackage("io.synod.server.internal..")
+        .should()
+        .resideInAnyPackage(above.toArray(String[]::new))
+        .check(CLASSES);
   }
 
   /** A declaration is a constant, so any class may read it. */
@@ -342,9 +343,7 @@ class ArchitectureTest {
         .that()
         .resideInAPackage("io.synod.paxos..")
         .should()
-        .dependOnClassesThat(
-            resideInAPackage("io.synod.net..")
-                .and(DescribedPredicate.not(resideInAPackage("io.synod.net.loss"))))
+        .dependOnClassesThat(resideInAPackage("io.synod.net.."))
         .check(CLASSES);
   }
 

@@ -21,7 +21,7 @@ import io.synod.examples.exchange.protocol.Messages;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.server.SynodNode;
-import io.synod.server.internal.clients.export.ExportClient;
+import io.synod.server.internal.node.export.ExportClient;
 import io.synod.testkit.LocalCluster;
 import java.io.File;
 import java.io.IOException;

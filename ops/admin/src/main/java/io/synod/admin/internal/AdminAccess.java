@@ -4,8 +4,8 @@ import static org.eclipse.jetty.http.HttpStatus.FORBIDDEN_403;
 import static org.eclipse.jetty.http.HttpStatus.UNAUTHORIZED_401;
 
 import io.synod.net.tls.Identity;
-import io.synod.server.internal.observe.admin.AdminResponse;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.node.admin.AdminResponse;
+import io.synod.server.internal.node.admin.AdminSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.synod.admin.internal;
 
-import io.synod.server.internal.observe.admin.AdminResponse;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.node.admin.AdminResponse;
+import io.synod.server.internal.node.admin.AdminSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

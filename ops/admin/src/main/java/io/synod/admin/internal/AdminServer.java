@@ -2,8 +2,8 @@ package io.synod.admin.internal;
 
 import io.synod.admin.internal.console.ConsoleFiles;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.observe.admin.AdminService;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.node.admin.AdminService;
+import io.synod.server.internal.node.admin.AdminSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package io.synod.admin.internal;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.node.startup.EndpointCheck;
 import java.io.IOException;
 import java.net.InetAddress;

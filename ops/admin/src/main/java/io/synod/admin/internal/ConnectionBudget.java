@@ -1,6 +1,6 @@
 package io.synod.admin.internal;
 
-import io.synod.server.internal.node.runtime.FairShare;
+import io.synod.server.internal.runtime.FairShare;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;

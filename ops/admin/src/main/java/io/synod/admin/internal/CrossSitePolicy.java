@@ -1,7 +1,7 @@
 package io.synod.admin.internal;
 
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.node.admin.AdminSource;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -8,8 +8,8 @@ import static org.eclipse.jetty.http.HttpStatus.NO_CONTENT_204;
 import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 
 import io.synod.net.tls.Identity;
-import io.synod.server.internal.observe.admin.AdminResponse;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.node.admin.AdminResponse;
+import io.synod.server.internal.node.admin.AdminSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.synod.admin.internal;
 
 import io.synod.net.tls.KeyUpdateLimit;
 import io.synod.net.tls.RecordLimits;
-import io.synod.server.internal.node.runtime.FairShare;
-import io.synod.server.internal.node.runtime.RoundRobin;
+import io.synod.server.internal.runtime.FairShare;
+import io.synod.server.internal.runtime.RoundRobin;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -4,8 +4,8 @@ import static io.synod.admin.internal.JsonResponses.put;
 import static org.eclipse.jetty.http.HttpStatus.OK_200;
 import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 
-import io.synod.server.internal.node.runtime.NodeEvent;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.node.admin.AdminSource;
+import io.synod.server.internal.runtime.NodeEvent;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package io.synod.admin.internal;
 
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.runtime.LibraryVersion;
-import io.synod.server.internal.node.runtime.NodeLogger;
-import io.synod.server.internal.observe.admin.AdminProvider;
-import io.synod.server.internal.observe.admin.AdminService;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.node.admin.AdminProvider;
+import io.synod.server.internal.node.admin.AdminService;
+import io.synod.server.internal.runtime.LibraryVersion;
+import io.synod.server.internal.runtime.NodeLogger;
 import java.util.List;
 import java.util.function.Consumer;
 

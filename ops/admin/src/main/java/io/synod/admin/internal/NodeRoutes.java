@@ -8,9 +8,9 @@ import static org.eclipse.jetty.http.HttpStatus.SERVICE_UNAVAILABLE_503;
 
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
-import io.synod.server.internal.observe.admin.AdminResponse;
-import io.synod.server.internal.observe.admin.AdminSource;
-import io.synod.server.internal.observe.latency.ThreadProbe;
+import io.synod.server.internal.latency.ThreadProbe;
+import io.synod.server.internal.node.admin.AdminResponse;
+import io.synod.server.internal.node.admin.AdminSource;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import java.io.IOException;
 import java.io.InputStream;

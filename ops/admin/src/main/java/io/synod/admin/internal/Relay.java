@@ -6,7 +6,7 @@ import static org.eclipse.jetty.http.HttpStatus.NOT_FOUND_404;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.socket.HostLookup;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.observe.admin.AdminResponse;
+import io.synod.server.internal.node.admin.AdminResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnknownHostException;

@@ -4,11 +4,11 @@ import static io.synod.admin.internal.JsonResponses.put;
 
 import com.google.gson.stream.JsonWriter;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.node.config.Setting;
-import io.synod.server.internal.observe.admin.AdminSource;
-import io.synod.server.internal.observe.latency.LatencyEvent;
-import io.synod.server.internal.observe.latency.LatencyStats;
-import io.synod.server.internal.observe.latency.Stage;
+import io.synod.server.internal.config.Setting;
+import io.synod.server.internal.latency.LatencyEvent;
+import io.synod.server.internal.latency.LatencyStats;
+import io.synod.server.internal.latency.Stage;
+import io.synod.server.internal.node.admin.AdminSource;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Map;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.observe.admin.AdminSource;
-import io.synod.server.internal.observe.latency.Stage;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.latency.Stage;
+import io.synod.server.internal.node.admin.AdminSource;
 import io.synod.server.internal.replica.membership.Memberships;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;

@@ -8,7 +8,7 @@ import io.synod.server.MembershipChange;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.NodeInternals;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

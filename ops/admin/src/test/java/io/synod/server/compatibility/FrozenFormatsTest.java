@@ -13,7 +13,7 @@ import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.node.startup.RestoreSource;
 import io.synod.server.internal.node.startup.RestoredData;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;

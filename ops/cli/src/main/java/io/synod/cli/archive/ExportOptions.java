@@ -9,7 +9,7 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.clients.export.ExportClient;
+import io.synod.server.internal.node.export.ExportClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedSubscriber;
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,24 +1,24 @@
 package io.synod.cli.init;
 
-import static io.synod.server.internal.node.config.NodeSettings.ADMIN_READ_TOKEN_FILE;
-import static io.synod.server.internal.node.config.NodeSettings.ADMIN_TOKEN_FILE;
-import static io.synod.server.internal.node.config.NodeSettings.APPLICATION_NAME;
-import static io.synod.server.internal.node.config.NodeSettings.CLUSTER_ID;
-import static io.synod.server.internal.node.config.NodeSettings.DATA_DIR;
-import static io.synod.server.internal.node.config.NodeSettings.HTTP_PORT;
-import static io.synod.server.internal.node.config.NodeSettings.MEMBERS;
-import static io.synod.server.internal.node.config.NodeSettings.NODE_ID;
-import static io.synod.server.internal.node.config.NodeSettings.TLS_CA_FILE;
-import static io.synod.server.internal.node.config.NodeSettings.TLS_CERTIFICATE_FILE;
-import static io.synod.server.internal.node.config.NodeSettings.TLS_KEY_FILE;
-import static io.synod.server.internal.node.config.NodeSettings.WARM_UP;
+import static io.synod.server.internal.config.NodeSettings.ADMIN_READ_TOKEN_FILE;
+import static io.synod.server.internal.config.NodeSettings.ADMIN_TOKEN_FILE;
+import static io.synod.server.internal.config.NodeSettings.APPLICATION_NAME;
+import static io.synod.server.internal.config.NodeSettings.CLUSTER_ID;
+import static io.synod.server.internal.config.NodeSettings.DATA_DIR;
+import static io.synod.server.internal.config.NodeSettings.HTTP_PORT;
+import static io.synod.server.internal.config.NodeSettings.MEMBERS;
+import static io.synod.server.internal.config.NodeSettings.NODE_ID;
+import static io.synod.server.internal.config.NodeSettings.TLS_CA_FILE;
+import static io.synod.server.internal.config.NodeSettings.TLS_CERTIFICATE_FILE;
+import static io.synod.server.internal.config.NodeSettings.TLS_KEY_FILE;
+import static io.synod.server.internal.config.NodeSettings.WARM_UP;
 
 import io.synod.cli.IdentityOption;
 import io.synod.cli.cert.ClusterDirectory;
 import io.synod.cli.cert.PrivateDirectory;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

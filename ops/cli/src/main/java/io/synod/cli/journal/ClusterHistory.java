@@ -3,7 +3,7 @@ package io.synod.cli.journal;
 import io.synod.archive.ValueVisitor;
 import io.synod.cli.UserException;
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.replica.rsm.EntryHandler;
+import io.synod.server.internal.statemachine.EntryHandler;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;

@@ -2,9 +2,9 @@ package io.synod.cli.journal;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
-import io.synod.server.internal.replica.rsm.BatchReader;
-import io.synod.server.internal.replica.rsm.EntryHandler;
-import io.synod.server.internal.replica.rsm.MalformedBatchException;
+import io.synod.server.internal.statemachine.BatchReader;
+import io.synod.server.internal.statemachine.EntryHandler;
+import io.synod.server.internal.statemachine.MalformedBatchException;
 import io.synod.server.internal.storage.journal.tools.JournalRecord;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;

@@ -12,7 +12,7 @@ import io.synod.codec.log.RecordedHashDecoder;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.replica.rsm.EntryHandler;
+import io.synod.server.internal.statemachine.EntryHandler;
 import io.synod.server.internal.storage.journal.tools.JournalCorruption;
 import io.synod.server.internal.storage.journal.tools.JournalReader;
 import io.synod.server.internal.storage.journal.tools.JournalRecord;

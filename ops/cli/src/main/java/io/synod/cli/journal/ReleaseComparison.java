@@ -1,9 +1,9 @@
 package io.synod.cli.journal;
 
 import io.synod.api.Application;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.SnapshotDigest;
-import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.statemachine.CommandApplier;
+import io.synod.server.internal.statemachine.SnapshotDigest;
+import io.synod.server.internal.statemachine.SnapshotHash;
 import java.util.List;
 import java.util.Objects;
 

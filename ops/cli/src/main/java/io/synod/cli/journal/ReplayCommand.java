@@ -8,7 +8,7 @@ import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
 import io.synod.cli.Json;
 import io.synod.cli.UserException;
-import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;
 import java.util.HexFormat;

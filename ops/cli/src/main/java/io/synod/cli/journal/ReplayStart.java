@@ -3,7 +3,7 @@ package io.synod.cli.journal;
 import io.synod.archive.ValueVisitor;
 import io.synod.cli.SnapshotVerifier;
 import io.synod.cli.UserException;
-import io.synod.server.internal.replica.rsm.BatchReader;
+import io.synod.server.internal.statemachine.BatchReader;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;

@@ -2,7 +2,7 @@ package io.synod.cli.latency;
 
 import io.synod.cli.FileProblem;
 import io.synod.cli.UserException;
-import io.synod.server.internal.observe.latency.Stage;
+import io.synod.server.internal.latency.Stage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.synod.cli.latency;
 
-import io.synod.server.internal.observe.latency.LatencyEvent;
-import io.synod.server.internal.observe.latency.Stage;
+import io.synod.server.internal.latency.LatencyEvent;
+import io.synod.server.internal.latency.Stage;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

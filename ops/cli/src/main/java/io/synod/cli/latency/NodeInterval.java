@@ -1,8 +1,8 @@
 package io.synod.cli.latency;
 
-import io.synod.server.internal.observe.latency.LatencyEvent;
-import io.synod.server.internal.observe.latency.SlowCommit;
-import io.synod.server.internal.observe.latency.Stage;
+import io.synod.server.internal.latency.LatencyEvent;
+import io.synod.server.internal.latency.SlowCommit;
+import io.synod.server.internal.latency.Stage;
 import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;

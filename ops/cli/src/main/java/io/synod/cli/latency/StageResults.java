@@ -1,6 +1,6 @@
 package io.synod.cli.latency;
 
-import io.synod.server.internal.observe.latency.LatencyEvent;
+import io.synod.server.internal.latency.LatencyEvent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ final class StageResults {
   }
 
   static Map<String, Histogram> labelled(
-      final Map<io.synod.server.internal.observe.latency.Stage, Histogram> stages) {
+      final Map<io.synod.server.internal.latency.Stage, Histogram> stages) {
     final Map<String, Histogram> labelled = new LinkedHashMap<>();
     stages.forEach((stage, histogram) -> labelled.put(stage.label(), histogram));
     return labelled;

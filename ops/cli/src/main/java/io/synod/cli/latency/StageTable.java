@@ -1,8 +1,8 @@
 package io.synod.cli.latency;
 
 import io.synod.cli.Durations;
-import io.synod.server.internal.observe.latency.LatencyEvent;
-import io.synod.server.internal.observe.latency.Stage;
+import io.synod.server.internal.latency.LatencyEvent;
+import io.synod.server.internal.latency.Stage;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

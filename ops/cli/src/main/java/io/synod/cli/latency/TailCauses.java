@@ -1,8 +1,8 @@
 package io.synod.cli.latency;
 
-import io.synod.server.internal.observe.latency.LatencyEvent;
-import io.synod.server.internal.observe.latency.LatencyEvent.Kind;
-import io.synod.server.internal.observe.latency.SlowCommit;
+import io.synod.server.internal.latency.LatencyEvent;
+import io.synod.server.internal.latency.LatencyEvent.Kind;
+import io.synod.server.internal.latency.SlowCommit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -10,7 +10,7 @@ import io.synod.cli.UserException;
 import io.synod.cli.status.ClusterFinder;
 import io.synod.cli.status.NodeStatus;
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.node.admin.AdminSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

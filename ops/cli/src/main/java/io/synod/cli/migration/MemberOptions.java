@@ -6,7 +6,7 @@ import io.synod.aeron.internal.MemberRecording.Extent;
 import io.synod.aeron.internal.MemberSnapshot;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
-import io.synod.server.internal.node.runtime.HostLimits;
+import io.synod.server.internal.runtime.HostLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
-import io.synod.server.internal.node.runtime.OwnedDirectory;
+import io.synod.server.internal.runtime.OwnedDirectory;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.synod.aeron.internal.RecordedEvent;
 import io.synod.aeron.internal.RequestList;
 import io.synod.api.Application;
 import io.synod.cli.MessageText;
-import io.synod.server.internal.node.runtime.ComparedJvm;
+import io.synod.server.internal.runtime.ComparedJvm;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -3,7 +3,7 @@ package io.synod.cli.migration;
 import com.google.gson.Gson;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.process.ChildProcess;
-import io.synod.server.internal.node.runtime.ComparedJvm;
+import io.synod.server.internal.runtime.ComparedJvm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

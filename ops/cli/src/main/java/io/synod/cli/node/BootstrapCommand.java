@@ -3,7 +3,7 @@ package io.synod.cli.node;
 import io.synod.cli.DurationConverter;
 import io.synod.cli.IdentityOption;
 import io.synod.cli.UserException;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.startup.ClusterBootstrap;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -4,7 +4,7 @@ import io.synod.cli.Arguments;
 import io.synod.cli.IdentityOption;
 import io.synod.cli.SettingsSources;
 import io.synod.cli.UserException;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

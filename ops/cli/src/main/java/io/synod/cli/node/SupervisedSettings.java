@@ -1,21 +1,21 @@
 package io.synod.cli.node;
 
-import static io.synod.server.internal.node.config.NodeSettings.ADDRESS;
-import static io.synod.server.internal.node.config.NodeSettings.BOOTSTRAP;
-import static io.synod.server.internal.node.config.NodeSettings.CLUSTER_ID;
-import static io.synod.server.internal.node.config.NodeSettings.DATA_DIR;
-import static io.synod.server.internal.node.config.NodeSettings.JOIN;
-import static io.synod.server.internal.node.config.NodeSettings.MEMBERS;
-import static io.synod.server.internal.node.config.NodeSettings.NODE_ID;
+import static io.synod.server.internal.config.NodeSettings.ADDRESS;
+import static io.synod.server.internal.config.NodeSettings.BOOTSTRAP;
+import static io.synod.server.internal.config.NodeSettings.CLUSTER_ID;
+import static io.synod.server.internal.config.NodeSettings.DATA_DIR;
+import static io.synod.server.internal.config.NodeSettings.JOIN;
+import static io.synod.server.internal.config.NodeSettings.MEMBERS;
+import static io.synod.server.internal.config.NodeSettings.NODE_ID;
 
 import io.synod.api.StateMachine;
 import io.synod.cli.UserException;
-import io.synod.server.internal.node.config.ClusterMember;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.ClusterMember;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.host.Standby;
-import io.synod.server.internal.node.runtime.NodeLogger;
 import io.synod.server.internal.node.startup.ClusterBootstrap;
 import io.synod.server.internal.node.startup.Discovery;
+import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.StoredMembership;
 import java.nio.file.Path;

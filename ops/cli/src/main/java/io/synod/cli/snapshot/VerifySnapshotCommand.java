@@ -11,7 +11,7 @@ import io.synod.cli.journal.ClusterHistory;
 import io.synod.cli.journal.DirectoryHistory;
 import io.synod.cli.journal.Rehearsal;
 import io.synod.cli.journal.ReplayStart;
-import io.synod.server.internal.replica.rsm.SystemState;
+import io.synod.server.internal.statemachine.SystemState;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;

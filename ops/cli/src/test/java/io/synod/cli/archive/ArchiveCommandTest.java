@@ -12,7 +12,7 @@ import io.synod.cli.SumMachine;
 import io.synod.cli.process.ChildProcess;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

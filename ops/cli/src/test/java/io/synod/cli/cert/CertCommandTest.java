@@ -9,7 +9,7 @@ import io.synod.net.tls.Handshakes;
 import io.synod.net.tls.Pem;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

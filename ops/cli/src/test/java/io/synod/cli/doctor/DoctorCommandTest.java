@@ -7,7 +7,7 @@ import io.synod.cli.CommandRun;
 import io.synod.cli.doctor.Finding.Verdict;
 import io.synod.net.tls.Identity;
 import io.synod.pki.TemporaryAuthority;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.CommandRun;
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.config.WarmUpMode;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.config.WarmUpMode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

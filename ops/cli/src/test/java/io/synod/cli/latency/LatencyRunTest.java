@@ -3,10 +3,10 @@ package io.synod.cli.latency;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.internal.observe.latency.LatencyEvent;
-import io.synod.server.internal.observe.latency.LatencyEvent.Kind;
-import io.synod.server.internal.observe.latency.SlowCommit;
-import io.synod.server.internal.observe.latency.Stage;
+import io.synod.server.internal.latency.LatencyEvent;
+import io.synod.server.internal.latency.LatencyEvent.Kind;
+import io.synod.server.internal.latency.SlowCommit;
+import io.synod.server.internal.latency.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

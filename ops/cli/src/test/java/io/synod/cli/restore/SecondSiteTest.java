@@ -12,7 +12,7 @@ import io.synod.client.SynodClient;
 import io.synod.net.tls.Identity;
 import io.synod.server.MembershipChange;
 import io.synod.server.internal.node.host.NodeInternals;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.synod.cli.CommandRun;
 import io.synod.cli.SumMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.server.common.Membership;
-import io.synod.server.internal.observe.metrics.Metric;
 import io.synod.server.internal.replica.membership.ClusterHealth;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

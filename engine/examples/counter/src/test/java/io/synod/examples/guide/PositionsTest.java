@@ -9,7 +9,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.RejectedException;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
-import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.statemachine.SnapshotBytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.agrona.DirectBuffer;

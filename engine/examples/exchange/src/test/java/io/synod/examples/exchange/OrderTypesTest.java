@@ -14,7 +14,7 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
-import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.statemachine.SnapshotHash;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.server.NodeContext;
-import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.statemachine.SnapshotHash;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

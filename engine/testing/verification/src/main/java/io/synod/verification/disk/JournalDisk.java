@@ -3,7 +3,7 @@ package io.synod.verification.disk;
 import io.synod.api.Durability;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ValueView;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Enrollment;
 import io.synod.server.internal.storage.datadir.Host;
 import io.synod.server.internal.storage.datadir.JournalException;

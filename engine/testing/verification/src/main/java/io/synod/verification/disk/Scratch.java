@@ -1,6 +1,6 @@
 package io.synod.verification.disk;
 
-import io.synod.server.internal.node.runtime.OwnedDirectory;
+import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;

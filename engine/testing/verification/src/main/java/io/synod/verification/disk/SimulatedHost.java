@@ -1,6 +1,6 @@
 package io.synod.verification.disk;
 
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.simulator.internal.cluster.CrashSignal;

@@ -1,6 +1,6 @@
 package io.synod.verification.disk;
 
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.SeededRandom;
 import java.io.IOException;

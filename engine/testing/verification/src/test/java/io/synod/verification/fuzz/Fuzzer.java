@@ -10,7 +10,7 @@ import io.synod.server.internal.clients.frontend.IngressFuzzTarget;
 import io.synod.server.internal.peers.control.ControlFuzzTarget;
 import io.synod.server.internal.peers.transport.DatagramFuzzTarget;
 import io.synod.server.internal.peers.wire.PeerFuzzTarget;
-import io.synod.server.internal.replica.rsm.BatchFuzzTarget;
+import io.synod.server.internal.statemachine.BatchFuzzTarget;
 import io.synod.server.internal.storage.journal.RecoveryFuzzTarget;
 import io.synod.server.internal.storage.snapshot.SnapshotFuzzTarget;
 import io.synod.test.FuzzTarget;

@@ -6,10 +6,10 @@ import java.util.List;
 
 /** Breaks the rules for callbacks that are slow or throw, and for those of the lifecycle. */
 final class CallbackMutants {
-  private static final String TEST = "server.internal.replica.rsm.FaultyCallbackTest";
+  private static final String TEST = "server.internal.statemachine.FaultyCallbackTest";
   private static final String SERVICE_TEST = "simulator.internal.run.SlowServiceTest";
   private static final String REQUESTS_TEST = "server.internal.clients.frontend.SlowRequestsTest";
-  private static final String UNEQUAL_TEST = "server.internal.replica.rsm.UnequalOutputTest";
+  private static final String UNEQUAL_TEST = "server.internal.statemachine.UnequalOutputTest";
 
   static final List<Mutant> SLOW =
       List.of(
@@ -155,7 +155,7 @@ final class CallbackMutants {
           mutant("engine failure in an append ignored", "the first storage error ends voting")
               .edit("LifecycleInvoker", "code.onEngineFailure(e);", "")
               .failsTest(
-                  "server.internal.replica.rsm.LifecycleInvokerTest",
+                  "server.internal.statemachine.LifecycleInvokerTest",
                   "shouldStopTheNodeIfTheEngineFailsInAnAppend"),
           mutant("unequal output hashed", "output that depends on the node is no divergence")
               .edit("CommandApplier", "hash(code.declaration().hasEqualOutput())", "hash(true)")

@@ -52,7 +52,7 @@ final class ClockMutants {
                   "only a confirmed configuration has a majority of clocks")
               .edit("ClusterClock", "isConfirmed && clocks.hasMajority()", "clocks.hasMajority()")
               .failsTest(
-                  "server.internal.replica.rsm.ClusterClockTest",
+                  "server.internal.statemachine.ClusterClockTest",
                   "shouldNotFollowTheClocksOfAConfigurationThatIsOnlyClaimed"),
           mutant("wrong clock is not reported", "a node reports its wrong clock")
               .edit("ClusterClock", "    warnings.update(nowNs, logOffsetNs);\n", "")

@@ -108,7 +108,7 @@ final class ReadMutants {
           mutant("lease checked at a stale time", "a lease is checked just before the query")
               .edit("QueryApplier", "isReadByLease(clock.nanoTime())", "isReadByLease(0)")
               .failsTest(
-                  "server.internal.replica.rsm.QueryApplierTest",
+                  "server.internal.statemachine.QueryApplierTest",
                   "shouldConfirmTheReadIfTheLeaseHasExpiredSinceTheDutyCycleBegan"));
 
   private ReadMutants() {}

@@ -22,7 +22,7 @@ final class SessionMutants {
                   "(isDead(session) ? expiring : deferred).addLong(session.id());",
                   "")
               .failsTest(
-                  "server.internal.replica.rsm.SessionExpiryTest",
+                  "server.internal.statemachine.SessionExpiryTest",
                   "shouldReachEverySessionIfTheWindowHoldsOnlySome"),
           mutant("scan resumed only by a sweep", "commands cannot keep a dead session open")
               .edit("ClientFrontend", "expiry.isBackPressured()", "false")
@@ -89,7 +89,7 @@ final class SessionMutants {
                   ""),
           mutant("gap in a session's sequence closed", "a reply answers its own command")
               .failsTest(
-                  "server.internal.replica.rsm.BatchTest",
+                  "server.internal.statemachine.BatchTest",
                   "shouldNameTheSessionAgainAfterAGapInItsSequence")
               .edit(
                   "BatchBuilder",

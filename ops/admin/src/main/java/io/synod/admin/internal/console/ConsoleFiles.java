@@ -3,7 +3,7 @@ package io.synod.admin.internal.console;
 import io.synod.admin.internal.Access;
 import io.synod.admin.internal.JsonResponses;
 import io.synod.admin.internal.Routes;
-import io.synod.server.internal.observe.admin.AdminResponse;
+import io.synod.server.internal.node.admin.AdminResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -3,7 +3,7 @@ package io.synod.admin.internal.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.internal.observe.admin.AdminResponse;
+import io.synod.server.internal.node.admin.AdminResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.synod.client.internal.core;
 
 import io.synod.codec.frame.ClientFrame;
-import io.synod.net.loss.ProbeTimer;
+import io.synod.codec.loss.ProbeTimer;
 import io.synod.net.protocol.FrameChannel;
 
 /**

@@ -1,7 +1,7 @@
 package io.synod.server.internal.clients.feed;
 
 import io.synod.codec.frame.EventMessage;
-import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.statemachine.EventSink;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

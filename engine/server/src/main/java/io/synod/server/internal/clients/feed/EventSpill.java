@@ -1,6 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.synod.server.internal.clients.frontend;
 
 import io.synod.net.protocol.FrameChannel;
-import io.synod.server.internal.replica.rsm.ClientSession;
-import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.statemachine.ClientSession;
+import io.synod.server.internal.statemachine.QueryApplier;
 import java.util.concurrent.TimeUnit;
 
 /**

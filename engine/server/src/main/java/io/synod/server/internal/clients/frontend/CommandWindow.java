@@ -1,6 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.server.internal.replica.rsm.TimeShare;
+import io.synod.server.internal.statemachine.TimeShare;
 import java.util.concurrent.TimeUnit;
 
 /**

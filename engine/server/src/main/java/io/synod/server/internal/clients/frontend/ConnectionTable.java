@@ -4,7 +4,7 @@ import io.synod.net.protocol.ByteStream;
 import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.clients.frontend.ClientConnection.ClientId;
 import io.synod.server.internal.clients.frontend.ClientConnection.State;
-import io.synod.server.internal.replica.rsm.QueryApplier;
+import io.synod.server.internal.statemachine.QueryApplier;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

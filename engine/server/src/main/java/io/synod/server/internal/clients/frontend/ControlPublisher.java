@@ -12,7 +12,7 @@ import io.synod.codec.frame.ClientFrame;
 import io.synod.net.protocol.NodeAddress;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.replica.rsm.ClientSession;
+import io.synod.server.internal.statemachine.ClientSession;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,7 +1,7 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metrics;
 
 /** Counters of a node's client traffic. Only the node's thread may access them. */
 public final class FrontendCounts {

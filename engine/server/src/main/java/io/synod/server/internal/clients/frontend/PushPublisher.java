@@ -2,9 +2,9 @@ package io.synod.server.internal.clients.frontend;
 
 import io.synod.codec.client.MessageHeaderEncoder;
 import io.synod.codec.client.PushEncoder;
-import io.synod.server.internal.replica.rsm.ClientSession;
-import io.synod.server.internal.replica.rsm.PushSink;
-import io.synod.server.internal.replica.rsm.SessionTable;
+import io.synod.server.internal.statemachine.ClientSession;
+import io.synod.server.internal.statemachine.PushSink;
+import io.synod.server.internal.statemachine.SessionTable;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

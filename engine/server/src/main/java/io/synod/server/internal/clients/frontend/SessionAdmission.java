@@ -4,12 +4,12 @@ import io.synod.codec.client.RejectCode;
 import io.synod.server.internal.clients.frontend.ClientConnection.ClientId;
 import io.synod.server.internal.clients.frontend.ClientConnection.Request;
 import io.synod.server.internal.clients.frontend.ClientConnection.State;
-import io.synod.server.internal.replica.rsm.ClientSession;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.CommandProposer;
-import io.synod.server.internal.replica.rsm.SessionListener;
-import io.synod.server.internal.replica.rsm.SessionTable;
-import io.synod.server.internal.replica.rsm.SessionWindow;
+import io.synod.server.internal.statemachine.ClientSession;
+import io.synod.server.internal.statemachine.CommandApplier;
+import io.synod.server.internal.statemachine.CommandProposer;
+import io.synod.server.internal.statemachine.SessionListener;
+import io.synod.server.internal.statemachine.SessionTable;
+import io.synod.server.internal.statemachine.SessionWindow;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -117,7 +117,7 @@ final class SessionAdmission implements SessionListener {
     return 1;
   }
 
-  /** Implements {@link io.synod.server.internal.replica.rsm.SessionExpiry.Presence}. */
+  /** Implements {@link io.synod.server.internal.statemachine.SessionExpiry.Presence}. */
   long lastHeardNs(final ClientSession session, final long defaultNs) {
     final ClientConnection admitted = connections.findAdmitted(session.id());
     if (admitted != null) {

@@ -2,8 +2,8 @@ package io.synod.server.internal.clients.listener;
 
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.NodeEvent;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.NodeEvent;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 

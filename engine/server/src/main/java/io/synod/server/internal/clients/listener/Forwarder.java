@@ -4,7 +4,7 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
 import io.synod.net.socket.Dialer;
-import io.synod.server.internal.node.runtime.FairShare;
+import io.synod.server.internal.runtime.FairShare;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.StandardSocketOptions;

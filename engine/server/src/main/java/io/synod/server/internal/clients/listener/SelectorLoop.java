@@ -1,7 +1,7 @@
 package io.synod.server.internal.clients.listener;
 
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,12 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.runtime.NodeLogger;
-import io.synod.server.internal.node.runtime.SideFunction;
-import io.synod.server.internal.node.runtime.ThreadWorker;
-import io.synod.server.internal.observe.admin.AdminProvider;
-import io.synod.server.internal.observe.admin.AdminService;
-import io.synod.server.internal.observe.admin.AdminSource;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.node.admin.AdminProvider;
+import io.synod.server.internal.node.admin.AdminService;
+import io.synod.server.internal.node.admin.AdminSource;
+import io.synod.server.internal.runtime.NodeLogger;
+import io.synod.server.internal.runtime.SideFunction;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.lang.ref.SoftReference;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -3,7 +3,7 @@ package io.synod.server.internal.node.host;
 import io.synod.server.MembershipChange;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import java.lang.invoke.MethodHandles;
 

@@ -1,8 +1,8 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.server.internal.node.runtime.ThreadWorker;
-import io.synod.server.internal.node.runtime.Worker;
-import io.synod.server.internal.replica.rsm.UserCode;
+import io.synod.server.internal.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.Worker;
+import io.synod.server.internal.statemachine.UserCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.agrona.LangUtil;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.server.internal.node.config.NodeConfig;
-import io.synod.server.internal.node.runtime.NodeLogger;
+import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.runtime.NodeLogger;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.BooleanSupplier;

@@ -1,8 +1,8 @@
 package io.synod.server.internal.node.startup;
 
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.node.config.ClusterMember;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.ClusterMember;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.peers.control.ControlMessage.Bootstrap;
 import io.synod.server.internal.peers.control.ControlMessage.Describe;
 import io.synod.server.internal.peers.control.ControlMessage.Description;

@@ -2,7 +2,7 @@ package io.synod.server.internal.node.startup;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.config.Remedies;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

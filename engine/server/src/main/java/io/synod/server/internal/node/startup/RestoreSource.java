@@ -1,7 +1,7 @@
 package io.synod.server.internal.node.startup;
 
-import io.synod.server.internal.clients.export.ValueHandler;
-import io.synod.server.internal.replica.rsm.SnapshotHash;
+import io.synod.server.internal.node.export.ValueHandler;
+import io.synod.server.internal.statemachine.SnapshotHash;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.nio.file.Path;

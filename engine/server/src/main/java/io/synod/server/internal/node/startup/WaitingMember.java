@@ -2,7 +2,7 @@ package io.synod.server.internal.node.startup;
 
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.peers.control.ControlMessage.Bootstrap;
 import io.synod.server.internal.peers.control.ControlMessage.Refusal;

@@ -2,11 +2,11 @@ package io.synod.server.internal.peers.control;
 
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.FairShare;
-import io.synod.server.internal.node.runtime.ThreadWorker;
 import io.synod.server.internal.peers.control.ControlMessage.Link;
 import io.synod.server.internal.peers.control.ControlMessage.Refusal;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.FairShare;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package io.synod.server.internal.peers.transport;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.TimeoutException;
 import io.synod.server.common.DriverMode;
-import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.ErrorLogger;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.agrona.ErrorHandler;

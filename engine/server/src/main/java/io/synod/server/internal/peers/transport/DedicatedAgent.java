@@ -1,6 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.server.internal.node.runtime.NodeThread;
+import io.synod.server.internal.runtime.NodeThread;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 

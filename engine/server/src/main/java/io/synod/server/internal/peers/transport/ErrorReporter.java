@@ -1,7 +1,7 @@
 package io.synod.server.internal.peers.transport;
 
 import io.aeron.exceptions.AeronException;
-import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.ErrorLogger;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.ErrorHandler;

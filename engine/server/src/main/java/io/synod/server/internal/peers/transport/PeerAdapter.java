@@ -2,8 +2,8 @@ package io.synod.server.internal.peers.transport;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.wire.PeerDecoder;
+import io.synod.server.internal.runtime.ErrorLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

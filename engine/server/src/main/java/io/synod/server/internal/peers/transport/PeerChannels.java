@@ -1,8 +1,8 @@
 package io.synod.server.internal.peers.transport;
 
 import io.aeron.ChannelUriStringBuilder;
-import io.synod.server.internal.node.config.HostNames;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.HostNames;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.peers.transport.PeerMonitor.Route;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package io.synod.server.internal.peers.transport;
 
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.transport.PeerMonitor.Activity;
 import io.synod.server.internal.peers.transport.PeerMonitor.Route;
 import io.synod.server.internal.peers.wire.PeerStream;
+import io.synod.server.internal.runtime.ErrorLogger;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;

@@ -2,13 +2,13 @@ package io.synod.server.internal.peers.transport;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.config.HostNames;
-import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.config.HostNames;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.peers.cipher.DatagramCipher;
 import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.peers.wire.PeerStream;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

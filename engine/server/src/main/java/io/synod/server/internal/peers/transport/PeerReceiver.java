@@ -1,10 +1,10 @@
 package io.synod.server.internal.peers.transport;
 
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.runtime.ErrorLogger;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.PeerDecoder;
 import io.synod.server.internal.peers.wire.PeerStream;
+import io.synod.server.internal.runtime.ErrorLogger;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;

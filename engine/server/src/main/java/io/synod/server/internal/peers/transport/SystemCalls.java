@@ -1,7 +1,7 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.server.internal.node.runtime.Libc;
-import io.synod.server.internal.node.runtime.NativeLibraries;
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.nio.channels.SelectableChannel;
 import jnr.ffi.Platform;
 

@@ -1,6 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.server.internal.node.runtime.NodeThread;
+import io.synod.server.internal.runtime.NodeThread;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;

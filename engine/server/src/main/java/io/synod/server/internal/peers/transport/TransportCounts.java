@@ -1,9 +1,9 @@
 package io.synod.server.internal.peers.transport;
 
 import io.synod.codec.frame.DropReason;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.peers.wire.MessageKind;
+import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metrics;
 
 /**
  * Counts the messages that the transport has sent, failed to send, received and dropped since it

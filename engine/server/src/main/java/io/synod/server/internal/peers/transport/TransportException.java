@@ -1,6 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.server.internal.node.runtime.ExplainedException;
+import io.synod.server.internal.runtime.ExplainedException;
 
 /** Thrown if the transport cannot start or continue. The message gives the cause and the remedy. */
 public final class TransportException extends ExplainedException {

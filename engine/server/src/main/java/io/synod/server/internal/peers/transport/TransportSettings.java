@@ -1,15 +1,15 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.codec.frame.ValueMessages;
 import io.synod.codec.peer.Durability;
 import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
-import io.synod.server.internal.node.config.HostNames;
-import io.synod.server.internal.node.config.NetworkTap;
-import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.peers.wire.MessageKind;
+import io.synod.server.internal.config.HostNames;
+import io.synod.server.internal.config.NetworkTap;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.peers.wire.WireConfig;
 import java.nio.file.Path;
 import java.util.List;
@@ -96,7 +96,7 @@ public record TransportSettings(
 
   /** The length of the longest message with a value. */
   int longestMessageBytes() {
-    return maxValueBytes + MessageKind.MAX_VALUE_HEAD;
+    return maxValueBytes + ValueMessages.MAX_HEAD_LENGTH;
   }
 
   /** The number of bytes by which Aeron's datagrams must be shorter than those on the wire. */

@@ -113,12 +113,6 @@ public enum MessageKind {
           + PromiseDecoder.RangesDecoder.sbeHeaderSize()
           + VoteRanges.MAX_PER_PAGE * PromiseDecoder.RangesDecoder.sbeBlockLength();
 
-  /** The maximum number of bytes that precede the value in a message. */
-  public static final int MAX_VALUE_HEAD =
-      Math.max(
-          SNAPSHOT_CHUNK.headLength,
-          Math.max(ACCEPT.headLength, Math.max(LEARN.headLength, VOTED_VALUE.headLength)));
-
   /**
    * The number of bytes by which the next version may lengthen a message. Receivers leave space for
    * them.

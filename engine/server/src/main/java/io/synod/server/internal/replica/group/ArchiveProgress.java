@@ -1,7 +1,7 @@
 package io.synod.server.internal.replica.group;
 
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metrics;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochNanoClock;
 

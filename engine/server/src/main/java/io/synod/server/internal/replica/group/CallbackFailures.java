@@ -1,10 +1,10 @@
 package io.synod.server.internal.replica.group;
 
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.replica.rsm.Callback;
-import io.synod.server.internal.replica.rsm.UserCode;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metrics;
+import io.synod.server.internal.statemachine.Callback;
+import io.synod.server.internal.statemachine.UserCode;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.synod.server.internal.replica.group;
 
 import io.synod.paxos.Replica;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.replica.rsm.CallbackGate;
-import io.synod.server.internal.replica.rsm.QueryQuarantine;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.statemachine.CallbackGate;
+import io.synod.server.internal.statemachine.QueryQuarantine;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 

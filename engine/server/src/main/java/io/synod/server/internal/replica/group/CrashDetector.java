@@ -1,12 +1,12 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.paxos.Replica;
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.NodeEvent.Kind;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
 import io.synod.server.internal.peers.wire.PeerNetwork;
-import io.synod.server.internal.replica.rsm.PeerClocks;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
+import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metrics;
+import io.synod.server.internal.statemachine.PeerClocks;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,13 +1,13 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.server.internal.clients.frontend.ClientTransport;
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.Worker;
-import io.synod.server.internal.observe.latency.CommitTracer;
-import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.peers.wire.PeerNetwork;
 import io.synod.server.internal.replica.membership.Introductions;
-import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.Worker;
+import io.synod.server.internal.runtime.metrics.Metrics;
+import io.synod.server.internal.statemachine.EventSink;
 import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import java.util.random.RandomGenerator;

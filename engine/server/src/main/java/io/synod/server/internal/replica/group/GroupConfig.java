@@ -4,7 +4,7 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.server.internal.clients.frontend.FrontendSettings;
-import io.synod.server.internal.node.config.Capabilities;
+import io.synod.server.internal.config.Capabilities;
 import io.synod.server.internal.peers.wire.WireConfig;
 import io.synod.server.internal.storage.snapshot.SnapshotSettings;
 import java.util.List;

@@ -6,11 +6,11 @@ import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.StateHashSender;
-import io.synod.server.internal.replica.rsm.Checkpoint;
-import io.synod.server.internal.replica.rsm.Checkpoints;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.CommandProposer;
-import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.statemachine.Checkpoint;
+import io.synod.server.internal.statemachine.Checkpoints;
+import io.synod.server.internal.statemachine.CommandApplier;
+import io.synod.server.internal.statemachine.CommandProposer;
+import io.synod.server.internal.statemachine.ReplayPhase;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,10 +1,10 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.paxos.ReplicaListener;
-import io.synod.server.internal.replica.rsm.PushSink;
-import io.synod.server.internal.replica.rsm.QueryApplier;
-import io.synod.server.internal.replica.rsm.ReplySink;
-import io.synod.server.internal.replica.rsm.UserCode;
+import io.synod.server.internal.statemachine.PushSink;
+import io.synod.server.internal.statemachine.QueryApplier;
+import io.synod.server.internal.statemachine.ReplySink;
+import io.synod.server.internal.statemachine.UserCode;
 import org.agrona.concurrent.NanoClock;
 
 /**

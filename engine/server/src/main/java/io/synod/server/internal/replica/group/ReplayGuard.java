@@ -6,11 +6,11 @@ import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
-import io.synod.server.internal.replica.rsm.BatchReader;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.EntryHandler;
-import io.synod.server.internal.replica.rsm.MalformedBatchException;
-import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.statemachine.BatchReader;
+import io.synod.server.internal.statemachine.CommandApplier;
+import io.synod.server.internal.statemachine.EntryHandler;
+import io.synod.server.internal.statemachine.MalformedBatchException;
+import io.synod.server.internal.statemachine.ReplayPhase;
 import io.synod.server.internal.storage.snapshot.SnapshotListener;
 import java.util.concurrent.TimeUnit;
 

@@ -3,8 +3,8 @@ package io.synod.server.internal.replica.group;
 import io.synod.paxos.ElectionTimes;
 import io.synod.paxos.ReplicaCounter;
 import io.synod.paxos.ReplicaStatus;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metrics;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 

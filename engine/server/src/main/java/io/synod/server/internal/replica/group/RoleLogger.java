@@ -4,9 +4,9 @@ import io.synod.paxos.Ballot;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.TransitionCause;
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.NodeEvent.Kind;
-import io.synod.server.internal.node.runtime.NodeEvent.Level;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.NodeEvent.Kind;
+import io.synod.server.internal.runtime.NodeEvent.Level;
 import java.util.concurrent.TimeUnit;
 
 /** Logs a node's elections and changes of role, each with its cause. */

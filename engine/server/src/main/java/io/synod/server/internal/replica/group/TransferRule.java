@@ -1,7 +1,7 @@
 package io.synod.server.internal.replica.group;
 
-import io.synod.server.internal.observe.health.NodeHealth;
 import io.synod.server.internal.peers.wire.MemberReport;
+import io.synod.server.internal.replica.health.NodeHealth;
 import io.synod.server.internal.replica.membership.MemberSurvey;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,16 +1,16 @@
 package io.synod.server.internal.replica.membership;
 
-import static io.synod.server.internal.node.config.NodeSettings.DURABILITY;
-import static io.synod.server.internal.node.config.NodeSettings.LEASE_DRIFT_PERCENT;
-import static io.synod.server.internal.node.config.NodeSettings.LEASE_MS;
-import static io.synod.server.internal.node.config.NodeSettings.MAX_COMMAND_LENGTH;
+import static io.synod.server.internal.config.NodeSettings.DURABILITY;
+import static io.synod.server.internal.config.NodeSettings.LEASE_DRIFT_PERCENT;
+import static io.synod.server.internal.config.NodeSettings.LEASE_MS;
+import static io.synod.server.internal.config.NodeSettings.MAX_COMMAND_LENGTH;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.synod.codec.peer.Durability;
 import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.LeaseSettings;
-import io.synod.server.internal.node.config.Capabilities;
+import io.synod.server.internal.config.Capabilities;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;

@@ -2,8 +2,8 @@ package io.synod.server.internal.replica.membership;
 
 import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.node.config.Capabilities;
-import io.synod.server.internal.node.runtime.ExplainedException;
+import io.synod.server.internal.config.Capabilities;
+import io.synod.server.internal.runtime.ExplainedException;
 
 /**
  * Stops a node whose {@link Capabilities} fall short of the settings on which its cluster has

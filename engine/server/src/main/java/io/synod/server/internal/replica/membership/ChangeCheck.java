@@ -8,7 +8,7 @@ import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.server.common.MembershipChangeException;
-import io.synod.server.internal.node.config.Capabilities;
+import io.synod.server.internal.config.Capabilities;
 import io.synod.server.internal.peers.wire.MemberReport;
 import java.util.Comparator;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.synod.paxos.ReplicaSettings;
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.MembershipChangeException.Reason;
-import io.synod.server.internal.node.runtime.AdminCommandQueue;
+import io.synod.server.internal.runtime.AdminCommandQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -13,7 +13,7 @@ import io.synod.paxos.Predecessor;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Role;
 import io.synod.server.common.MembershipChangeException;
-import io.synod.server.internal.node.config.ClusterMember;
+import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.peers.wire.MemberReport;
 import java.util.EnumSet;
 import java.util.HexFormat;

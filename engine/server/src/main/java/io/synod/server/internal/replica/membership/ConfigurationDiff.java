@@ -2,7 +2,7 @@ package io.synod.server.internal.replica.membership;
 
 import io.synod.paxos.Configuration;
 import io.synod.server.common.Membership;
-import io.synod.server.internal.node.config.Setting;
+import io.synod.server.internal.config.Setting;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.datadir;
 
-import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.datadir;
 
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.datadir;
 
-import io.synod.server.internal.node.runtime.Libc;
-import io.synod.server.internal.node.runtime.NativeLibraries;
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

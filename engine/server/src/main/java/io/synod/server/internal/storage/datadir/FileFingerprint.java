@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.datadir;
 
-import io.synod.server.internal.node.runtime.NativeLibraries;
+import io.synod.server.internal.runtime.NativeLibraries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.datadir;
 
-import io.synod.server.internal.node.runtime.ThreadWorker;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

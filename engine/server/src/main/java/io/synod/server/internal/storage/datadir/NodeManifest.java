@@ -1,8 +1,8 @@
 package io.synod.server.internal.storage.datadir;
 
 import io.synod.api.Durability;
-import io.synod.server.internal.node.config.NodeSettings;
-import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.synod.server.internal.storage.datadir;
 
 import io.synod.paxos.SafetyViolationException;
 import io.synod.server.common.SafetyStopException;
-import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.config.Remedies;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

@@ -2,8 +2,8 @@ package io.synod.server.internal.storage.datadir;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
-import io.synod.server.internal.node.config.Remedies;
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.config.Remedies;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.synod.server.internal.storage.datadir;
 import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.runtime.HostLimits;
+import io.synod.server.internal.runtime.HostLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeSettings;
 
 /**
  * The limits on a journal's disk space.

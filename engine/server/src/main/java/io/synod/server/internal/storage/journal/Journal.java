@@ -19,7 +19,7 @@ import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.SafetyViolationException;
 import io.synod.paxos.ValueView;
-import io.synod.server.internal.node.runtime.NativeLibraries;
+import io.synod.server.internal.runtime.NativeLibraries;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.Host;

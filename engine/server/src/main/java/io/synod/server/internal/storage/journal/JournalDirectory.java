@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
 import io.synod.api.Durability;
-import io.synod.server.internal.node.config.Remedies;
+import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.storage.datadir.DataDirectory;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.DirectoryLock;

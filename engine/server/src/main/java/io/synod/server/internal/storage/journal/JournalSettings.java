@@ -2,7 +2,7 @@ package io.synod.server.internal.storage.journal;
 
 import io.synod.api.Durability;
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.storage.datadir.Enrollment;
 import java.nio.file.Path;
 

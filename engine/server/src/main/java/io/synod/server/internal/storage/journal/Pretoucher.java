@@ -1,9 +1,9 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.Libc;
-import io.synod.server.internal.node.runtime.NativeLibraries;
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.journal.SegmentScanner.Found;
 import java.util.List;

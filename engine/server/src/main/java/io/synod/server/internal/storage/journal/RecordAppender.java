@@ -4,7 +4,7 @@ import io.synod.codec.journal.MessageHeaderEncoder;
 import io.synod.codec.journal.RecordEncoder;
 import io.synod.codec.journal.SegmentHeaderEncoder;
 import io.synod.codec.journal.VoteEncoder;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Checksum;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import java.io.IOException;

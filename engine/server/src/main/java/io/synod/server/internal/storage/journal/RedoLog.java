@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Host;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import java.io.IOException;

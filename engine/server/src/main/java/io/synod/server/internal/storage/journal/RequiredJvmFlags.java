@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
 import io.synod.client.internal.ClientJvmFlags;
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
 import net.openhft.chronicle.core.Jvm;
 
 /**

@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.JournalException;
 import java.io.IOException;

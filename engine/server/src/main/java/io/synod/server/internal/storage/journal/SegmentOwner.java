@@ -2,7 +2,7 @@ package io.synod.server.internal.storage.journal;
 
 import io.synod.codec.journal.RecordDecoder;
 import io.synod.codec.journal.SegmentHeaderDecoder;
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

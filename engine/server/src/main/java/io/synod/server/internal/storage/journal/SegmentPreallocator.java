@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.config.Remedies;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.config.Remedies;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.Host;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Host;
 import io.synod.server.internal.storage.datadir.SyncWatermarkFile;

@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
 import io.synod.codec.journal.RecordDecoder;
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import java.io.IOException;

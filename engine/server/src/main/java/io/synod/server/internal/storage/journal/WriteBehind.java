@@ -1,8 +1,8 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.Libc;
-import io.synod.server.internal.node.runtime.NativeLibraries;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Libc;
+import io.synod.server.internal.runtime.NativeLibraries;
+import io.synod.server.internal.runtime.Worker;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,10 +1,10 @@
 package io.synod.server.internal.storage.snapshot;
 
 import io.synod.paxos.Replica;
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.Worker;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.Worker;
+import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metrics;
 import io.synod.server.internal.storage.journal.LogSpace;
 
 /**

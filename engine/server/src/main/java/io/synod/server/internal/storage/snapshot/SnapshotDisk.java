@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.snapshot;
 
-import io.synod.server.internal.node.runtime.ThreadSupervisor;
-import io.synod.server.internal.node.runtime.UninterruptibleFiles;
+import io.synod.server.internal.runtime.ThreadSupervisor;
+import io.synod.server.internal.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.snapshot;
 
-import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.statemachine.ReplayPhase;
 
 /** Connects the snapshots of a node with the check of its replay. */
 public interface SnapshotListener {

@@ -2,8 +2,8 @@ package io.synod.server.internal.storage.snapshot;
 
 import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.UserCode;
+import io.synod.server.internal.statemachine.CommandApplier;
+import io.synod.server.internal.statemachine.UserCode;
 
 /**
  * The contents of a snapshot's header. For a given instance, they are the same on all nodes that

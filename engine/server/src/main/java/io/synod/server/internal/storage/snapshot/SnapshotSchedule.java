@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.snapshot;
 
-import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.statemachine.CommandApplier;
 
 /**
  * Decides when this node takes a snapshot. Each interval is divided into one turn per node, which

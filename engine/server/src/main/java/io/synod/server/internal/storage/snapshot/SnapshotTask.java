@@ -4,7 +4,7 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.paxos.ChosenPrefix;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Worker;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;

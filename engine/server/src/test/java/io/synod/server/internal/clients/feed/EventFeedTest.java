@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.internal.clients.listener.TestPort;
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.node.runtime.NodeThread;
-import io.synod.server.internal.node.runtime.ThreadSupervisor;
-import io.synod.server.internal.replica.rsm.EventSink;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.NodeThread;
+import io.synod.server.internal.runtime.ThreadSupervisor;
+import io.synod.server.internal.statemachine.EventSink;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;

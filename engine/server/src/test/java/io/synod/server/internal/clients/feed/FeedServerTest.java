@@ -27,7 +27,7 @@ import io.synod.server.EchoMachine;
 import io.synod.server.TcpProxy;
 import io.synod.server.internal.clients.listener.TestPort;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.replica.rsm.UserCode;
+import io.synod.server.internal.statemachine.UserCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

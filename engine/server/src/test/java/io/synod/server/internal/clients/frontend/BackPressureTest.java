@@ -12,7 +12,7 @@ import io.synod.server.EchoMachine;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.node.host.TestPorts;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.journal.FailingJournals;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -26,7 +26,7 @@ import io.synod.net.tls.NativeMemory;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
 import io.synod.server.SynodNode;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.AccessibleObject;

@@ -11,7 +11,7 @@ import io.synod.server.NodeContext;
 import io.synod.server.TestCluster;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateDivergedException;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.SafetyStop;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;

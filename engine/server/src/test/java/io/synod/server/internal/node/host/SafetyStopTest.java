@@ -11,7 +11,7 @@ import io.synod.server.EchoMachine;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.common.SafetyStopException;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.SafetyStop;

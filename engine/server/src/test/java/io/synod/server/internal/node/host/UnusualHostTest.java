@@ -12,7 +12,7 @@ import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.startup.RestoreSource;
 import io.synod.server.internal.node.startup.RestoredData;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.SafetyStop;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -9,7 +9,7 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.control.ControlMessage.Bootstrap;
 import io.synod.server.internal.peers.control.ControlMessage.Ticket;

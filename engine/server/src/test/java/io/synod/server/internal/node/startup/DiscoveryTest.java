@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.peers.control.ControlMessage.Describe;
 import java.util.List;
 import java.util.Set;

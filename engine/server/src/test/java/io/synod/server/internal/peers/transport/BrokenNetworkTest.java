@@ -11,7 +11,7 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.PeerSender;
 import io.synod.paxos.VoteRanges;
 import io.synod.server.common.DriverMode;
-import io.synod.server.internal.node.config.HostNames;
+import io.synod.server.internal.config.HostNames;
 import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.PeerStream;

@@ -3,7 +3,7 @@ package io.synod.server.internal.peers.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.synod.server.internal.node.config.NetworkTap;
+import io.synod.server.internal.config.NetworkTap;
 import io.synod.server.internal.peers.cipher.CipherLibrary;
 import io.synod.server.internal.peers.cipher.DatagramCipher;
 import io.synod.server.internal.peers.cipher.KeyOffer;

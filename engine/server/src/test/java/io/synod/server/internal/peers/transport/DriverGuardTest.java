@@ -15,7 +15,7 @@ import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.HeaderFlyweight;
-import io.synod.server.internal.node.config.NetworkTap;
+import io.synod.server.internal.config.NetworkTap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

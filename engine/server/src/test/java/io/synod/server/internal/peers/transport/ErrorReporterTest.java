@@ -2,7 +2,7 @@ package io.synod.server.internal.peers.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.ErrorLogger;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

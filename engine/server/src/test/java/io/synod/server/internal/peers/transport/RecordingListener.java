@@ -1,6 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.server.internal.node.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.ErrorLogger;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 

@@ -2,7 +2,7 @@ package io.synod.server.internal.peers.transport;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.internal.node.config.NetworkTap;
+import io.synod.server.internal.config.NetworkTap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -10,7 +10,7 @@ import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
-import io.synod.server.internal.node.config.NetworkTap;
+import io.synod.server.internal.config.NetworkTap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -2,10 +2,10 @@ package io.synod.server.internal.replica.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.server.internal.node.runtime.ErrorLogger;
-import io.synod.server.internal.observe.metrics.Metric;
-import io.synod.server.internal.observe.metrics.Metrics;
-import io.synod.server.internal.replica.rsm.Callback;
+import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metrics;
+import io.synod.server.internal.statemachine.Callback;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

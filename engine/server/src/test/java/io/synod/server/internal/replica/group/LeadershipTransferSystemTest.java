@@ -8,7 +8,7 @@ import io.synod.client.SynodClient;
 import io.synod.server.EchoMachine;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import java.io.IOException;
 import java.nio.file.Files;

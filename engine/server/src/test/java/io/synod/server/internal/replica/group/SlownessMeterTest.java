@@ -3,7 +3,7 @@ package io.synod.server.internal.replica.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.internal.replica.rsm.TimeShare;
+import io.synod.server.internal.statemachine.TimeShare;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

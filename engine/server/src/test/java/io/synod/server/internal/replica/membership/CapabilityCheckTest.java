@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.synod.codec.peer.Durability;
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import org.junit.jupiter.api.Test;
 
 /** Which configurations stop a node that runs at durability=replicated. */

@@ -10,7 +10,7 @@ import io.synod.codec.journal.RecordEncoder;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.DataDirectory;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;

@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.synod.api.Durability;
-import io.synod.server.internal.node.runtime.NodeThread;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.NodeThread;
+import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.Checksum;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;

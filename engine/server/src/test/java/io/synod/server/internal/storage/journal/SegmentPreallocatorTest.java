@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.server.internal.node.runtime.ThreadSupervisor;
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.ThreadSupervisor;
+import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Host;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.synod.server.internal.storage.journal;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.server.internal.node.runtime.ThreadWorker;
+import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

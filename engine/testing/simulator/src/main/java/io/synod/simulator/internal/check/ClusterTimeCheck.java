@@ -3,7 +3,7 @@ package io.synod.simulator.internal.check;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.Member;
-import io.synod.server.internal.replica.rsm.PeerClocks;
+import io.synod.server.internal.statemachine.PeerClocks;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.PeerEndpoint;

@@ -1,8 +1,8 @@
 package io.synod.simulator.internal.check;
 
-import io.synod.server.internal.replica.rsm.ClientSession;
-import io.synod.server.internal.replica.rsm.ReplyCache;
-import io.synod.server.internal.replica.rsm.SessionTable;
+import io.synod.server.internal.statemachine.ClientSession;
+import io.synod.server.internal.statemachine.ReplyCache;
+import io.synod.server.internal.statemachine.SessionTable;
 import io.synod.simulator.SimulationFailure;
 
 /**

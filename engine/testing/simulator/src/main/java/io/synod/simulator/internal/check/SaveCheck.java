@@ -3,7 +3,7 @@ package io.synod.simulator.internal.check;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.replica.group.ReplicaGroup;
-import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.statemachine.ReplayPhase;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 

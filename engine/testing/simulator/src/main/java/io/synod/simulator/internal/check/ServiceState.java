@@ -1,8 +1,8 @@
 package io.synod.simulator.internal.check;
 
-import io.synod.server.internal.replica.rsm.CommandApplier;
-import io.synod.server.internal.replica.rsm.SnapshotBytes;
-import io.synod.server.internal.replica.rsm.SnapshotDigest;
+import io.synod.server.internal.statemachine.CommandApplier;
+import io.synod.server.internal.statemachine.SnapshotBytes;
+import io.synod.server.internal.statemachine.SnapshotDigest;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

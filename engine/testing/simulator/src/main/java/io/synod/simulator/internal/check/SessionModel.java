@@ -8,7 +8,7 @@ import io.synod.codec.log.OriginDecoder;
 import io.synod.codec.log.RecordedHashDecoder;
 import io.synod.codec.log.SessionEventDecoder;
 import io.synod.codec.log.SessionOpenDecoder;
-import io.synod.server.internal.replica.rsm.ReplyCache;
+import io.synod.server.internal.statemachine.ReplyCache;
 import io.synod.simulator.internal.cluster.ConfigurationHistory;
 import io.synod.simulator.internal.history.AppliedEvent;
 import java.nio.charset.StandardCharsets;

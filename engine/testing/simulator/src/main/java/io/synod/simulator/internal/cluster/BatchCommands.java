@@ -1,8 +1,8 @@
 package io.synod.simulator.internal.cluster;
 
 import io.synod.codec.frame.Bytes;
-import io.synod.server.internal.replica.rsm.BatchReader;
-import io.synod.server.internal.replica.rsm.MalformedBatchException;
+import io.synod.server.internal.statemachine.BatchReader;
+import io.synod.server.internal.statemachine.MalformedBatchException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

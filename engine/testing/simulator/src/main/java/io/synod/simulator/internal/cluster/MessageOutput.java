@@ -33,7 +33,7 @@ import io.synod.paxos.VoteRanges;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.PeerOutput;
 import io.synod.server.internal.peers.wire.PeerStream;
-import io.synod.server.internal.replica.rsm.CommandApplier;
+import io.synod.server.internal.statemachine.CommandApplier;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,6 @@
 package io.synod.simulator.internal.cluster;
 
-import io.synod.server.internal.replica.rsm.PeerClocks;
+import io.synod.server.internal.statemachine.PeerClocks;
 
 /**
  * The clocks of one node: a monotonic clock that may run fast or slow and jump forwards, and a wall

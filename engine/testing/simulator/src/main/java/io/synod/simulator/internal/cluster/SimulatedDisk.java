@@ -1,7 +1,7 @@
 package io.synod.simulator.internal.cluster;
 
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.simulator.internal.plan.SeededRandom;

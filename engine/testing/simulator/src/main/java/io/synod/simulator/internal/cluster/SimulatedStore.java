@@ -5,7 +5,7 @@ import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteRanges;
-import io.synod.server.internal.node.runtime.Worker;
+import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotManager;

@@ -4,7 +4,7 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaCounter;
-import io.synod.server.internal.replica.rsm.PeerClocks;
+import io.synod.server.internal.statemachine.PeerClocks;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
 import io.synod.simulator.internal.cluster.Message;

@@ -7,7 +7,7 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Predecessor;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Role;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.replica.membership.Edit;
 import io.synod.simulator.internal.client.NodeContexts;

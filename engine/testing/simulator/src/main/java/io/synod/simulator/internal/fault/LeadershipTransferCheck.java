@@ -1,6 +1,6 @@
 package io.synod.simulator.internal.fault;
 
-import io.synod.server.internal.observe.health.NodeHealth;
+import io.synod.server.internal.replica.health.NodeHealth;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
 import io.synod.simulator.internal.cluster.SimulatedCluster;

@@ -2,7 +2,7 @@ package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ReplicaCounter;
-import io.synod.server.internal.replica.rsm.PeerClocks;
+import io.synod.server.internal.statemachine.PeerClocks;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
 import io.synod.simulator.internal.cluster.SimulatedCluster;

@@ -1,7 +1,7 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.Quorums;
-import io.synod.server.internal.replica.rsm.PeerClocks;
+import io.synod.server.internal.statemachine.PeerClocks;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.ClusterTimeCheck;
 import io.synod.simulator.internal.check.ExecutionCheck;

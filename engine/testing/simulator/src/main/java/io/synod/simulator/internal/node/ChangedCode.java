@@ -1,7 +1,7 @@
 package io.synod.simulator.internal.node;
 
 import io.synod.server.internal.replica.group.ReplicaGroup;
-import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.statemachine.ReplayPhase;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.check.SimulatedMachine;

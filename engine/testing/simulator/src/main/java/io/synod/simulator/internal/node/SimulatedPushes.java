@@ -1,9 +1,9 @@
 package io.synod.simulator.internal.node;
 
 import io.synod.codec.frame.Bytes;
-import io.synod.server.internal.replica.rsm.ClientSession;
-import io.synod.server.internal.replica.rsm.PushSink;
-import io.synod.server.internal.replica.rsm.SessionTable;
+import io.synod.server.internal.statemachine.ClientSession;
+import io.synod.server.internal.statemachine.PushSink;
+import io.synod.server.internal.statemachine.SessionTable;
 import io.synod.simulator.internal.check.PushCheck;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.synod.simulator.internal.node;
 
 import io.synod.server.internal.replica.group.CallbackWatchdog;
-import io.synod.server.internal.replica.rsm.CallbackGate;
+import io.synod.server.internal.statemachine.CallbackGate;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.PeerEndpoint;

@@ -7,11 +7,10 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.Role;
-import io.synod.server.internal.replica.rsm.BatchBuilder;
-import io.synod.server.internal.replica.rsm.ReplyCache;
+import io.synod.server.internal.statemachine.BatchBuilder;
+import io.synod.server.internal.statemachine.ReplyCache;
 import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.server.internal.storage.snapshot.SnapshotSettings;
-import io.synod.simulator.Simulation;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -337,7 +336,7 @@ public record SimulationPlan(
         events);
   }
 
-  /** Whether the state machine and the requests come from the caller of {@link Simulation}. */
+  /** Whether the state machine and the requests come from the caller of {@code Simulation}. */
   public boolean hasCustomWorkload() {
     return workload == null;
   }

@@ -5,7 +5,7 @@ import io.synod.api.StateMachineException;
 import io.synod.api.Throttle;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Member;
-import io.synod.server.internal.node.config.NodeConfig;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.simulator.CommandSource;
 import io.synod.simulator.OutputInvariant;
 import io.synod.simulator.SimulationFailure;

@@ -1,8 +1,8 @@
 package io.synod.simulator.internal.run;
 
 import io.synod.api.StateMachine;
-import io.synod.server.internal.replica.rsm.SnapshotBytes;
-import io.synod.server.internal.replica.rsm.SnapshotDigest;
+import io.synod.server.internal.statemachine.SnapshotBytes;
+import io.synod.server.internal.statemachine.SnapshotDigest;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.history.AppliedCommand;
 import io.synod.simulator.internal.history.AppliedEvent;

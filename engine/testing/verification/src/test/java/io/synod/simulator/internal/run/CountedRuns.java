@@ -1,6 +1,6 @@
 package io.synod.simulator.internal.run;
 
-import io.synod.server.internal.observe.metrics.Metric;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.simulator.internal.plan.ChangeFeature;
 import io.synod.simulator.internal.plan.ClientFeature;
 import io.synod.simulator.internal.plan.Fault;

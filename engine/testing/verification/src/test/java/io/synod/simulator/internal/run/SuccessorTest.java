@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.observe.health.HostState;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.group.TransferCoordinator;
+import io.synod.server.internal.replica.health.HostState;
 import io.synod.server.internal.replica.membership.ClusterHealth;
 import io.synod.simulator.internal.client.SimulatedClient;
 import io.synod.simulator.internal.cluster.Message;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.internal.replica.rsm.SnapshotBytes;
+import io.synod.server.internal.statemachine.SnapshotBytes;
 import io.synod.simulator.CommandSource;
 import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.history.SearchResult;

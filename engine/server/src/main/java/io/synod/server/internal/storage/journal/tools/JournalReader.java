@@ -3,7 +3,7 @@ package io.synod.server.internal.storage.journal.tools;
 import io.synod.codec.journal.RecordDecoder;
 import io.synod.codec.journal.SegmentHeaderDecoder;
 import io.synod.paxos.ValueView;
-import io.synod.server.internal.node.runtime.NativeLibraries;
+import io.synod.server.internal.runtime.NativeLibraries;
 import io.synod.server.internal.storage.datadir.DataDirectory;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Fallocate;

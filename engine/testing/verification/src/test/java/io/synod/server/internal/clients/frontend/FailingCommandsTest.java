@@ -7,7 +7,7 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeSettings;
 import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;

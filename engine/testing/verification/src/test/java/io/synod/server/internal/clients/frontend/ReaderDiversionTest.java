@@ -3,7 +3,7 @@ package io.synod.server.internal.clients.frontend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeSettings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.ReadConsistency;
 import io.synod.api.Throttle;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.Replica;
 import io.synod.paxos.VoteRanges;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
-import io.synod.server.internal.node.config.NodeSettings;
+import io.synod.server.internal.config.NodeSettings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;

@@ -15,7 +15,7 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
-import io.synod.server.internal.replica.rsm.ClientSession;
+import io.synod.server.internal.statemachine.ClientSession;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;

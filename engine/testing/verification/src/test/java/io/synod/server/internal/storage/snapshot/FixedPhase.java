@@ -1,6 +1,6 @@
 package io.synod.server.internal.storage.snapshot;
 
-import io.synod.server.internal.replica.rsm.ReplayPhase;
+import io.synod.server.internal.statemachine.ReplayPhase;
 import org.agrona.DirectBuffer;
 
 /** Reports the phase that a test has set. */

@@ -1,0 +1,2 @@
+/** The detection of lost messages, which nodes and clients share. It is deterministic. */
+package io.synod.codec.loss;

@@ -1,2 +1,0 @@
-/** The detection of lost messages, which nodes and clients share. It is deterministic. */
-package io.synod.net.loss;

@@ -1,2 +1,0 @@
-/** The node's interface to the admin API, which the module synod-admin serves. */
-package io.synod.server.internal.observe.admin;

@@ -1,2 +1,0 @@
-/** The declarations of all metrics, their registry, and the file that they are published in. */
-package io.synod.server.internal.observe.metrics;

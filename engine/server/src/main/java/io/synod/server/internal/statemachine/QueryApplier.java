@@ -1,0 +1,303 @@
+package io.synod.server.internal.statemachine;
+
+import io.synod.codec.client.QueryConsistency;
+import io.synod.net.protocol.BufferBudget;
+import io.synod.paxos.Replica;
+import io.synod.server.internal.statemachine.QueryQuarantine.Verdict;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Runs queries against the local state machine, without writing to the log. A linearizable query
+ * waits until a quorum has confirmed the leader and this node has applied the read index (Ongaro's
+ * thesis, section 6.4). A leader that holds a lease skips that confirmation for lease queries.
+ *
+ * <p>Each client has its own bounded queues, and the clients take turns. A client therefore waits
+ * for one slow query of each other client at most, and never for a backlog.
+ */
+public final class QueryApplier {
+  /** Receives the results of queries. */
+  @FunctionalInterface
+  public interface Sink {
+    /** Returns false if the client has a backlog of unsent replies, so its queries should wait. */
+    default boolean hasCapacity(final long clientId) {
+      return true;
+    }
+
+    /**
+     * Receives the result or the rejection of a query.
+     *
+     * @param isAnswered false if the query was rejected. The buffer then holds the reason.
+     * @param instance the last instance that the result reflects.
+     * @param answer the result at offset 0. It is valid only during the call.
+     */
+    void onAnswer(
+        long clientId,
+        long number,
+        boolean isAnswered,
+        long instance,
+        DirectBuffer answer,
+        int length);
+  }
+
+  /** The queries of one connection. */
+  public static final class Client {
+    final String principal;
+    final TimeShare.Party party = new TimeShare.Party(Callback.QUERY);
+
+    private final long id;
+    private final QueryQueue ready;
+
+    /** Stale queries need no leader, so they must not wait behind these. */
+    private final QueryQueue unconfirmed;
+
+    /** Identifies the client to the quarantine of every node. */
+    private long identity;
+
+    /**
+     * Creates a client without queries.
+     *
+     * @param id identifies the client to the sink.
+     * @param budget is charged for the memory of its queues.
+     */
+    public Client(final long id, final String principal, final BufferBudget budget) {
+      this.id = id;
+      this.principal = principal;
+      ready = new QueryQueue(this, budget);
+      unconfirmed = new QueryQueue(this, budget);
+    }
+
+    /** Sets the numbers that the client states on all its connections. */
+    public void identify(final long clientId, final long nonce) {
+      identity = Hash.add(Hash.add(principal.hashCode(), clientId), nonce);
+    }
+
+    /** Gives back the memory of empty queues. */
+    public void trim() {
+      ready.trim();
+      unconfirmed.trim();
+    }
+
+    /** Drops the waiting queries, because their answers could not be sent. */
+    public void clear() {
+      ready.clear();
+      unconfirmed.clear();
+    }
+
+    /** The same bytes may mean something else for another principal. */
+    long hashOf(final DirectBuffer query, final int offset, final int length) {
+      return Hash.add(principal.hashCode(), query, offset, length);
+    }
+  }
+
+  /** These limits bound a duty cycle's queries, for which heartbeats and all commands must wait. */
+  private static final long TIME_SLICE_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+  private static final int ANSWER_LIMIT = 1024;
+  private static final long NO_ROUND = 0;
+
+  private final Sink sink;
+  private final Replica replica;
+  private final NanoClock clock;
+  private final BooleanSupplier isStateBusy;
+  private final int queryCapacity;
+  private final QueryInvoker invoker;
+  private final TimeShare time;
+  private final QueryQuarantine quarantine;
+
+  /** The queues that may have queries. The first has the next turn. */
+  private final ArrayDeque<QueryQueue> rotation = new ArrayDeque<>();
+
+  private int maxQueryLength;
+  private long replayedThrough;
+  private long answered;
+  private long rejected;
+  private long answeredByLease;
+
+  /**
+   * Creates an applier with no waiting queries.
+   *
+   * @param applier supplies the cluster time.
+   * @param replica decides when the state may be read.
+   * @param clock the same monotonic clock that the replica is given.
+   * @param isStateBusy tells whether a snapshot or an unchecked replay keeps the state from being
+   *     read.
+   * @param maxQueryLength the maximum length of a query in bytes.
+   */
+  public QueryApplier(
+      final Sink sink,
+      final CommandApplier applier,
+      final Replica replica,
+      final NanoClock clock,
+      final BooleanSupplier isStateBusy,
+      final QueryQuarantine quarantine,
+      final int maxQueryLength) {
+    this.sink = sink;
+    this.replica = replica;
+    this.clock = clock;
+    this.isStateBusy = isStateBusy;
+    this.quarantine = quarantine;
+    this.maxQueryLength = maxQueryLength;
+    queryCapacity = maxQueryLength;
+    invoker = new QueryInvoker(applier);
+    time = applier.code().time();
+  }
+
+  /** Sets the agreed limit on queries, in bytes. It cannot exceed the constructor's limit. */
+  public void maxQueryLength(final int length) {
+    maxQueryLength = Math.min(length, queryCapacity);
+  }
+
+  /**
+   * Call this method after the replica has started. No query is answered until the instances that
+   * were known to be chosen at this point have been replayed.
+   */
+  public void start() {
+    replayedThrough = replica.status().chosenThrough();
+  }
+
+  public long answered() {
+    return answered;
+  }
+
+  /** Returns the number of queries that threw or were refused. */
+  public long rejected() {
+    return rejected;
+  }
+
+  /** Returns the number of queries answered under the leader's lease, without a round trip. */
+  public long answeredByLease() {
+    return answeredByLease;
+  }
+
+  /**
+   * Queues a copy of a query for {@link #doWork}.
+   *
+   * @param number the client's number for the query.
+   * @return false if the client's queue is full. The caller must offer the query again later.
+   */
+  public boolean offer(
+      final Client client,
+      final long number,
+      final QueryConsistency kind,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    if (length > maxQueryLength) {
+      reject(client.id, number, "max.command.length=" + maxQueryLength);
+      return true;
+    }
+    // The state is current at this clock reading, which follows the query's arrival. The query sees
+    // that state or a later one, so the lease may expire meanwhile.
+    final boolean isLeased =
+        kind == QueryConsistency.LEASE && replica.status().isReadByLease(clock.nanoTime());
+    final boolean isReady = isLeased || kind == QueryConsistency.STALE;
+    final QueryQueue queue = isReady ? client.ready : client.unconfirmed;
+    if (!queue.hasRoomFor(length)) {
+      return false;
+    }
+    queue.add(number, isReady ? NO_ROUND : replica.reads().join(), buffer, offset, length);
+    if (isLeased) {
+      answeredByLease++;
+    }
+    list(queue);
+    return true;
+  }
+
+  /**
+   * Asks the quarantine whether the throttle and the authoriser may check a query. If they may,
+   * call {@link #endCheck} afterwards.
+   */
+  public Verdict beginCheck(
+      final Client client, final DirectBuffer buffer, final int offset, final int length) {
+    return quarantine.beginCheck(client.identity, client.hashOf(buffer, offset, length));
+  }
+
+  public void endCheck() {
+    quarantine.endCheck();
+  }
+
+  /** Rejects a query without calling the state machine. */
+  public void reject(final long clientId, final long number, final String reason) {
+    invoker.reject(reason);
+    send(clientId, number);
+  }
+
+  /** Returns true if queries may be waiting. */
+  public boolean hasWaiting() {
+    return !rotation.isEmpty();
+  }
+
+  /** Answers the queries that are ready, for one time slice, and returns their number. */
+  public int doWork() {
+    quarantine.doWork();
+    time.beginSlice(TIME_SLICE_NS);
+    int count = 0;
+    for (int turns = rotation.size(); turns > 0 && hasTimeAfter(count); turns--) {
+      final QueryQueue queue = rotation.remove();
+      while (hasTimeAfter(count) && mayAnswer(queue) && tryAnswer(queue)) {
+        count++;
+      }
+      queue.isListed = false;
+      list(queue);
+    }
+    return count;
+  }
+
+  private boolean hasTimeAfter(final int count) {
+    return count < ANSWER_LIMIT && !time.isSliceOver();
+  }
+
+  private boolean mayAnswer(final QueryQueue queue) {
+    return !queue.isEmpty()
+        && queue.round() <= replica.reads().readable()
+        && isReadable()
+        && time.mayCall(queue.client.party)
+        && sink.hasCapacity(queue.client.id);
+  }
+
+  /** Returns false if the first query must wait in quarantine. */
+  private boolean tryAnswer(final QueryQueue queue) {
+    final Verdict verdict = quarantine.begin(queue.client.identity, queue.hash());
+    if (verdict == Verdict.WAIT) {
+      return false;
+    }
+    if (verdict == Verdict.REJECT) {
+      invoker.reject(QueryQuarantine.REJECTION);
+    } else {
+      queue.runFirst(invoker, replica.status().appliedThrough());
+      quarantine.end(invoker.isRejected());
+    }
+    send(queue.client.id, queue.removeFirst());
+    return true;
+  }
+
+  private boolean isReadable() {
+    return !isStateBusy.getAsBoolean() && replica.status().appliedThrough() >= replayedThrough;
+  }
+
+  private void list(final QueryQueue queue) {
+    if (!queue.isListed && !queue.isEmpty()) {
+      queue.isListed = true;
+      rotation.add(queue);
+    }
+  }
+
+  private void send(final long clientId, final long number) {
+    if (!invoker.isRejected()) {
+      answered++;
+    } else {
+      rejected++;
+    }
+    sink.onAnswer(
+        clientId,
+        number,
+        !invoker.isRejected(),
+        replica.status().appliedThrough(),
+        invoker.buffer(),
+        invoker.length());
+  }
+}
