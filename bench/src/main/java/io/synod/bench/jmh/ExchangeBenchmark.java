@@ -3,6 +3,7 @@ package io.synod.bench.jmh;
 import io.synod.bench.flow.FlowProfile;
 import io.synod.bench.flow.GeneratedFlow;
 import io.synod.bench.flow.NoOpCommandContext;
+import io.synod.bench.flow.TradingDays;
 import io.synod.bench.load.CommandSupplier;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.engine.ExchangeMachine;

@@ -2,6 +2,7 @@ package io.synod.bench.jmh;
 
 import io.synod.bench.flow.NoOpCommandContext;
 import io.synod.bench.flow.OrderFlow;
+import io.synod.bench.flow.TradingDays;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.NewOrderDecoder;
 import io.synod.examples.exchange.engine.ExchangeMachine;

@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Applies a flow to an exchange with a maker and a taker, and counts the outcomes. */
 final class FlowDriver extends NoOpCommandContext {
-  final ExchangeMachine machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
+  final ExchangeMachine machine;
   int rejected;
   int unfilled;
   private final int[] reports = new int[ExecType.values().length];
@@ -27,7 +27,12 @@ final class FlowDriver extends NoOpCommandContext {
       new UnsafeBuffer(new byte[Messages.MAX_REQUEST_LENGTH]);
 
   FlowDriver(final OrderFlow flow) {
+    this(flow, new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES));
+  }
+
+  FlowDriver(final OrderFlow flow, final ExchangeMachine machine) {
     this.flow = flow;
+    this.machine = machine;
     final CommandSupplier definitions = flow.withDefinitions();
     for (int i = 0; i <= flow.instruments().size(); i++) {
       apply(command, definitions.next(command, 0));

@@ -129,7 +129,8 @@ class GeneratedFlowTest {
   void shouldAllocateNothingWhenTheFlowAndTheBookAreWarm(final FlowProfile profile) {
     final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     final long thread = Thread.currentThread().getId();
-    final FlowDriver driver = new FlowDriver(new GeneratedFlow(profile, SYMBOLS, 64, 1, 6));
+    final FlowDriver driver =
+        new FlowDriver(new GeneratedFlow(profile, SYMBOLS, 64, 1, 6), TradingDays.afterFirstDay());
     driver.run(500_000);
     long minBytes = Long.MAX_VALUE;
     for (int i = 0; i < 5 && minBytes > 0; i++) {
@@ -138,6 +139,7 @@ class GeneratedFlowTest {
       minBytes = Math.min(minBytes, threads.getThreadAllocatedBytes(thread) - before);
     }
     assertEquals(0, minBytes, "bytes allocated in the best window of 200,000 commands");
+    assertEquals(0, driver.rejected);
   }
 
   @Test

@@ -45,9 +45,9 @@ final class IdTable {
   private int size;
   private int end;
 
-  IdTable(final IntrusiveList<PagedMemory.Page> freePages) {
-    entries = new PagedMemory(freePages);
-    buckets = new PagedMemory(freePages);
+  IdTable(final PagedMemory.Pool pool) {
+    entries = new PagedMemory(pool);
+    buckets = new PagedMemory(pool);
   }
 
   int size() {

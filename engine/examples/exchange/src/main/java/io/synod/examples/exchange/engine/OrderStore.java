@@ -19,7 +19,7 @@ final class OrderStore {
   final OrderSlots open;
   final HistoryQuota quota = new HistoryQuota();
 
-  private final IntrusiveList<PagedMemory.Page> freePages = new IntrusiveList<>();
+  private final PagedMemory.Pool pool = new PagedMemory.Pool();
   private final IntrusiveList<Order> freeOrders = new IntrusiveList<>();
   private final UnsafeBuffer alias = new UnsafeBuffer(new byte[Integer.BYTES]);
   private final OutcomeCodec outcomes;
@@ -30,7 +30,7 @@ final class OrderStore {
   }
 
   IdTable newHistory() {
-    return new IdTable(freePages);
+    return new IdTable(pool);
   }
 
   boolean contains(final Account account, final ClientOrderId id) {

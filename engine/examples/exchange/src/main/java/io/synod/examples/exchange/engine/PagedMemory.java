@@ -5,25 +5,37 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Up to 2 GiB of heap that grow by one page at a time, and are released in constant time. Released
- * pages go to a list that all accounts share, so later days reuse the pages of the busiest one. The
+ * pages go to a pool that all accounts share, so later days reuse the pages of the busiest one. The
  * page table has two levels, because a single array would take ever longer to copy.
  */
 final class PagedMemory {
   static final int PAGE_LENGTH = 4096;
 
   private static final int PAGES_PER_TABLE = 128;
+  private static final int INITIAL_TABLES = 16;
 
-  static final class Page extends IntrusiveList.Node<Page> {
+  /** The released pages and their tables. */
+  static final class Pool {
+    private final IntrusiveList<Page> pages = new IntrusiveList<>();
+    private final IntrusiveList<Table> tables = new IntrusiveList<>();
+  }
+
+  private static final class Page extends IntrusiveList.Node<Page> {
     private final byte[] bytes = new byte[PAGE_LENGTH];
   }
 
-  private final IntrusiveList<Page> freePages;
-  private final IntrusiveList<Page> pages = new IntrusiveList<>();
-  private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
-  private byte[][][] tables = new byte[1][][];
+  private static final class Table extends IntrusiveList.Node<Table> {
+    private final byte[][] pages = new byte[PAGES_PER_TABLE][];
+  }
 
-  PagedMemory(final IntrusiveList<Page> freePages) {
-    this.freePages = freePages;
+  private final Pool pool;
+  private final IntrusiveList<Page> pages = new IntrusiveList<>();
+  private final IntrusiveList<Table> tables = new IntrusiveList<>();
+  private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+  private byte[][][] directory = new byte[INITIAL_TABLES][][];
+
+  PagedMemory(final Pool pool) {
+    this.pool = pool;
   }
 
   /** Returns the number of bytes from a position to the end of its page. */
@@ -40,28 +52,35 @@ final class PagedMemory {
     if (page == pages.size()) {
       addPage(page / PAGES_PER_TABLE, page % PAGES_PER_TABLE);
     }
-    final byte[] bytes = tables[page / PAGES_PER_TABLE][page % PAGES_PER_TABLE];
+    final byte[] bytes = directory[page / PAGES_PER_TABLE][page % PAGES_PER_TABLE];
     view.wrap(bytes, position % PAGE_LENGTH, restOfPage(position));
     return view;
   }
 
-  /** Releases all pages, and all tables but the first. */
+  /** Releases all pages. */
   void release() {
-    freePages.takeAll(pages);
-    if (tables.length > 1) {
-      tables = Arrays.copyOf(tables, 1);
+    pool.pages.takeAll(pages);
+    pool.tables.takeAll(tables);
+    if (directory.length > INITIAL_TABLES) {
+      directory = new byte[INITIAL_TABLES][][];
     }
   }
 
   private void addPage(final int table, final int entry) {
-    if (table == tables.length) {
-      tables = Arrays.copyOf(tables, 2 * table);
+    if (table == tables.size()) {
+      addTable(table);
     }
-    if (tables[table] == null) {
-      tables[table] = new byte[PAGES_PER_TABLE][];
-    }
-    final Page page = freePages.size() == 0 ? new Page() : freePages.removeLast();
+    final Page page = pool.pages.size() == 0 ? new Page() : pool.pages.removeLast();
     pages.add(page);
-    tables[table][entry] = page.bytes;
+    directory[table][entry] = page.bytes;
+  }
+
+  private void addTable(final int index) {
+    if (index == directory.length) {
+      directory = Arrays.copyOf(directory, 2 * index);
+    }
+    final Table table = pool.tables.size() == 0 ? new Table() : pool.tables.removeLast();
+    tables.add(table);
+    directory[index] = table.pages;
   }
 }

@@ -14,13 +14,13 @@ class IdTableTest {
   private record Entry(int position, UnsafeBuffer value) {}
 
   private final SplittableRandom random = new SplittableRandom(1);
-  private final IntrusiveList<PagedMemory.Page> freePages = new IntrusiveList<>();
+  private final PagedMemory.Pool pool = new PagedMemory.Pool();
 
   /** The later days get pages that hold the entries and the buckets of earlier ones. */
   @Test
   void shouldKeepEntriesOfAllLengthsAtTheirPositionsAcrossASnapshot() {
-    final IdTable table = new IdTable(freePages);
-    final IdTable loaded = new IdTable(freePages);
+    final IdTable table = new IdTable(pool);
+    final IdTable loaded = new IdTable(pool);
     for (final int count : new int[] {40_000, 0, 1, 30_000}) {
       final Map<ClientOrderId, Entry> expected = new HashMap<>();
       fill(table, expected, count);

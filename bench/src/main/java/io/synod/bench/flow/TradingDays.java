@@ -1,6 +1,5 @@
-package io.synod.bench.jmh;
+package io.synod.bench.flow;
 
-import io.synod.bench.flow.NoOpCommandContext;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Reason;
 import io.synod.examples.exchange.codec.Side;
@@ -12,11 +11,11 @@ import io.synod.examples.exchange.protocol.InstrumentSpec;
 import io.synod.examples.exchange.protocol.Symbols;
 
 /** Prepares and reports the trading days of the exchange's benchmarks. */
-final class TradingDays {
+public final class TradingDays {
   private TradingDays() {}
 
   /** Returns an exchange that has had a full day, and so has allocated the pages of its history. */
-  static ExchangeMachine afterFirstDay() {
+  public static ExchangeMachine afterFirstDay() {
     final ExchangeMachine machine = new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES);
     final NoOpCommandContext context = new NoOpCommandContext();
     final ExchangeCommands commands = new ExchangeCommands();
@@ -41,7 +40,7 @@ final class TradingDays {
   }
 
   /** Adds a note to the output of JMH. */
-  static void reportEnded(final long days) {
+  public static void reportEnded(final long days) {
     if (days > 0) {
       System.out.print("(trading days that were ended for lack of ids: " + days + ") ");
     }
