@@ -178,15 +178,18 @@ public final class QueryQuarantine {
 
   void end(final boolean isRejected) {
     hasFailed = isRejected;
+    if (isOwnRunning) {
+      onOwnEnded(clock.nanoTime());
+    }
   }
 
-  /** Must be called between a slow query and the next one. */
   void doWork() {
     if (own == null && suspects.isEmpty()) {
       return;
     }
     final long nowNs = clock.nanoTime();
     if (isOwnRunning) {
+      // A simulated query returns at once, and its time passes only after the duty cycle.
       onOwnEnded(nowNs);
     } else if (own != null && nowNs - announcedNs >= ANNOUNCE_INTERVAL_NS) {
       repeatAnnouncement(nowNs);
@@ -237,7 +240,9 @@ public final class QueryQuarantine {
         earlier ->
             earlier.nodeId == suspect.nodeId
                 && (earlier.query == suspect.query || earlier.isRunaway));
-    suspects.add(suspect);
+    if (suspect.endNs - clock.nanoTime() > 0) {
+      suspects.add(suspect);
+    }
   }
 
   /** The cluster cannot spare a second voter for a runaway, however long the first is down. */
