@@ -90,6 +90,7 @@ class SlowServiceTest {
   @Test
   void shouldConfineAHangingQueryToOneNode() {
     final Scan endless = new Scan(3_600 * SECOND, false);
+    GroupProcess.of(leader).watchdog().fillHeapIn(3_600 * SECOND);
     scan(leader, endless);
     cluster.runFor(300 * MILLISECOND);
 
