@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import itertools
 from collections.abc import AsyncIterator
+from time import monotonic
 
 from . import _wire as wire
 from ._config import Cluster, Member
@@ -24,7 +25,7 @@ _DENIED, _MALFORMED = 1, 3
 _SILENCE_LIMIT = 3.0
 _IDLE_CHECK_INTERVAL = 1.0
 _MIN_PAUSE, _MAX_PAUSE = 0.02, 0.5
-_FILL_ATTEMPTS = 3
+_LOSS_TIMEOUT = 10.0  # A member that does not answer is retried for this long.
 
 
 class Feed(Dialer):
@@ -153,16 +154,17 @@ class Feed(Dialer):
 
     async def _fill(self, link: Connection, end: int) -> None:
         """Delivers the events below `end` from other members, or reports them as lost."""
-        attempts = 0
+        missing_since = monotonic()
         self._filling = True
         try:
             while self._next < end:
-                first = self._next
+                # The last attempt must begin after the timeout, because this process may pause.
+                first, is_overdue = self._next, monotonic() - missing_since >= _LOSS_TIMEOUT
                 found = [await self._fetch(link, member, end) for member in self._others(link)]
                 if self._next > first:
+                    missing_since = monotonic()
                     continue
-                attempts += 1
-                if None in found and attempts < _FILL_ATTEMPTS:
+                if None in found and not is_overdue:
                     await asyncio.sleep(_MAX_PAUSE)
                     continue
                 self._next = min(number for number in (end, *found) if number)
@@ -170,6 +172,7 @@ class Feed(Dialer):
                 remedy = "iterate again to skip them, and consider raising feed.max.bytes"
                 self.events.put(EventsLostError(f"{why}; {remedy}", first, self._next - first))
                 await self._make_room()
+                missing_since = monotonic()
         finally:
             self._filling = False
 

@@ -15,6 +15,7 @@ final class FeedCases {
     cases.put("feed-from-now", FeedCases::fromNow);
     cases.put("feed-duplicates", FeedCases::duplicates);
     cases.put("feed-gaps", FeedCases::gaps);
+    cases.put("feed-restarting-node", FeedCases::restarting);
     cases.put("feed-lost-events", FeedCases::lost);
     cases.put("feed-failover", FeedCases::failover);
     cases.put("feed-partitioned-node", FeedCases::partitioned);
@@ -79,6 +80,19 @@ final class FeedCases {
         trial.start("subscribe " + cluster.directory(cluster.node(1).address) + " 1");
     client.awaitStream(80);
     cluster.publish(60);
+    expect(cluster, client, 1, number -> false);
+  }
+
+  /** The only node that has some events is down for less than the time that makes them lost. */
+  private static void restarting(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
+    cluster.node(1).lacksEvent = number -> number > 3 && number < 8;
+    cluster.crash(cluster.node(2));
+    cluster.publish(10);
+    final TestedClient client = cluster.subscribe("1");
+    client.awaitStream(3);
+    trial.pause(3_000);
+    cluster.node(2).isDown = false;
     expect(cluster, client, 1, number -> false);
   }
 
