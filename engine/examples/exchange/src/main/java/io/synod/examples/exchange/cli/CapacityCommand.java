@@ -63,6 +63,7 @@ final class CapacityCommand implements Runnable {
   }
 
   private void checkFits(final String node) {
+    out().println("asking node " + node + " for the size of its heap");
     final long availableMib;
     try {
       availableMib =

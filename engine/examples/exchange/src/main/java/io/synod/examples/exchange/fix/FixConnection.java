@@ -50,6 +50,12 @@ final class FixConnection implements Responder {
    */
   static final int MAX_AHEAD_BYTES = 256 * 1024;
 
+  private static final String STORE_NEARLY_FULL =
+      "the message store is nearly full: first log on without a reset and fetch the messages that"
+          + " you have missed, and then empty the store with ResetSeqNumFlag=Y";
+  private static final String STORE_FULL =
+      "the message store is full: log on with ResetSeqNumFlag=Y, and reconcile your orders";
+
   private static final int MESSAGES_PER_CYCLE = 128;
   private static final int IDLE_YIELDS = 100;
   private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
@@ -214,8 +220,7 @@ final class FixConnection implements Responder {
       session.setHeartBeatInterval(
           Integer.parseInt(logon.getOptionalString(HeartBtInt.FIELD).orElse("0")));
       // After the first Logout, the client still has room to fetch what it has missed.
-      final long max = owner.options.maxStoreBytes();
-      storeLimit = store.size() < max - max / 8 ? max - max / 8 : max;
+      storeLimit = isStoreNearlyFull() ? owner.options.maxStoreBytes() : warningBytes();
     } else {
       disconnect();
     }
@@ -341,16 +346,28 @@ final class FixConnection implements Responder {
 
   private int doWork() {
     // The requests of a client that has gone must not delay its cancel-on-disconnect for long.
-    openNs = socket.isClosing() ? openNs : System.nanoTime();
+    if (!socket.isClosing()) {
+      openNs = System.nanoTime();
+    }
     if (isDisconnected || (socket.isClosing() && System.nanoTime() - openNs > PATIENCE_NS)) {
       throw new IllegalStateException("the connection has ended");
     } else if (store.size() > storeLimit) {
       throw new IllegalStateException(
-          "the message store is almost full: log on with ResetSeqNumFlag=Y");
+          store.size() > owner.options.maxStoreBytes() ? STORE_FULL : STORE_NEARLY_FULL);
     }
-    final int work = link.poll();
+    // Only a reset empties a full store, so new reports must not fill it while older ones are
+    // unread.
+    final int work = isStoreNearlyFull() && !sender.isDone() ? 0 : link.poll();
     commit();
     return work + sender.send();
+  }
+
+  private boolean isStoreNearlyFull() {
+    return store.size() > warningBytes();
+  }
+
+  private long warningBytes() {
+    return owner.options.maxStoreBytes() / 8 * 7;
   }
 
   /** Makes the output durable, together with the requests that it answers and its last report. */

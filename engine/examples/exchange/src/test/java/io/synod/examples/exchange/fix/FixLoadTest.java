@@ -278,6 +278,49 @@ class FixLoadTest {
     }
   }
 
+  /**
+   * The resend exceeds the socket's buffers, and the new responses exceed the rest of the store.
+   */
+  @Test
+  void shouldCompleteAResendBeforeNewMessagesFillTheStore() throws Exception {
+    final String name = venue.open();
+    final String status = "11=a 55=ACME 54=1 790=" + LONG;
+    try (FixGateway gateway = start(venue.settings(name).set("MaxStoreMiB", 16))) {
+      Message last;
+      try (RawClient client = logOn(gateway, name)) {
+        do {
+          client.send("H", status);
+          last = client.expect("49=SYNOD");
+        } while (last.isSetField(150));
+        Trader.await(() -> !engine(name).hasResponder());
+      }
+      try (RawClient client =
+          new RawClient(gateway, name, engine(name).getExpectedTargetNum()).logOn("")) {
+        client.expect("35=A");
+        client.send("2", "7=2 16=0");
+        final Thread flood = new Thread(() -> sendUntilClosed(client, "H", status));
+        flood.start();
+        flood.join(3_000);
+
+        for (int i = 2; i < last.getHeader().getInt(MsgSeqNum.FIELD); i++) {
+          client.expect("43=Y 34=" + i);
+        }
+      }
+      assertTrue(last.getString(58).contains("first log on without a reset"), last::toString);
+    }
+  }
+
+  private static void sendUntilClosed(
+      final RawClient client, final String type, final String fields) {
+    try {
+      while (true) {
+        client.send(type, fields);
+      }
+    } catch (final IOException expected) {
+      // The test or the gateway has closed the connection.
+    }
+  }
+
   private static void trade(final RawClient client) throws Exception {
     client.send("D", "11=t" + client.next + BUY);
     client.expect("150=0");
