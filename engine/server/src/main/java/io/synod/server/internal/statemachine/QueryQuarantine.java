@@ -85,7 +85,6 @@ public final class QueryQuarantine {
   private long client;
   private long query;
   private boolean isChecking;
-  private boolean hasFailed;
 
   /** This node's last slow query, or null if no peer can still have it in quarantine. */
   private Suspect own;
@@ -176,10 +175,10 @@ public final class QueryQuarantine {
     return verdict;
   }
 
-  void end(final boolean isRejected) {
-    hasFailed = isRejected;
+  /** Reports that the query has returned. This has no effect unless it was announced as slow. */
+  public void end(final boolean hasFailed) {
     if (isOwnRunning) {
-      onOwnEnded(clock.nanoTime());
+      onOwnEnded(clock.nanoTime(), hasFailed);
     }
   }
 
@@ -188,10 +187,7 @@ public final class QueryQuarantine {
       return;
     }
     final long nowNs = clock.nanoTime();
-    if (isOwnRunning) {
-      // A simulated query returns at once, and its time passes only after the duty cycle.
-      onOwnEnded(nowNs);
-    } else if (own != null && nowNs - announcedNs >= ANNOUNCE_INTERVAL_NS) {
+    if (own != null && nowNs - announcedNs >= ANNOUNCE_INTERVAL_NS) {
       repeatAnnouncement(nowNs);
     }
     expire(nowNs);
@@ -211,7 +207,7 @@ public final class QueryQuarantine {
     return verdict;
   }
 
-  private void onOwnEnded(final long nowNs) {
+  private void onOwnEnded(final long nowNs, final boolean hasFailed) {
     final long ageNs = nowNs - own.startNs;
     own.endNs = nowNs + (hasFailed || ageNs >= timeoutNs ? ageNs : 0);
     own.isRunaway = false;

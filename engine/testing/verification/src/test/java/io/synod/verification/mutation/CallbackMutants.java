@@ -67,6 +67,14 @@ final class CallbackMutants {
           mutant("quarantine of a dead voter ends", "a runaway query stops only one node")
               .edit("QueryQuarantine", "&& isVoterDown.test(suspect.nodeId)", "&& false")
               .failsTest(SERVICE_TEST, "shouldKeepARunawayInQuarantineUntilItsNodeIsBack"),
+          mutant("applying ignores a full feed", "no event is dropped because the feed is behind")
+              .edit("ReplicaGroup", "if (events.hasRoom())", "if (events != null)")
+              .failsTest(SERVICE_TEST, "shouldTransferFromEachNodeWithAStuckFeedInTurn"),
+          mutant(
+                  "a replay stalls while it waits for the feed",
+                  "an unconfirmed state is not served")
+              .edit("ReplayGuard", " || !applier.events().hasRoom()", "")
+              .failsTest(SERVICE_TEST, "shouldNotCountTheWaitForTheFeedAsAStalledReplay"),
           mutant("window ignores the cost", "a light client waits for no backlog")
               .edit("CommandWindow", "MAX_PROPOSED_NS / costNs", "MAX_PROPOSED_NS")
               .failsTest(REQUESTS_TEST, "shouldCommitForALightClientAfterAFewSlowCommands"),

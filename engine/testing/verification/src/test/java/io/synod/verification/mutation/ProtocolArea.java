@@ -151,8 +151,6 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "only the host paces bursts",
                   "QueryQuarantine.beginCheck:",
                   "a simulated check ends before the watchdog looks at it",
-                  "QueryQuarantine.end:",
-                  "a simulated query returns before the watchdog looks at it",
                   "QueryQuarantine.repeatAnnouncement:",
                   "a run ends less than a minute after its last slow query")),
           new ProtocolArea(

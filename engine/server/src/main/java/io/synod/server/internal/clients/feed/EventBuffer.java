@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
@@ -19,8 +20,9 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * publish the same events at the same time, so none may drop them merely because it is busy. If the
  * buffer is nearly full, the node therefore stops applying the log, and continues to vote.
  *
- * <p>Events are dropped only if the feed cannot store them, or if its thread has been stuck for
- * seconds. The feed later fetches them from another node.
+ * <p>Events are dropped only if the feed cannot store them, or if a single instance overflows the
+ * buffer while the feed's thread is stuck. The node cannot vote in the middle of an instance, so
+ * that wait has a limit. The feed later fetches dropped events from another node.
  */
 final class EventBuffer implements EventSink {
   /** The message type of an event's frame. */
@@ -38,7 +40,7 @@ final class EventBuffer implements EventSink {
    * The feed's thread counts as stuck if it takes nothing from the buffer for this long. That is
    * well below the timeout after which a media driver considers its client dead.
    */
-  private static final long STUCK_NS = TimeUnit.SECONDS.toNanos(5);
+  static final long STUCK_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final OneToOneRingBuffer ring =
       new OneToOneRingBuffer(
@@ -48,14 +50,15 @@ final class EventBuffer implements EventSink {
   private final EventGate gate;
   private final LongPredicate lacks;
   private final Consumer<BooleanSupplier> syncer;
+  private final NanoClock clock;
 
-  private volatile boolean canStore = true;
+  private volatile boolean canStore;
   private Runnable backPressure = YieldingIdleStrategy.INSTANCE::idle;
 
   /** The position of the feed's thread when the node last had to wait, and since when it is so. */
-  private long awaitedPosition = -1;
+  private volatile long awaitedPosition = -1;
 
-  private long awaitedSinceNs;
+  private volatile long awaitedSinceNs;
   private long reportedThrough;
   private long skipped;
   private long messages;
@@ -70,10 +73,14 @@ final class EventBuffer implements EventSink {
    * @param syncer syncs the feed once a condition holds, which says that it has read far enough.
    */
   EventBuffer(
-      final LongPredicate lacks, final Consumer<BooleanSupplier> syncer, final EventSpill spill) {
+      final LongPredicate lacks,
+      final Consumer<BooleanSupplier> syncer,
+      final EventSpill spill,
+      final NanoClock clock) {
     gate = new EventGate(ring, spill, lacks);
     this.lacks = lacks;
     this.syncer = syncer;
+    this.clock = clock;
   }
 
   @Override
@@ -116,7 +123,7 @@ final class EventBuffer implements EventSink {
 
   @Override
   public boolean hasRoom() {
-    return ring.size() <= HIGH_WATER_MARK || !isDraining();
+    return ring.size() <= HIGH_WATER_MARK || !shouldWait();
   }
 
   @Override
@@ -165,22 +172,32 @@ final class EventBuffer implements EventSink {
     }
   }
 
+  /** Whether the node has waited for the feed's thread for seconds. Any thread may call this. */
+  boolean isStuck() {
+    return ring.consumerPosition() == awaitedPosition
+        && clock.nanoTime() - awaitedSinceNs >= STUCK_NS;
+  }
+
   private int claim(final int length) {
     int index = ring.tryClaim(EVENT, length);
-    while (index < 0 && isDraining()) {
+    while (index < 0 && shouldWait() && !isStuck()) {
       backPressure.run();
       index = ring.tryClaim(EVENT, length);
     }
     return index;
   }
 
-  private boolean isDraining() {
-    final long nowNs = System.nanoTime();
+  /** Returns false if no wait would make room. Otherwise it times the wait. */
+  private boolean shouldWait() {
+    if (!canStore || gate.isBlockedByReplay()) {
+      awaitedPosition = -1;
+      return false;
+    }
     final long position = ring.consumerPosition();
     if (position != awaitedPosition) {
+      awaitedSinceNs = clock.nanoTime();
       awaitedPosition = position;
-      awaitedSinceNs = nowNs;
     }
-    return canStore && nowNs - awaitedSinceNs < STUCK_NS;
+    return true;
   }
 }

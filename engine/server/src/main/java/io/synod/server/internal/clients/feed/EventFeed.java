@@ -126,7 +126,7 @@ public final class EventFeed implements AutoCloseable {
             new FeedAccess((node, id) -> listener.connect(node, Service.FEED), "", true));
     requests = new EventRequests(sources);
     spill = new EventSpill(settings, freeSpace);
-    buffer = new EventBuffer(this::lacks, this::sync, spill);
+    buffer = new EventBuffer(this::lacks, this::sync, spill, System::nanoTime);
     members = settings.members();
     storage =
         new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
@@ -137,7 +137,6 @@ public final class EventFeed implements AutoCloseable {
     try {
       queue = new EventQueue(settings, freeSpace, logger::onWarning);
     } catch (final Exception | AssertionError | InternalError e) {
-      buffer.canStore(false);
       throw new IllegalStateException(
           e.getMessage() + "; repair or delete " + settings.directory(), e);
     }
@@ -160,6 +159,7 @@ public final class EventFeed implements AutoCloseable {
     }
     order = opened;
     server.open();
+    buffer.canStore(true);
     worker.start(this::run);
   }
 
@@ -199,6 +199,9 @@ public final class EventFeed implements AutoCloseable {
   public String problem() {
     if (server != null && server.isStuck()) {
       return "serves no subscribers of its event feed: take a thread dump to see where synod-feed-server is blocked";
+    }
+    if (buffer.isStuck()) {
+      return "applies no commands, because its event feed is stuck: check the feed's disk, and take a thread dump to see where synod-feed is blocked";
     }
     return order == null ? storage.problem() : problem;
   }

@@ -438,6 +438,10 @@ public final class ReplicaGroup implements AutoCloseable {
     return membership;
   }
 
+  public QueryQuarantine quarantine() {
+    return quarantine;
+  }
+
   public Replica replica() {
     return replica;
   }

@@ -55,6 +55,7 @@ public final class SimulatedNode {
   private long busyUntilNs;
 
   private LongSupplier callbackNs = () -> 0;
+  private boolean isFeedStuck;
   private boolean failsToLoad;
   private boolean startsChangedCode;
   private int servedBuild;
@@ -333,6 +334,15 @@ public final class SimulatedNode {
   /** Sets the source of each callback's duration in nanoseconds. It outlasts a restart. */
   public void callbackNs(final LongSupplier durations) {
     callbackNs = durations;
+  }
+
+  /** Sets whether the event feed has no room, so that nothing is applied. It outlasts a restart. */
+  public void feedStuck(final boolean isStuck) {
+    isFeedStuck = isStuck;
+  }
+
+  public boolean isFeedStuck() {
+    return isFeedStuck;
   }
 
   public void onCallback() {

@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Injects {@link Fault#SLOW_SERIES}. The callbacks of slow hosts end with the other faults. The
- * scans continue, because the cluster must elect a leader and commit in spite of them.
+ * Injects {@link Fault#SLOW_SERIES}. Slow hosts and stuck event feeds recover with the other
+ * faults. The scans continue, because the cluster must elect a leader and commit in spite of them.
  */
 public final class SlowSeries {
   private static final int MAX_ELECTION_TIMEOUTS = 3;
@@ -44,7 +44,7 @@ public final class SlowSeries {
       return;
     }
     stop();
-    switch (random.nextInt(3)) {
+    switch (random.nextInt(4)) {
       case 0 -> startScans(random.nextInt(4) == 0 ? drawHangNs() : drawDurationNs());
       case 1 -> {
         final long durationNs = drawDurationNs() >> random.nextInt(8);
@@ -52,6 +52,12 @@ public final class SlowSeries {
         for (final SimulatedNode node : drawNodes()) {
           cluster.note("the callbacks of node " + node.id() + " become slow");
           node.callbackNs(() -> random.chance(share) ? durationNs : 0);
+        }
+      }
+      case 2 -> {
+        for (final SimulatedNode node : drawNodes()) {
+          cluster.note("the event feed of node " + node.id() + " is stuck");
+          node.feedStuck(true);
         }
       }
       default -> cluster.note("no callback is slow");
@@ -89,7 +95,10 @@ public final class SlowSeries {
   private void stop() {
     scanners.forEach(ScanningClient::close);
     scanners.clear();
-    cluster.nodes().forEach(node -> node.callbackNs(() -> 0));
+    for (final SimulatedNode node : cluster.nodes()) {
+      node.callbackNs(() -> 0);
+      node.feedStuck(false);
+    }
   }
 
   private long drawDurationNs() {

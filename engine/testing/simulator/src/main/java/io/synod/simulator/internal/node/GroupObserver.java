@@ -69,6 +69,7 @@ final class GroupObserver implements Interceptor, EventSink {
   private boolean hasApplied;
   private long chosenAtStart;
   private boolean isHashWrong;
+  private boolean hasLastQueryFailed;
 
   /** Creates an observer. Call {@link #attach} before the group starts. */
   GroupObserver(
@@ -110,6 +111,8 @@ final class GroupObserver implements Interceptor, EventSink {
 
   void onCycleStart(final long nowNs) {
     leadership.onCycleStart(nowNs);
+    // The time of a simulated query passes after its duty cycle, so it really returns only now.
+    group.quarantine().end(hasLastQueryFailed);
     slowInstances = 0;
   }
 
@@ -186,6 +189,11 @@ final class GroupObserver implements Interceptor, EventSink {
       }
       checker.executions().onLoaded(node.id(), instance);
     }
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return !node.isFeedStuck();
   }
 
   @Override
@@ -322,6 +330,7 @@ final class GroupObserver implements Interceptor, EventSink {
         if (isAnswered) {
           changedCode.onAnswer();
         }
+        hasLastQueryFailed = !isAnswered;
         checkAnswer(number, isAnswered, answer, length);
         target.onAnswer(asker, number, isAnswered, instance, answer, length);
       }

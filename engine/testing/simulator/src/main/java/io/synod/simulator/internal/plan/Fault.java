@@ -126,8 +126,9 @@ public enum Fault {
   /** The watchdog runs during callbacks. After the other faults, callbacks are slow or hang. */
   SLOW_CALLBACK(0.25),
   /**
-   * During the other faults, series of callbacks are slow on one node or on all. Series of slow and
-   * failing queries continue until the cluster has recovered from those faults.
+   * During the other faults, series of callbacks are slow, or the event feed is stuck, on one node
+   * or on all. Series of slow and failing queries continue until the cluster has recovered from
+   * those faults.
    */
   SLOW_SERIES(0.2),
   /** Clients often stop reading while many long replies are due. */

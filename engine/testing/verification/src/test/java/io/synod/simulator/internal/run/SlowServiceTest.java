@@ -2,10 +2,12 @@ package io.synod.simulator.internal.run;
 
 import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
 import io.synod.server.internal.replica.group.ReplicaGroup;
+import io.synod.server.internal.statemachine.ReplayPhase;
 import io.synod.simulator.internal.check.Scan;
 import io.synod.simulator.internal.client.ScanningClient;
 import io.synod.simulator.internal.client.SimulatedClient;
@@ -70,6 +72,48 @@ class SlowServiceTest {
       slow.callbackNs(() -> 0);
       cluster.runFor(SECOND);
     }
+  }
+
+  @Test
+  void shouldTransferFromEachNodeWithAStuckFeedInTurn() {
+    for (int i = 0; i < 3; i++) {
+      final SimulatedNode stuck = cluster.leader();
+      stuck.feedStuck(true);
+      commit();
+      assertNotSame(stuck, cluster.leader());
+      stuck.feedStuck(false);
+      cluster.runFor(10 * SECOND);
+    }
+  }
+
+  @Test
+  void shouldFailOverWithTheVoteOfANodeWhoseFeedIsStuck() {
+    for (int i = 0; i < 2; i++) {
+      leader = cluster.leader();
+      final SimulatedNode stuck = followers().get(i);
+      stuck.feedStuck(true);
+      commit();
+      cluster.crash(leader.id());
+      commit();
+      cluster.start(leader.id());
+      stuck.feedStuck(false);
+      cluster.runFor(10 * SECOND);
+    }
+  }
+
+  /** A stalled replay would answer queries and save snapshots. */
+  @Test
+  void shouldNotCountTheWaitForTheFeedAsAStalledReplay() {
+    final SimulatedNode node = followers().get(0);
+    cluster.crash(node.id());
+    commit();
+    node.feedStuck(true);
+    cluster.start(node.id());
+    cluster.runFor(30 * SECOND);
+    assertEquals(ReplayPhase.REPLAYING, group(node).replayPhase());
+
+    node.feedStuck(false);
+    assertTrue(cluster.runUntil(() -> group(node).replayPhase() == ReplayPhase.LIVE, 20 * SECOND));
   }
 
   @Test

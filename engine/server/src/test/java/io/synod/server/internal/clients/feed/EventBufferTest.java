@@ -1,0 +1,110 @@
+package io.synod.server.internal.clients.feed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The test's thread plays both the node's thread and the feed's thread. */
+class EventBufferTest {
+  private static final long MAX_BYTES = 64 << 20;
+  private static final long RESERVE_BYTES = 100 << 20;
+
+  private final UnsafeBuffer event = new UnsafeBuffer(new byte[64 << 10]);
+  @AutoClose private EventSpill spill;
+  private EventBuffer buffer;
+  private long freeBytes = 1L << 40;
+  private long published;
+  private long nowNs;
+
+  @BeforeEach
+  void fillTheBuffer(@TempDir final Path directory) {
+    final FeedMembers members = new FeedMembers(1, Map.of(), Map.of());
+    final FeedSettings settings =
+        new FeedSettings(1, directory, MAX_BYTES, RESERVE_BYTES, 8, members);
+    spill = new EventSpill(settings, ignored -> freeBytes);
+    buffer = new EventBuffer(number -> true, isStored -> {}, spill, () -> nowNs);
+    buffer.canStore(true);
+    while (buffer.hasRoom()) {
+      publish();
+    }
+  }
+
+  /** Shared storage can stall on all nodes at once, and then none has the events. */
+  @Test
+  void shouldHoldUpTheLogForAsLongAsTheFeedIsStuck() {
+    assertFalse(buffer.isStuck());
+    nowNs += 100 * EventBuffer.STUCK_NS;
+    assertFalse(buffer.hasRoom());
+    assertTrue(buffer.isStuck());
+
+    assertEquals(published, read(false));
+    assertTrue(buffer.hasRoom());
+    assertFalse(buffer.isStuck());
+  }
+
+  @Test
+  void shouldLimitTheWaitWithinAnInstance() {
+    buffer.backPressure(() -> nowNs += EventBuffer.STUCK_NS / 10);
+    while (buffer.skipped() == 0) {
+      publish();
+    }
+
+    assertEquals(EventBuffer.STUCK_NS, nowNs);
+  }
+
+  @Test
+  void shouldNotWaitForAFeedThatStoresNothing() {
+    buffer.canStore(false);
+
+    assertTrue(buffer.hasRoom());
+  }
+
+  @Test
+  void shouldLeaveTheReserveAndTheRoomOfTheQueueFree() {
+    buffer.holdAfter(0);
+    freeBytes = RESERVE_BYTES + 2 * MAX_BYTES / EventQueue.FILES;
+    assertEquals(0, read(false));
+
+    freeBytes += MAX_BYTES;
+    assertEquals(published, read(false));
+  }
+
+  /** Only the rest of the replay releases the held events, so a wait would never end. */
+  @Test
+  void shouldContinueAReplayWhoseHeldEventsDoNotFitOnTheDisk() {
+    buffer.holdAfter(0);
+    freeBytes = 0;
+    read(false);
+    assertTrue(buffer.hasRoom());
+
+    buffer.holdAfter(Long.MAX_VALUE);
+    assertFalse(buffer.hasRoom());
+  }
+
+  @Test
+  void shouldWaitForAGapToBeFetchedIfLaterEventsDoNotFitOnTheDisk() {
+    freeBytes = 0;
+    read(true);
+    nowNs += 100 * EventBuffer.STUCK_NS;
+
+    assertFalse(buffer.hasRoom());
+  }
+
+  private void publish() {
+    buffer.onEvent(++published, 0, event, 0, event.capacity());
+  }
+
+  private int read(final boolean hasGap) {
+    final Action action = hasGap ? Action.ABORT : Action.CONTINUE;
+    return buffer.read((type, source, index, length) -> action, 1_000, hasGap);
+  }
+}
