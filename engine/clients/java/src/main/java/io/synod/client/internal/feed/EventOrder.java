@@ -2,7 +2,6 @@ package io.synod.client.internal.feed;
 
 import io.synod.codec.frame.EventMessage;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -49,8 +48,9 @@ public final class EventOrder {
   private boolean isRequestDue;
   private long requestedNs;
   private long missingSinceNs;
+  private boolean isLastRound;
 
-  /** The nodes that have been asked in vain since the next event was found to be missing. */
+  /** The nodes that need no further request in this round of the search for a missing event. */
   private final Set<FeedNodes.Node> triedNodes = new HashSet<>();
 
   /** The nodes that are known to lack the next event. */
@@ -62,8 +62,7 @@ public final class EventOrder {
    * @param next the number of the first event to deliver, or 0 to start at the current end of the
    *     feed.
    * @param requests fetches missing events from the nodes.
-   * @param timeoutNs how long unresponsive nodes are retried before events count as lost. Each node
-   *     is tried at least once.
+   * @param timeoutNs how long unresponsive nodes are retried before events count as lost.
    */
   public EventOrder(
       final long next,
@@ -173,6 +172,7 @@ public final class EventOrder {
 
   private void advance(final long to) {
     next = to;
+    isLastRound = false;
     if (!triedNodes.isEmpty() || !lackingNodes.isEmpty()) {
       triedNodes.clear();
       lackingNodes.clear();
@@ -210,13 +210,22 @@ public final class EventOrder {
       lackingNodes.add(requests.node());
     }
     triedNodes.add(requests.node());
+    if (ahead != NONE && triedNodes.containsAll(requests.nodes().all())) {
+      endRound(nowNs);
+    }
     requests.nextNode(node -> ahead != NONE && !triedNodes.contains(node));
-    final List<FeedNodes.Node> nodes = requests.nodes().all();
-    // Try every node at least once. A request to a node that is down can outlast the timeout, and
-    // the next node may have all the events.
-    final boolean mayRetry = !triedNodes.containsAll(nodes) || nowNs - missingSinceNs < timeoutNs;
-    if (ahead != NONE && (lackingNodes.containsAll(nodes) || !mayRetry)) {
+  }
+
+  /**
+   * A round asks every node that may have the missing event, even if its last request has failed.
+   * The last round begins after the timeout, because a single request or a pause can outlast that.
+   */
+  private void endRound(final long nowNs) {
+    if (isLastRound || lackingNodes.containsAll(requests.nodes().all())) {
       skipLostEvents();
+    } else {
+      isLastRound = nowNs - missingSinceNs >= timeoutNs;
+      triedNodes.retainAll(lackingNodes);
     }
   }
 
