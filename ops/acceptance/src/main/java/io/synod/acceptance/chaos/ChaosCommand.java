@@ -57,7 +57,7 @@ public final class ChaosCommand implements Callable<Integer> {
   private static final int UNAVAILABLE = 3;
   private static final int MAX_RATE = 10_000;
 
-  /** At this rate, {@link Venue#MAX_REQUESTS} last for more than two minutes. */
+  /** The reconciliation needs all events, and at this rate the feed holds those of a slow round. */
   private static final int MAX_EXCHANGE_RATE = 200;
 
   /** A round that has less time than this would do little more than start its cluster. */

@@ -110,6 +110,16 @@ final class ExchangeScenario {
 
   /** Runs a step, and checks that only the clients of a killed gateway were logged out. */
   void run(final Step step) throws IOException, InterruptedException {
+    try {
+      disrupt(step);
+    } catch (final UserException e) {
+      // A Logout or a Reject explains why a client is not served.
+      checkSessions();
+      throw e;
+    }
+  }
+
+  private void disrupt(final Step step) throws IOException, InterruptedException {
     final int leader = monitor.leader();
     final int gateway =
         step == Step.KILL_LEADER ? 0 : Venue.GATEWAYS.get(gatewayIndex++ % Venue.GATEWAYS.size());
@@ -199,13 +209,17 @@ final class ExchangeScenario {
   private void require(final Monitor.Condition condition) throws IOException, InterruptedException {
     monitor.require(
         () -> {
-          for (final FixTrader trader : traders) {
-            if (!trader.problems().isEmpty()) {
-              throw new UserException(trader.problems().get(0));
-            }
-          }
+          checkSessions();
           return condition.obstacle();
         });
+  }
+
+  private void checkSessions() {
+    for (final FixTrader trader : traders) {
+      if (!trader.problems().isEmpty()) {
+        throw new UserException(trader.problems().get(0));
+      }
+    }
   }
 
   private static FixTrader connect(final FixTrader trader, final Path directory) {

@@ -181,7 +181,7 @@ final class FixTrader extends ApplicationAdapter {
   }
 
   private synchronized Message nextRequest() {
-    if (unanswered.size() >= MAX_UNANSWERED || requests.size() >= Venue.MAX_REQUESTS) {
+    if (unanswered.size() >= MAX_UNANSWERED) {
       return null;
     }
     final Message request = new Message();

@@ -48,9 +48,6 @@ final class Venue {
   static final long TICK = 100;
   static final long MIDDLE = 1_000_000;
 
-  /** No client sends more requests, so that all their ids fit the order pool. */
-  static final int MAX_REQUESTS = 28_000;
-
   private static final int MAX_OPEN_ORDERS = 2048;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
