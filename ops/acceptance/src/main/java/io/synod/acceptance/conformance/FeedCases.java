@@ -16,6 +16,7 @@ final class FeedCases {
     cases.put("feed-duplicates", FeedCases::duplicates);
     cases.put("feed-gaps", FeedCases::gaps);
     cases.put("feed-restarting-node", FeedCases::restarting);
+    cases.put("feed-slow-handshake", FeedCases::slowHandshake);
     cases.put("feed-lost-events", FeedCases::lost);
     cases.put("feed-failover", FeedCases::failover);
     cases.put("feed-partitioned-node", FeedCases::partitioned);
@@ -94,6 +95,13 @@ final class FeedCases {
     trial.pause(3_000);
     cluster.node(2).isDown = false;
     expect(cluster, client, 1, number -> false);
+  }
+
+  private static void slowHandshake(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
+    cluster.delayMs = 1_500;
+    cluster.publish(3);
+    expect(cluster, cluster.subscribe("1"), 1, number -> false);
   }
 
   private static void lost(final CaseRun trial) throws IOException {

@@ -96,7 +96,8 @@ public final class FeedConnection implements AutoCloseable {
       failure = "it sent a frame that is too long";
     } else if (work == FrameChannel.END) {
       onFailure(stream.failure(), nowNs);
-    } else if (nowNs - heardNs >= (stream.welcome() == null ? CONNECT_TIMEOUT_NS : TIMEOUT_NS)) {
+    } else if (nowNs - heardNs >= (stream.welcome() == null ? connectTimeoutNs() : TIMEOUT_NS)) {
+      node.timeouts++;
       onFailure("timed out", nowNs);
     }
   }
@@ -129,6 +130,11 @@ public final class FeedConnection implements AutoCloseable {
   @Override
   public void close() {
     stream.close();
+  }
+
+  /** The limit grows, so that a handshake on a slow host or network cannot fail for ever. */
+  private long connectTimeoutNs() {
+    return Math.min(TIMEOUT_NS, CONNECT_TIMEOUT_NS * (1 + node.timeouts / 2));
   }
 
   private void connect(final boolean forwarded) {

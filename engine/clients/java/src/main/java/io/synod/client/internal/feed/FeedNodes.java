@@ -29,6 +29,9 @@ public final class FeedNodes {
     /** True if the last request did not return this cluster's feed. */
     boolean hasFailed;
 
+    /** The number of connections that have timed out since the node was last reached. */
+    int timeouts;
+
     Node(final String endpoint) {
       this.endpoint = endpoint;
     }
@@ -110,6 +113,7 @@ public final class FeedNodes {
 
   void onReached(final Node node, final boolean isForwarded) {
     node.isForwarded = isForwarded;
+    node.timeouts = 0;
     if (!isForwarded && seeds.contains(node.endpoint)) {
       gateway = node.endpoint;
     }
