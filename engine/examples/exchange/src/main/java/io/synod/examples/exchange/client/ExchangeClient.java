@@ -91,6 +91,14 @@ public final class ExchangeClient implements AutoCloseable {
     return reports.position();
   }
 
+  /**
+   * Pauses or resumes the delivery of reports, from the next poll on. They wait in the event feed
+   * meanwhile. Keep polling, so that the session stays open and requests are still sent.
+   */
+  public void pauseReports(final boolean isPaused) {
+    reports.pause(isPaused);
+  }
+
   /** Offers the latest message of an encoder. See {@link #offer(DirectBuffer, int)}. */
   public long offer(final ExchangeCommands request) {
     return offer(request.buffer(), request.length());

@@ -41,6 +41,7 @@ final class ReportStream implements FeedListener, AutoCloseable {
 
   private FeedSubscriber feed;
   private boolean isPolling;
+  private boolean isPaused;
   private boolean isClosed;
 
   ReportStream(
@@ -60,6 +61,11 @@ final class ReportStream implements FeedListener, AutoCloseable {
 
   ReportPosition position() {
     return new ReportPosition(delivered, event);
+  }
+
+  /** Pushes are dropped during a pause, and their reports are fetched from the feed afterwards. */
+  void pause(final boolean value) {
+    isPaused = value;
   }
 
   void onLatest(final long sequence) {
@@ -86,11 +92,16 @@ final class ReportStream implements FeedListener, AutoCloseable {
 
   void onPush(final long instance, final DirectBuffer buffer, final int offset, final int length) {
     onLatest(report.wrapAndApplyHeader(buffer, offset, header).sequence());
-    deliver();
+    if (!isPaused) {
+      deliver();
+    }
   }
 
   /** Follows the feed while reports are missing, and returns the amount of work. */
   int poll() {
+    if (isPaused) {
+      return 0;
+    }
     if (feed == null) {
       feed =
           hasStarted() && delivered < latest

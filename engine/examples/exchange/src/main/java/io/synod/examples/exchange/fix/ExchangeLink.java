@@ -93,6 +93,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   private final ExchangeClient client;
   private Request current;
   private int queuedBytes;
+  private boolean isOutputPaused;
   private long progressNs = System.nanoTime();
 
   /** The account's state at the Logon, which no earlier connection can change any more. */
@@ -187,6 +188,15 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     isAnswerUnstored = false;
   }
 
+  /** Pauses or resumes all reports and responses. Commands, such as cancels, are still sent. */
+  void pauseOutput(final boolean isPaused) {
+    isOutputPaused = isPaused;
+    client.pauseReports(isPaused);
+    if (isPaused) {
+      progressNs = System.nanoTime();
+    }
+  }
+
   /** Runs one duty cycle, and returns the amount of work. */
   int poll() {
     int work = 0;
@@ -198,6 +208,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     if (!position.equals(store.reports())) {
       advance(position);
     }
+    complete();
     if (queuedBytes > 0 && System.nanoTime() - progressNs > timeout.toNanos()) {
       throw new IllegalStateException("the exchange is unavailable");
     }
@@ -346,7 +357,9 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   }
 
   private void complete() {
-    while (!decided.isEmpty() && decided.peek().lastReport <= store.reports().sequence()) {
+    while (!isOutputPaused
+        && !decided.isEmpty()
+        && decided.peek().lastReport <= store.reports().sequence()) {
       final Request request = decided.peek();
       try {
         if (request.answer != null) {

@@ -357,7 +357,8 @@ final class FixConnection implements Responder {
     }
     // Only a reset empties a full store, so new reports must not fill it while older ones are
     // unread.
-    final int work = isStoreNearlyFull() && !sender.isDone() ? 0 : link.poll();
+    link.pauseOutput(isStoreNearlyFull() && !sender.isDone());
+    final int work = link.poll();
     commit();
     return work + sender.send();
   }

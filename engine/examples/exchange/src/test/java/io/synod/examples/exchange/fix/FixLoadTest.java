@@ -298,6 +298,8 @@ class FixLoadTest {
           new RawClient(gateway, name, engine(name).getExpectedTargetNum()).logOn("")) {
         client.expect("35=A");
         client.send("2", "7=2 16=0");
+        client.send("D", "11=meanwhile" + BUY);
+        Trader.await(() -> venue.state(name).openOrders() == 1);
         final Thread flood = new Thread(() -> sendUntilClosed(client, "H", status));
         flood.start();
         flood.join(3_000);
@@ -305,6 +307,8 @@ class FixLoadTest {
         for (int i = 2; i < last.getHeader().getInt(MsgSeqNum.FIELD); i++) {
           client.expect("43=Y 34=" + i);
         }
+        client.expect("35=4 123=Y");
+        client.expect("150=0 11=meanwhile");
       }
       assertTrue(last.getString(58).contains("first log on without a reset"), last::toString);
     }
