@@ -75,6 +75,9 @@ final class CallbackMutants {
                   "an unconfirmed state is not served")
               .edit("ReplayGuard", " || !applier.events().hasRoom()", "")
               .failsTest(SERVICE_TEST, "shouldNotCountTheWaitForTheFeedAsAStalledReplay"),
+          mutant("a stuck feed is no fault", "a leader that serves nobody is soon replaced")
+              .edit("NodeHealth", "waitedNs >= Readiness.MAX_STALL_NS", "false")
+              .failsTest(SERVICE_TEST, "shouldTransferFromEachNodeWithAStuckFeedInTurn"),
           mutant("window ignores the cost", "a light client waits for no backlog")
               .edit("CommandWindow", "MAX_PROPOSED_NS / costNs", "MAX_PROPOSED_NS")
               .failsTest(REQUESTS_TEST, "shouldCommitForALightClientAfterAFewSlowCommands"),

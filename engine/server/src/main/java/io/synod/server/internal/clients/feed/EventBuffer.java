@@ -56,9 +56,9 @@ final class EventBuffer implements EventSink {
   private Runnable backPressure = YieldingIdleStrategy.INSTANCE::idle;
 
   /** The position of the feed's thread when the node last had to wait, and since when it is so. */
-  private volatile long awaitedPosition = -1;
+  private long awaitedPosition = -1;
 
-  private volatile long awaitedSinceNs;
+  private long awaitedSinceNs;
   private long reportedThrough;
   private long skipped;
   private long messages;
@@ -172,12 +172,6 @@ final class EventBuffer implements EventSink {
     }
   }
 
-  /** Whether the node has waited for the feed's thread for seconds. Any thread may call this. */
-  boolean isStuck() {
-    return ring.consumerPosition() == awaitedPosition
-        && clock.nanoTime() - awaitedSinceNs >= STUCK_NS;
-  }
-
   private int claim(final int length) {
     int index = ring.tryClaim(EVENT, length);
     while (index < 0 && shouldWait() && !isStuck()) {
@@ -187,17 +181,18 @@ final class EventBuffer implements EventSink {
     return index;
   }
 
-  /** Returns false if no wait would make room. Otherwise it times the wait. */
+  /** Returns false if no wait would make room. */
   private boolean shouldWait() {
-    if (!canStore || gate.isBlockedByReplay()) {
-      awaitedPosition = -1;
-      return false;
-    }
+    return canStore && !gate.isBlockedByReplay();
+  }
+
+  private boolean isStuck() {
+    final long nowNs = clock.nanoTime();
     final long position = ring.consumerPosition();
     if (position != awaitedPosition) {
-      awaitedSinceNs = clock.nanoTime();
       awaitedPosition = position;
+      awaitedSinceNs = nowNs;
     }
-    return true;
+    return nowNs - awaitedSinceNs >= STUCK_NS;
   }
 }

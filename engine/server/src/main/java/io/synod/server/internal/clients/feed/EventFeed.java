@@ -200,9 +200,6 @@ public final class EventFeed implements AutoCloseable {
     if (server != null && server.isStuck()) {
       return "serves no subscribers of its event feed: take a thread dump to see where synod-feed-server is blocked";
     }
-    if (buffer.isStuck()) {
-      return "applies no commands, because its event feed is stuck: check the feed's disk, and take a thread dump to see where synod-feed is blocked";
-    }
     return order == null ? storage.problem() : problem;
   }
 

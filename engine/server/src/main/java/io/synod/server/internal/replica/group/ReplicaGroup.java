@@ -295,6 +295,7 @@ public final class ReplicaGroup implements AutoCloseable {
     roles.update();
     port.doSlowWork(nowNs);
     health.isPortUnreachable(port.isUnreachable());
+    health.onFeedWait(slowness.heldUpNs());
     health.update(nowNs);
     hashes.doSlowWork(nowNs);
     compareStates(nowNs);

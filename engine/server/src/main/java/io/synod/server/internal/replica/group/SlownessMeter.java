@@ -56,6 +56,11 @@ final class SlownessMeter {
     isHeldUp = applied == 0;
   }
 
+  /** Returns for how long the event feed has kept the node from applying anything. */
+  long heldUpNs() {
+    return heldUpNs;
+  }
+
   /** Returns a number from 0 to 100. */
   int percent() {
     return (int) Math.min(100, 100 * share * decay(nowNs - updatedNs));

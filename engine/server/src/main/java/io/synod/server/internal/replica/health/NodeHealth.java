@@ -41,6 +41,7 @@ public final class NodeHealth {
   private boolean isCorrupt;
   private boolean isCertificateRefused;
   private boolean isPortUnreachable;
+  private boolean isFeedStuck;
   private boolean hasCapacity = true;
 
   /**
@@ -109,6 +110,11 @@ public final class NodeHealth {
     isPortUnreachable = value;
   }
 
+  /** Takes the time for which the node has applied nothing, because its event feed has no room. */
+  public void onFeedWait(final long waitedNs) {
+    isFeedStuck = waitedNs >= Readiness.MAX_STALL_NS;
+  }
+
   /**
    * Returns why this node should not lead although it may still vote, as a phrase that follows its
    * name, or an empty string.
@@ -119,7 +125,9 @@ public final class NodeHealth {
 
   /** Returns true if the handicap is only that the journal will soon be full. */
   public boolean isShortOfSpace() {
-    return serviceFault() == Readiness.State.OUT_OF_SPACE && readiness.storageFault().isEmpty();
+    return serviceFault() == Readiness.State.OUT_OF_SPACE
+        && readiness.storageFault().isEmpty()
+        && !isFeedStuck;
   }
 
   private Readiness.State serviceFault() {
@@ -128,6 +136,9 @@ public final class NodeHealth {
     }
     if (!readiness.storageFault().isEmpty()) {
       return Readiness.State.STORAGE_FAULT;
+    }
+    if (isFeedStuck) {
+      return Readiness.State.FEED_STUCK;
     }
     if (isCertificateRefused) {
       return Readiness.State.CERTIFICATE_REFUSED;
@@ -144,7 +155,8 @@ public final class NodeHealth {
         || isSnapshotStuck()) {
       return Fitness.FAULTY;
     }
-    if (isCertificateRefused || isPortUnreachable) {
+    // Such a node cannot serve clients, but its successor may need its vote.
+    if (isCertificateRefused || isPortUnreachable || isFeedStuck) {
       return Fitness.UNREACHABLE;
     }
     return readiness.isReady() ? Fitness.READY : Fitness.NOT_READY;

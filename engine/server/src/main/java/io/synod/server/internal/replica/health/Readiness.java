@@ -42,6 +42,8 @@ public final class Readiness {
     FOREIGN_DISK("does not vote, because the cluster knows it with another data directory"),
     OUT_OF_SPACE("cannot extend its journal: its warnings say why"),
     STORAGE_FAULT("cannot use its storage"),
+    FEED_STUCK(
+        "applies no commands, because its event feed is stuck: check the feed's disk, and take a thread dump to see where synod-feed is blocked"),
     CERTIFICATE_REFUSED("has a certificate that clients and peers refuse: its warnings say why"),
     PORT_UNREACHABLE(
         "cannot be reached by TCP, although its datagrams get through: check the firewalls"),

@@ -41,14 +41,11 @@ class EventBufferTest {
   /** Shared storage can stall on all nodes at once, and then none has the events. */
   @Test
   void shouldHoldUpTheLogForAsLongAsTheFeedIsStuck() {
-    assertFalse(buffer.isStuck());
     nowNs += 100 * EventBuffer.STUCK_NS;
     assertFalse(buffer.hasRoom());
-    assertTrue(buffer.isStuck());
 
     assertEquals(published, read(false));
     assertTrue(buffer.hasRoom());
-    assertFalse(buffer.isStuck());
   }
 
   @Test

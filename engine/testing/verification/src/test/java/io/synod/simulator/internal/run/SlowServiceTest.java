@@ -74,9 +74,10 @@ class SlowServiceTest {
     }
   }
 
+  /** Such a leader serves nobody, so the long backoff of a slow leader must not apply. */
   @Test
   void shouldTransferFromEachNodeWithAStuckFeedInTurn() {
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 6; i++) {
       final SimulatedNode stuck = cluster.leader();
       stuck.feedStuck(true);
       commit();
