@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
@@ -335,7 +336,7 @@ class AsyncClientTest {
   }
 
   @Test
-  void shouldSayWhichCommandsWereNotSentWhenItIsClosed() {
+  void shouldSayWhichCommandsWereNotSentWhenItIsClosed() throws InterruptedException {
     try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 1)) {
       final List<CompletableFuture<DirectBuffer>> sent = new ArrayList<>();
       final CountDownLatch heldBack = new CountDownLatch(1);
@@ -356,7 +357,10 @@ class AsyncClientTest {
         for (int i = 0; i < MANY; i++) {
           sent.add(client.send(bytes, 0, LONG_COMMAND, TIMEOUT));
         }
-        awaitQuietly(heldBack);
+        // Only a refused offer is reported, and the client may have taken all commands at once.
+        while (!heldBack.await(10, TimeUnit.MILLISECONDS)) {
+          sent.add(client.send(bytes, 0, LONG_COMMAND, TIMEOUT));
+        }
         // At first the client may still send everything. Each timeout takes at least one duty cycle
         // of its thread.
         for (int i = 0; i < 10; i++) {
