@@ -82,6 +82,11 @@ final class FixConnection implements Responder {
   private long openNs = System.nanoTime();
   private int aheadBytes;
 
+  /**
+   * True from a Logon until the client's next message, which is its ResendRequest if it has one.
+   */
+  private boolean mayRequestResend;
+
   FixConnection(final FixSession owner, final IoSession socket) {
     this.owner = owner;
     this.socket = socket;
@@ -221,6 +226,7 @@ final class FixConnection implements Responder {
           Integer.parseInt(logon.getOptionalString(HeartBtInt.FIELD).orElse("0")));
       // After the first Logout, the client still has room to fetch what it has missed.
       storeLimit = isStoreNearlyFull() ? owner.options.maxStoreBytes() : warningBytes();
+      mayRequestResend = true;
     } else {
       disconnect();
     }
@@ -311,6 +317,7 @@ final class FixConnection implements Responder {
             "too many messages follow a sequence gap: answer the ResendRequest");
       }
       next(message);
+      mayRequestResend = false;
     } catch (final InvalidMessage e) {
       owner.onErrorEvent("Invalid message: " + e.getMessage());
     }
@@ -357,7 +364,7 @@ final class FixConnection implements Responder {
     }
     // Only a reset empties a full store, so new reports must not fill it while older ones are
     // unread.
-    link.pauseOutput(isStoreNearlyFull() && !sender.isDone());
+    link.pauseOutput(isStoreNearlyFull() && (mayRequestResend || !sender.isDone()));
     final int work = link.poll();
     commit();
     return work + sender.send();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import quickfix.field.MsgSeqNum;
 class FixLoadTest {
   private static final String BUY = " 60=NOW 55=ACME 54=1 40=2 38=1 44=60 59=1";
   private static final String LONG = "x".repeat(3800);
+  private static final String LONG_STATUS = "11=a 55=ACME 54=1 790=" + LONG;
 
   @TempDir private static Path directory;
   @AutoClose private static Venue venue;
@@ -284,23 +286,15 @@ class FixLoadTest {
   @Test
   void shouldCompleteAResendBeforeNewMessagesFillTheStore() throws Exception {
     final String name = venue.open();
-    final String status = "11=a 55=ACME 54=1 790=" + LONG;
     try (FixGateway gateway = start(venue.settings(name).set("MaxStoreMiB", 16))) {
-      Message last;
-      try (RawClient client = logOn(gateway, name)) {
-        do {
-          client.send("H", status);
-          last = client.expect("49=SYNOD");
-        } while (last.isSetField(150));
-        Trader.await(() -> !engine(name).hasResponder());
-      }
+      final Message last = fillTheStore(gateway, name);
       try (RawClient client =
           new RawClient(gateway, name, engine(name).getExpectedTargetNum()).logOn("")) {
         client.expect("35=A");
         client.send("2", "7=2 16=0");
         client.send("D", "11=meanwhile" + BUY);
         Trader.await(() -> venue.state(name).openOrders() == 1);
-        final Thread flood = new Thread(() -> sendUntilClosed(client, "H", status));
+        final Thread flood = new Thread(() -> sendUntilClosed(client, "H", LONG_STATUS));
         flood.start();
         flood.join(3_000);
 
@@ -311,6 +305,40 @@ class FixLoadTest {
         client.expect("150=0 11=meanwhile");
       }
       assertTrue(last.getString(58).contains("first log on without a reset"), last::toString);
+    }
+  }
+
+  @Test
+  void shouldAwaitTheResendRequestBeforeItAddsReportsToANearlyFullStore() throws Exception {
+    final String name = venue.open();
+    try (FixGateway gateway = start(venue.settings(name).set("MaxStoreMiB", 1))) {
+      final int logout = fillTheStore(gateway, name).getHeader().getInt(MsgSeqNum.FIELD);
+      venue.order(name, "backlog", Side.BUY, 0);
+      try (RawClient client =
+          new RawClient(gateway, name, engine(name).getExpectedTargetNum()).logOn("")) {
+        client.expect("35=A");
+        // This gives the gateway the time to send the report too early.
+        Thread.sleep(2_000);
+        client.send("2", "7=" + (logout - 1) + " 16=0");
+
+        client.expect("43=Y 34=" + (logout - 1));
+        client.expect("35=4 123=Y");
+        client.expect("150=0 11=backlog");
+      }
+    }
+  }
+
+  /** Sends requests until the gateway warns of a nearly full store, and returns its Logout. */
+  private static Message fillTheStore(final FixGateway gateway, final String name)
+      throws Exception {
+    try (RawClient client = logOn(gateway, name)) {
+      Message last;
+      do {
+        client.send("H", LONG_STATUS);
+        last = client.expect("49=SYNOD");
+      } while (last.isSetField(150));
+      Trader.await(() -> !engine(name).hasResponder());
+      return last;
     }
   }
 
