@@ -29,7 +29,9 @@ public final class FeedReader implements AutoCloseable {
 
   /**
    * Delivers up to about 256 KiB of consecutive events to the listener. This method blocks until a
-   * node has returned them or all nodes have been asked, which takes seconds if a host is down.
+   * node has returned them or all nodes have been asked, which takes seconds if a host is down. It
+   * does not wait for a node that is down, so a later read may find events that this one reports as
+   * lost.
    *
    * @param from the number of the first event to deliver, from 1.
    * @return the number of events delivered, which is 0 if the first does not exist yet.

@@ -41,7 +41,9 @@ public interface EventSink {
 
   /**
    * Blocks until the events that the sink has received and does not hold back are on disk, or until
-   * it is clear that they cannot be stored. Any thread but the node's may call this method.
+   * the sink has failed for good. Any thread but the node's may call this method.
+   *
+   * @throws java.io.UncheckedIOException if the events cannot be stored now.
    */
   default void sync() {}
 

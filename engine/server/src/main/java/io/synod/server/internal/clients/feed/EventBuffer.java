@@ -3,13 +3,11 @@ package io.synod.server.internal.clients.feed;
 import io.synod.codec.frame.EventMessage;
 import io.synod.server.internal.statemachine.EventSink;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
-import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
@@ -20,9 +18,9 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * publish the same events at the same time, so none may drop them merely because it is busy. If the
  * buffer is nearly full, the node therefore stops applying the log, and continues to vote.
  *
- * <p>Events are dropped only if the feed cannot store them, or if a single instance overflows the
- * buffer while the feed's thread is stuck. The node cannot vote in the middle of an instance, so
- * that wait has a limit. The feed later fetches dropped events from another node.
+ * <p>If a single instance overflows the buffer, the node waits in the middle of that instance.
+ * Events are dropped only while the feed's thread is not running, because its files have a fault.
+ * The feed later fetches them from another node.
  */
 final class EventBuffer implements EventSink {
   /** The message type of an event's frame. */
@@ -36,12 +34,6 @@ final class EventBuffer implements EventSink {
   /** The rest of the buffer is left for the events of the instance that is being applied. */
   private static final int HIGH_WATER_MARK = CAPACITY / 4 * 3;
 
-  /**
-   * The feed's thread counts as stuck if it takes nothing from the buffer for this long. That is
-   * well below the timeout after which a media driver considers its client dead.
-   */
-  static final long STUCK_NS = TimeUnit.SECONDS.toNanos(5);
-
   private final OneToOneRingBuffer ring =
       new OneToOneRingBuffer(
           new UnsafeBuffer(
@@ -50,15 +42,9 @@ final class EventBuffer implements EventSink {
   private final EventGate gate;
   private final LongPredicate lacks;
   private final Consumer<BooleanSupplier> syncer;
-  private final NanoClock clock;
 
-  private volatile boolean canStore;
+  private volatile boolean hasReader;
   private Runnable backPressure = YieldingIdleStrategy.INSTANCE::idle;
-
-  /** The position of the feed's thread when the node last had to wait, and since when it is so. */
-  private long awaitedPosition = -1;
-
-  private long awaitedSinceNs;
   private long reportedThrough;
   private long skipped;
   private long messages;
@@ -73,14 +59,10 @@ final class EventBuffer implements EventSink {
    * @param syncer syncs the feed once a condition holds, which says that it has read far enough.
    */
   EventBuffer(
-      final LongPredicate lacks,
-      final Consumer<BooleanSupplier> syncer,
-      final EventSpill spill,
-      final NanoClock clock) {
+      final LongPredicate lacks, final Consumer<BooleanSupplier> syncer, final EventSpill spill) {
     gate = new EventGate(ring, spill, lacks);
     this.lacks = lacks;
     this.syncer = syncer;
-    this.clock = clock;
   }
 
   @Override
@@ -123,7 +105,7 @@ final class EventBuffer implements EventSink {
 
   @Override
   public boolean hasRoom() {
-    return ring.size() <= HIGH_WATER_MARK || !shouldWait();
+    return ring.size() <= HIGH_WATER_MARK || !hasReader;
   }
 
   @Override
@@ -165,34 +147,17 @@ final class EventBuffer implements EventSink {
     return gate.read(handler, limit, hasGap);
   }
 
-  /** Sets whether the feed stores events. The node does not wait for a feed that does not. */
-  void canStore(final boolean value) {
-    if (value != canStore) {
-      canStore = value;
-    }
+  /** Sets whether the feed's thread is running. Only then does the node wait for room. */
+  void hasReader(final boolean value) {
+    hasReader = value;
   }
 
   private int claim(final int length) {
     int index = ring.tryClaim(EVENT, length);
-    while (index < 0 && shouldWait() && !isStuck()) {
+    while (index < 0 && hasReader) {
       backPressure.run();
       index = ring.tryClaim(EVENT, length);
     }
     return index;
-  }
-
-  /** Returns false if no wait would make room. */
-  private boolean shouldWait() {
-    return canStore && !gate.isBlockedByReplay();
-  }
-
-  private boolean isStuck() {
-    final long nowNs = clock.nanoTime();
-    final long position = ring.consumerPosition();
-    if (position != awaitedPosition) {
-      awaitedPosition = position;
-      awaitedSinceNs = nowNs;
-    }
-    return nowNs - awaitedSinceNs >= STUCK_NS;
   }
 }

@@ -83,7 +83,7 @@ public final class EventFeed implements AutoCloseable {
   private volatile boolean isRunning = true;
   private volatile boolean hasEnded;
   private volatile String problem = "";
-  private boolean isWaitingForSpace;
+  private volatile boolean isWaitingForSpace;
   private long outOfSpaceNs;
 
   /**
@@ -126,7 +126,7 @@ public final class EventFeed implements AutoCloseable {
             new FeedAccess((node, id) -> listener.connect(node, Service.FEED), "", true));
     requests = new EventRequests(sources);
     spill = new EventSpill(settings, freeSpace);
-    buffer = new EventBuffer(this::lacks, this::sync, spill, System::nanoTime);
+    buffer = new EventBuffer(this::lacks, this::sync, spill);
     members = settings.members();
     storage =
         new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
@@ -159,7 +159,7 @@ public final class EventFeed implements AutoCloseable {
     }
     order = opened;
     server.open();
-    buffer.canStore(true);
+    buffer.hasReader(true);
     worker.start(this::run);
   }
 
@@ -226,12 +226,19 @@ public final class EventFeed implements AutoCloseable {
     return order == null || !problem.isEmpty() || (through > 0 && through >= order.next());
   }
 
-  /** A feed that stores nothing must not hold up snapshots, or the journal would fill the disk. */
+  /**
+   * A feed that has failed does not hold up snapshots, or the journal would fill the disk. A lack
+   * of space fails the snapshot instead, because the disks of all nodes tend to fill up together.
+   */
   private void sync(final BooleanSupplier isStored) {
     if (order == null) {
       return;
     }
-    while (!isStored.getAsBoolean() && problem.isEmpty() && !hasEnded) {
+    while (!isStored.getAsBoolean() && !hasEnded) {
+      final String reason = problem;
+      if (isWaitingForSpace && !reason.isEmpty()) {
+        throw new UncheckedIOException(reason, new IOException(reason));
+      }
       LockSupport.parkNanos(SYNC_POLL_NS);
     }
     try {
@@ -250,7 +257,7 @@ public final class EventFeed implements AutoCloseable {
       faultReporter.run();
     } finally {
       hasEnded = true;
-      buffer.canStore(false);
+      buffer.hasReader(false);
     }
   }
 
@@ -293,7 +300,6 @@ public final class EventFeed implements AutoCloseable {
         onOutOfSpace(e);
       }
     }
-    buffer.canStore(!isWaitingForSpace);
     return work;
   }
 

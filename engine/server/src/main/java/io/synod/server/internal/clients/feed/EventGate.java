@@ -36,9 +36,6 @@ final class EventGate {
 
   private volatile long discardedAfter;
 
-  /** Whether the disk had no space for the last message that was to be spilled. */
-  private volatile boolean isSpillFull;
-
   /** Creates an open gate. {@code lacks} tells whether the feed has yet to store an event. */
   EventGate(final OneToOneRingBuffer ring, final EventSpill spill, final LongPredicate lacks) {
     this.ring = ring;
@@ -68,11 +65,6 @@ final class EventGate {
   /** Whether all messages before a position in the ring have passed, other than held ones. */
   boolean hasPassed(final long position) {
     return isHolding() || (ring.consumerPosition() >= position && spill.isEmpty());
-  }
-
-  /** Whether no message can leave the ring until the node has replayed more of its log. */
-  boolean isBlockedByReplay() {
-    return isSpillFull && isHolding();
   }
 
   /**
@@ -132,8 +124,7 @@ final class EventGate {
 
   private Action spill(
       final int type, final MutableDirectBuffer source, final int index, final int length) {
-    isSpillFull = !spill.add(type, source, index, length);
-    return isSpillFull ? Action.ABORT : Action.CONTINUE;
+    return spill.add(type, source, index, length) ? Action.CONTINUE : Action.ABORT;
   }
 
   private long numberOf(

@@ -271,7 +271,7 @@ public enum Metric {
   FEED_STORED_SEQUENCE(GAUGE, "Sequence number of the last event in this node's event queue."),
   FEED_BUFFER_OVERFLOWS(
       COUNTER,
-      "Events that did not fit into the feed's buffer and must be fetched from another node."),
+      "Events that this node dropped while its feed was not running. It fetches them from a peer."),
   FEED_CONNECTIONS(GAUGE, "Connections that read the event feed from this node.");
 
   /** Ends the name of every counter, and of no gauge. */

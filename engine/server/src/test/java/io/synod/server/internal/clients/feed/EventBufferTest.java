@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.Map;
+import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.ControlledMessageHandler.Action;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
@@ -23,7 +24,6 @@ class EventBufferTest {
   private EventBuffer buffer;
   private long freeBytes = 1L << 40;
   private long published;
-  private long nowNs;
 
   @BeforeEach
   void fillTheBuffer(@TempDir final Path directory) {
@@ -31,8 +31,8 @@ class EventBufferTest {
     final FeedSettings settings =
         new FeedSettings(1, directory, MAX_BYTES, RESERVE_BYTES, 8, members);
     spill = new EventSpill(settings, ignored -> freeBytes);
-    buffer = new EventBuffer(number -> true, isStored -> {}, spill, () -> nowNs);
-    buffer.canStore(true);
+    buffer = new EventBuffer(number -> true, isStored -> {}, spill);
+    buffer.hasReader(true);
     while (buffer.hasRoom()) {
       publish();
     }
@@ -41,7 +41,6 @@ class EventBufferTest {
   /** Shared storage can stall on all nodes at once, and then none has the events. */
   @Test
   void shouldHoldUpTheLogForAsLongAsTheFeedIsStuck() {
-    nowNs += 100 * EventBuffer.STUCK_NS;
     assertFalse(buffer.hasRoom());
 
     assertEquals(published, read(false));
@@ -49,18 +48,20 @@ class EventBufferTest {
   }
 
   @Test
-  void shouldLimitTheWaitWithinAnInstance() {
-    buffer.backPressure(() -> nowNs += EventBuffer.STUCK_NS / 10);
-    while (buffer.skipped() == 0) {
+  void shouldWaitWithinAnInstanceUntilTheFeedReads() {
+    final MutableLong waits = new MutableLong();
+    final MutableLong read = new MutableLong();
+    buffer.backPressure(() -> read.addAndGet(waits.incrementAndGet() < 1_000 ? 0 : read(false)));
+    while (read.get() == 0) {
       publish();
     }
 
-    assertEquals(EventBuffer.STUCK_NS, nowNs);
+    assertEquals(published, read.get() + read(false));
   }
 
   @Test
-  void shouldNotWaitForAFeedThatStoresNothing() {
-    buffer.canStore(false);
+  void shouldNotWaitForAFeedThatHasFailed() {
+    buffer.hasReader(false);
 
     assertTrue(buffer.hasRoom());
   }
@@ -75,23 +76,22 @@ class EventBufferTest {
     assertEquals(published, read(false));
   }
 
-  /** Only the rest of the replay releases the held events, so a wait would never end. */
   @Test
-  void shouldContinueAReplayWhoseHeldEventsDoNotFitOnTheDisk() {
+  void shouldPauseAReplayUntilItsHeldEventsFitOnTheDisk() {
     buffer.holdAfter(0);
     freeBytes = 0;
     read(false);
-    assertTrue(buffer.hasRoom());
-
-    buffer.holdAfter(Long.MAX_VALUE);
     assertFalse(buffer.hasRoom());
+
+    freeBytes = 1L << 40;
+    read(false);
+    assertTrue(buffer.hasRoom());
   }
 
   @Test
   void shouldWaitForAGapToBeFetchedIfLaterEventsDoNotFitOnTheDisk() {
     freeBytes = 0;
     read(true);
-    nowNs += 100 * EventBuffer.STUCK_NS;
 
     assertFalse(buffer.hasRoom());
   }

@@ -13,6 +13,7 @@ import io.synod.server.internal.statemachine.EventSink;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.ServerSocket;
@@ -260,27 +261,23 @@ class EventFeedTest {
     }
   }
 
+  /** The disks of all nodes may be full, so this one must not count on fetching events later. */
   @Test
-  void shouldResumeWhenTheDiskHasFreeSpaceAgain() {
+  void shouldHoldUpTheLogAndRefuseASnapshotWhileTheDiskIsFull() {
     final AtomicLong free = new AtomicLong();
-    try (EventFeed feed =
-        new EventFeed(
-            settings(),
-            port.listener,
-            admission,
-            ignored -> free.get(),
-            Disk.SYSTEM,
-            errorLog(this::log))) {
-      publish(feed.events(), 1, 10);
-      // This must return, although the events are not stored.
-      feed.events().sync();
-      assertTrue(feed.problem().contains("not enough free disk space"));
-      free.set(Long.MAX_VALUE);
+    try (EventFeed feed = feed(settings(), ignored -> free.get())) {
+      final EventSink events = feed.events();
+      publish(events, 1, 10);
+      final Exception refusal = assertThrows(UncheckedIOException.class, events::sync);
+      assertTrue(refusal.getMessage().contains("not enough free disk space"), refusal::toString);
+
+      events.backPressure(() -> free.set(Long.MAX_VALUE));
+      publish(events, 11, MANY);
       await(() -> feed.problem().isEmpty());
-      publish(feed.events(), 11, 20);
+      events.sync();
     }
     assertEquals(1, logged.size(), logged::toString);
-    assertEquals(LongStream.rangeClosed(1, 20).boxed().toList(), tail());
+    assertEquals(LongStream.rangeClosed(1, MANY).boxed().toList(), tail());
   }
 
   /** The copies stand for what a crash of the host leaves: each file as of its last sync. */
