@@ -256,7 +256,9 @@ public final class DivergenceDetector implements StateHashHandler {
     long ofOwnVersion() {
       long reports = 0;
       for (int i = 0; i < size; i++) {
-        reports |= versions[i] == versions[own] ? 1L << i : 0;
+        if (versions[i] == versions[own]) {
+          reports |= 1L << i;
+        }
       }
       return reports;
     }
@@ -265,7 +267,9 @@ public final class DivergenceDetector implements StateHashHandler {
     int count(final long hash, final long among) {
       int count = 0;
       for (int i = 0; i < size; i++) {
-        count += (among & (1L << i)) != 0 && hashes[i] == hash ? 1 : 0;
+        if ((among & (1L << i)) != 0 && hashes[i] == hash) {
+          count++;
+        }
       }
       return count;
     }
@@ -411,7 +415,9 @@ public final class DivergenceDetector implements StateHashHandler {
     if (newest > 0 && nowNs - sentNs >= resendNs) {
       unsent = allMembers;
     }
-    sentNs = unsent == 0 ? sentNs : nowNs;
+    if (unsent != 0) {
+      sentNs = nowNs;
+    }
     offeredThrough = newest;
     return send();
   }
@@ -511,7 +517,9 @@ public final class DivergenceDetector implements StateHashHandler {
       oldestRound = (oldestRound + 1) % ROUNDS;
     }
     final Round round = rounds[oldestRound];
-    disputed = round == disputed ? null : disputed;
+    if (round == disputed) {
+      disputed = null;
+    }
     oldestRound = (oldestRound + 1) % ROUNDS;
     round.begin(instance);
     return round;
@@ -529,8 +537,10 @@ public final class DivergenceDetector implements StateHashHandler {
         final long report = round.reportOf(member.id());
         reports |= report;
         isComplete &= report != 0;
-        ofLeaders |= member.isProposer() ? report : 0;
-        leaders += member.isProposer() ? 1 : 0;
+        if (member.isProposer()) {
+          ofLeaders |= report;
+          leaders++;
+        }
       }
     }
     final long comparable = round.selectHashes(reports);
@@ -548,7 +558,9 @@ public final class DivergenceDetector implements StateHashHandler {
     round.isSettled = true;
     if (round.agreeing(comparable) == compared) {
       round.isSettled = isComplete;
-      agreedThrough = compared > 1 ? Math.max(agreedThrough, round.instance) : agreedThrough;
+      if (compared > 1) {
+        agreedThrough = Math.max(agreedThrough, round.instance);
+      }
     } else if (opponents > 0 && round.largestOtherGroup(ofLeaders & comparable) > leaders / 2) {
       listener.onDiverged(round.instance, describe(round, reports));
     } else if (confirmedThrough >= round.instance) {
@@ -561,14 +573,20 @@ public final class DivergenceDetector implements StateHashHandler {
       }
     } else {
       round.isSettled = false;
-      disputed = disputed == null || disputed.isSettled ? round : disputed;
+      if (disputed == null || disputed.isSettled) {
+        disputed = round;
+      }
       needsComparison = true;
     }
   }
 
   private boolean isGraceOver(final Round round, final long nowNs) {
-    round.graceStartNs = round.differs && !round.hasHeardLaggard ? round.graceStartNs : nowNs;
-    round.differsSinceNs = round.differs ? round.differsSinceNs : nowNs;
+    if (!round.differs || round.hasHeardLaggard) {
+      round.graceStartNs = nowNs;
+    }
+    if (!round.differs) {
+      round.differsSinceNs = nowNs;
+    }
     round.differs = true;
     round.hasHeardLaggard = false;
     return nowNs - round.graceStartNs >= graceNs

@@ -112,7 +112,9 @@ public final class Replica {
     state.advanceTime(nowNs);
     state.leaseGrant.doWork(nowNs);
     int work = state.isAcceptor ? state.acceptor.doWork() : 0;
-    work += reads.areOpen() ? reads.doWork(nowNs, status.leaderId(), status.ballot()) : 0;
+    if (reads.areOpen()) {
+      work += reads.doWork(nowNs, status.leaderId(), status.ballot());
+    }
     work += state.transitions.doWork(nowNs);
     state.enterIfSealed();
     work += state.follower.doWork(nowNs);

@@ -332,7 +332,9 @@ final class ScriptedCluster {
     for (final Node node : nodes.values()) {
       node.sync();
       try {
-        work += node.isUp ? node.replica.doWork(nowNs) : 0;
+        if (node.isUp) {
+          work += node.replica.doWork(nowNs);
+        }
       } catch (final MemoryVoteStore.Crash e) {
         kill(node.id);
       }

@@ -89,7 +89,9 @@ class VoteRangesTest {
       final int at = ranges.indexOf(i);
       final Held held = at < 0 ? null : new Held(ranges.ballot(at), ranges.state(at));
       assertEquals(expected.get(i), held, context);
-      faulty = held != null && held.state() == VoteRanges.FAULTY ? i : faulty;
+      if (held != null && held.state() == VoteRanges.FAULTY) {
+        faulty = i;
+      }
       checkFrom(i, context);
     }
     assertEquals(expected.isEmpty() ? 0 : (long) expected.lastKey(), ranges.tail(), context);

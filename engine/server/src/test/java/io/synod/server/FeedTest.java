@@ -100,7 +100,9 @@ class FeedTest {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      first = first == 0 ? number : first;
+      if (first == 0) {
+        first = number;
+      }
       assertEquals(last == 0 ? first : last + 1, number);
       assertEquals(number, buffer.getLong(offset), "the event of another number");
       assertTrue(clusterTimeNs > 0);

@@ -262,7 +262,9 @@ class ForwardingTest {
     command.putLong(0, sent + 1);
     command.putLong(length - Long.BYTES, sent + 1);
     final boolean isAccepted = client.offer(command, 0, length) > 0;
-    sent += isAccepted ? 1 : 0;
+    if (isAccepted) {
+      sent++;
+    }
     return isAccepted;
   }
 

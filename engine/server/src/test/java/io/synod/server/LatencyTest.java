@@ -47,7 +47,9 @@ class LatencyTest {
       double parts = 0;
       for (final Stage stage : Stage.of(Stage.Side.LEADER)) {
         assertEquals(commits, led.get(stage).getTotalCount(), stage.label());
-        parts += stage.kind() == Stage.Kind.PART ? led.get(stage).getMean() : 0;
+        if (stage.kind() == Stage.Kind.PART) {
+          parts += led.get(stage).getMean();
+        }
       }
       // The tolerance is the precision of histograms with two significant digits.
       assertEquals(1, parts / led.get(Stage.COMMIT).getMean(), 0.02);

@@ -279,7 +279,9 @@ public final class MemberRecording {
       }
       if (event.callsService()) {
         events++;
-        uncertainEvents += position > committed ? 1 : 0;
+        if (position > committed) {
+          uncertainEvents++;
+        }
       }
       if (event.type() == RecordedEvent.Type.SESSION_OPEN) {
         nextSessionId = Math.max(nextSessionId, event.id() + 1);

@@ -189,7 +189,9 @@ public final class FeedSubscriber implements AutoCloseable {
   private boolean onLiveFrame(final FeedFrame frame) {
     final boolean hasTime = liveFrames == 0 || System.nanoTime() - polledNs < EventOrder.SLICE_NS;
     final boolean isTaken = hasTime && liveFrames < FRAME_LIMIT && take(frame);
-    liveFrames += isTaken ? 1 : 0;
+    if (isTaken) {
+      liveFrames++;
+    }
     return isTaken;
   }
 

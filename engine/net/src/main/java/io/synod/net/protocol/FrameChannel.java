@@ -258,7 +258,9 @@ public final class FrameChannel {
         final int start = at;
         at += PREFIX_LENGTH + length;
         deliver(handler, scratch.buffer, start, length);
-        at = isBackPressured ? start : at;
+        if (isBackPressured) {
+          at = start;
+        }
       }
     } finally {
       if (at < end && !isClosed) {
@@ -270,7 +272,9 @@ public final class FrameChannel {
   private void deliver(
       final Handler handler, final DirectBuffer buffer, final int start, final int length) {
     isBackPressured = !handler.onFrame(buffer, start + PREFIX_LENGTH, length);
-    work += isBackPressured ? 0 : 1;
+    if (!isBackPressured) {
+      work++;
+    }
   }
 
   /** Returns the length of the frame at an offset, or -1 if it cannot be delivered. */

@@ -95,7 +95,9 @@ public final class Dialer {
   }
 
   private boolean resolve() throws UnknownHostException {
-    lookup = lookup == null ? HostLookup.start(endpoint) : lookup;
+    if (lookup == null) {
+      lookup = HostLookup.start(endpoint);
+    }
     final boolean isDone = lookup != null && lookup.isDone();
     if (isDone && !lookup.join().isEmpty()) {
       addresses = lookup.join();

@@ -182,7 +182,9 @@ final class WarmUpLoad implements AutoCloseable {
           return;
         }
         final ReadConsistency consistency = CONSISTENCIES[random.nextInt(CONSISTENCIES.length)];
-        queries += client.offerQuery(query, 0, length, consistency) > 0 ? 1 : 0;
+        if (client.offerQuery(query, 0, length, consistency) > 0) {
+          queries++;
+        }
       }
       step();
     }

@@ -156,7 +156,9 @@ public final class BlockingCalls {
         | ReplyTooLongException
         | CommandFailedException
         | QueryTimeoutException e) {
-      deferred = deferred == null ? e : deferred;
+      if (deferred == null) {
+        deferred = e;
+      }
     }
   }
 

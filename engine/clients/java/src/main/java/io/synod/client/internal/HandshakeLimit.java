@@ -32,7 +32,9 @@ final class HandshakeLimit {
     if (isStandby) {
       return running.size() < MAX_HANDSHAKES / 4 && nowNs - refusedNs >= MAX_HOLD_NS;
     }
-    refusedNs = running.size() < MAX_HANDSHAKES ? refusedNs : nowNs;
+    if (running.size() >= MAX_HANDSHAKES) {
+      refusedNs = nowNs;
+    }
     return running.size() < MAX_HANDSHAKES;
   }
 

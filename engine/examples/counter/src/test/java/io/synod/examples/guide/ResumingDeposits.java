@@ -34,7 +34,9 @@ public final class ResumingDeposits {
       while (firstUnanswered <= deposits.size() && !mustStop.getAsBoolean()) {
         if (next <= deposits.size()) {
           command.putLong(0, deposits.get((int) next - 1));
-          next += client.offer(command, 0, Long.BYTES) > 0 ? 1 : 0;
+          if (client.offer(command, 0, Long.BYTES) > 0) {
+            next++;
+          }
         }
         idle.idle(client.poll());
       }

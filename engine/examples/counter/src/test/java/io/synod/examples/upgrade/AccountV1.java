@@ -21,7 +21,9 @@ public final class AccountV1 implements StateMachine {
 
   @Override
   public void onCommand(CommandContext context, DirectBuffer command, int offset, int length) {
-    balance += length == Long.BYTES ? command.getLong(offset) : 0;
+    if (length == Long.BYTES) {
+      balance += command.getLong(offset);
+    }
     DirectBuffer statement = statement();
     context.reply(statement, 0, statement.capacity());
   }

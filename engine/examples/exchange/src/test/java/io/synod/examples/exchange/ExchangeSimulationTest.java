@@ -118,9 +118,12 @@ class ExchangeSimulationTest {
           || template == ReplaceOrderDecoder.TEMPLATE_ID) {
         final Reason reason =
             new ResultDecoder().wrapAndApplyHeader(new UnsafeBuffer(reply), 0, header).reason();
-        ofOpenOrders += reason == Reason.NONE ? 1 : 0;
-        amendments +=
-            Set.of(Reason.NONE, Reason.UNKNOWN_ORDER, Reason.ORDER_CLOSED).contains(reason) ? 1 : 0;
+        if (reason == Reason.NONE) {
+          ofOpenOrders++;
+        }
+        if (Set.of(Reason.NONE, Reason.UNKNOWN_ORDER, Reason.ORDER_CLOSED).contains(reason)) {
+          amendments++;
+        }
       }
       return true;
     }

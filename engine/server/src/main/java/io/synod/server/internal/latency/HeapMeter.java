@@ -72,7 +72,9 @@ public final class HeapMeter {
     long bytes = 0;
     for (final MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
       final MemoryUsage usage = pool.getCollectionUsage();
-      bytes += usage == null ? 0 : usage.getUsed();
+      if (usage != null) {
+        bytes += usage.getUsed();
+      }
     }
     return bytes;
   }

@@ -191,7 +191,9 @@ final class LeaderTimes {
     if (applying >= 0) {
       slots[applying + REPLIED] = clock.nanoTime();
       lastReplied = slots[applying + PENDING];
-      firstReplied = firstReplied == 0 ? lastReplied : firstReplied;
+      if (firstReplied == 0) {
+        firstReplied = lastReplied;
+      }
       applying = -1;
     }
   }

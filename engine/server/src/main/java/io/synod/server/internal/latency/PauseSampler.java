@@ -165,7 +165,9 @@ public final class PauseSampler {
     final long lateNs = nowNs - sampledNs - intervalNs - samplerRunQueue.claim(Long.MAX_VALUE);
     sampledNs = nowNs;
     final boolean wasStopped = lateNs >= LATE_NS && activity != Kind.ALLOCATION;
-    stopped.unclaimedNs += wasStopped ? lateNs : 0;
+    if (wasStopped) {
+      stopped.unclaimedNs += lateNs;
+    }
     return !wasStopped;
   }
 
@@ -243,7 +245,9 @@ public final class PauseSampler {
   private void recordShares(final long startNs, final long lengthNs) {
     int largest = 0;
     for (int i = 1; i < sharesNs.length; i++) {
-      largest = sharesNs[i] > sharesNs[largest] ? i : largest;
+      if (sharesNs[i] > sharesNs[largest]) {
+        largest = i;
+      }
     }
     long remainingNs = lengthNs;
     for (int i = 0; i < sharesNs.length; i++) {

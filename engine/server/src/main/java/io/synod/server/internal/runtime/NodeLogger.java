@@ -167,7 +167,9 @@ public final class NodeLogger implements ErrorLogger, AutoCloseable {
                 new Object[] {lost},
                 null));
       }
-      dropped += write(entry) ? 0 : 1;
+      if (!write(entry)) {
+        dropped++;
+      }
       written = entry.number();
     }
   }

@@ -223,7 +223,9 @@ public final class SessionExpiry {
     } else {
       return true;
     }
-    work += isAppended ? 1 : 0;
+    if (isAppended) {
+      work++;
+    }
     return isAppended;
   }
 }

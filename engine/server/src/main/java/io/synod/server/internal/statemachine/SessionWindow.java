@@ -38,7 +38,9 @@ public final class SessionWindow {
   /** Counts an entry if the proposer has taken it, and returns the argument. */
   public boolean countIf(final boolean isAppended) {
     if (isAppended) {
-      earlierCallsNs = count == 0 ? time.sessionCallsNs() : earlierCallsNs;
+      if (count == 0) {
+        earlierCallsNs = time.sessionCallsNs();
+      }
       count++;
       lastInstance = proposer.lastInstance() + 1;
     }

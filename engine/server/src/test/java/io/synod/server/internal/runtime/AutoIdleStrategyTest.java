@@ -116,7 +116,9 @@ class AutoIdleStrategyTest {
   }
 
   private void onYield() {
-    switches += competitorNs > 0 ? 1 : 0;
+    if (competitorNs > 0) {
+      switches++;
+    }
     waitedNs += competitorNs;
     nowNs += competitorNs;
   }

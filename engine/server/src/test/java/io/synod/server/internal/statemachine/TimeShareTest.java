@@ -36,7 +36,9 @@ class TimeShareTest {
 
     int calls = 0;
     while (!cycle(scanner, 600)) {
-      calls += cycle(writer, 2) ? 1 : 0;
+      if (cycle(writer, 2)) {
+        calls++;
+      }
     }
 
     assertTrue(calls > 100, "calls=" + calls);

@@ -47,7 +47,9 @@ class TimersTest {
         remove(expected, byId, id);
         timers.cancel(id);
       }
-      nowNs += random.nextInt(4) == 0 ? random.nextInt(60) : 0;
+      if (random.nextInt(4) == 0) {
+        nowNs += random.nextInt(60);
+      }
       while (timers.nextDeadlineNs() <= nowNs) {
         final Map.Entry<Due, Long> first = expected.pollFirstEntry();
         final Due due = first.getKey();

@@ -21,7 +21,7 @@ final class ClientMutants {
           mutant("rest of a write dropped", "a stream may accept a part of a frame")
               .edit("FrameChannel", "output.remove(written);", "output.remove(output.size());"),
           mutant("back-pressured frame dropped", "a frame waits until the node accepts it")
-              .edit("FrameChannel", "at = isBackPressured ? start : at;", ""),
+              .edit("FrameChannel", "if (isBackPressured) { at = start; }", ""),
           mutant("refused reply dropped", "a reply that the queue refuses is sent later")
               .edit("BacklogPool", "append(message, length);", "")
               .failsTest(HOSTILE, "shouldDeliverEveryReplyInOrderToAClientThatReadsLate"),

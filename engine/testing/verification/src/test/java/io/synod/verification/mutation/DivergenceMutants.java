@@ -109,7 +109,7 @@ final class DivergenceMutants {
               .edit("DivergenceDetector", "newest : offeredBefore", "newest : 0")
               .failsTest(TEST, "shouldCompareAlthoughEveryCycleResendsTheHashes"),
           mutant("grace period ignores a laggard", "a tie waits for a learner that is heard")
-              .edit("DivergenceDetector", "&& !round.hasHeardLaggard", "")
+              .edit("DivergenceDetector", "|| round.hasHeardLaggard", "")
               .failsTest(TEST, "shouldWaitForATieBreakerThatSavesASnapshot"),
           mutant("grace period without an end", "a stuck learner does not hide a divergence")
               .edit(

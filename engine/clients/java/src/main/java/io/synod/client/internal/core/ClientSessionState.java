@@ -76,7 +76,9 @@ final class ClientSessionState {
           + " (the first command that was not applied)";
     }
     firstUnapplied = unapplied;
-    replayError = resumeFrom < unapplied ? replayError : null;
+    if (resumeFrom >= unapplied) {
+      replayError = null;
+    }
     commands.start(resumeFrom > 0 ? resumeFrom : unapplied, unapplied);
     return "";
   }

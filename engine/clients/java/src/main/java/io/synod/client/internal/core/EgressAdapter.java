@@ -75,7 +75,9 @@ public final class EgressAdapter {
       try {
         handler.onReply(kind, reply.sequence(), replies.instance(), buffer, payload, length);
       } catch (final RuntimeException e) {
-        failure = failure == null ? e : failure;
+        if (failure == null) {
+          failure = e;
+        }
       }
       at = payload + BitUtil.align(length, ReplyBuilder.ENTRY_ALIGNMENT);
     }

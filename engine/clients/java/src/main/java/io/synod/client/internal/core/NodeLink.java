@@ -127,13 +127,17 @@ final class NodeLink {
   void onOpened(final FrameChannel opened, final long nowNs) {
     channel = opened;
     openedNs = nowNs;
-    downNs = failures == 0 ? nowNs : downNs;
+    if (failures == 0) {
+      downNs = nowNs;
+    }
   }
 
   void onAuthenticated(final int id, final long sessionTimeoutNs, final long nowNs) {
     nodeId = id;
     maxSendIntervalNs = sessionTimeoutNs / 4;
-    sentNs = isAuthenticated ? sentNs : nowNs;
+    if (!isAuthenticated) {
+      sentNs = nowNs;
+    }
     isAuthenticated = true;
     isRefused = false;
   }
@@ -189,7 +193,9 @@ final class NodeLink {
    * @param idleIntervalNs the longest time without sending, if the node allows that much.
    */
   boolean pollKeepAlive(final boolean isWaiting, final long idleIntervalNs, final long nowNs) {
-    quietSinceNs = isWaiting ? quietSinceNs : nowNs;
+    if (!isWaiting) {
+      quietSinceNs = nowNs;
+    }
     final long intervalNs = Math.min(idleIntervalNs, maxSendIntervalNs);
     // A client that cancels its queries never waits for long, so the node's silence counts in any
     // case.
@@ -198,7 +204,9 @@ final class NodeLink {
     if (!isAuthenticated || (nowNs - sentNs < intervalNs && (awaitsAnswer || !isSilent))) {
       return false;
     }
-    keepAliveNs = awaitsAnswer ? keepAliveNs : nowNs;
+    if (!awaitsAnswer) {
+      keepAliveNs = nowNs;
+    }
     awaitsAnswer = true;
     sentNs = nowNs;
     return true;
@@ -225,7 +233,9 @@ final class NodeLink {
     channel = null;
     if (isAuthenticated) {
       downNs = nowNs;
-      failures = ageNs(nowNs) > config.paceNs() ? 0 : failures;
+      if (ageNs(nowNs) > config.paceNs()) {
+        failures = 0;
+      }
     }
     final long delayNs =
         (config.paceNs() / RETRY_DIVISOR) << Math.min(failures, MAX_RETRY_DOUBLINGS);

@@ -161,7 +161,9 @@ final class NodeLinks {
 
   private void identify(final NodeLink link) {
     final NodeAddress member = memberAt(link.endpoint);
-    link.nodeId = member == null || link.isRelay ? link.nodeId : member.id();
+    if (member != null && !link.isRelay) {
+      link.nodeId = member.id();
+    }
   }
 
   private boolean isSeed(final NodeLink link) {

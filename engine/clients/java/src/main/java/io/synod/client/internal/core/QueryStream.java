@@ -174,7 +174,9 @@ final class QueryStream extends Retransmitter {
 
   private void expireAt(final Query query, final long deadlineNs) {
     query.deadlineNs = deadlineNs;
-    nextDeadlineNs = deadlineNs - nextDeadlineNs < 0 ? deadlineNs : nextDeadlineNs;
+    if (deadlineNs - nextDeadlineNs < 0) {
+      nextDeadlineNs = deadlineNs;
+    }
   }
 
   private String describeTimeout(final Query query) {

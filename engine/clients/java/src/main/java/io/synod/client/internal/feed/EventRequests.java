@@ -113,8 +113,12 @@ public final class EventRequests implements AutoCloseable {
    */
   void nextNode(final Predicate<FeedNodes.Node> untried) {
     FeedNodes.Node next = nodes.after(node, untried.and(each -> !each.hasFailed));
-    next = next != null ? next : nodes.after(node, untried);
-    next = next != null ? next : nodes.after(node, each -> !each.hasFailed);
+    if (next == null) {
+      next = nodes.after(node, untried);
+    }
+    if (next == null) {
+      next = nodes.after(node, each -> !each.hasFailed);
+    }
     node = next != null ? next : nodes.after(node, any -> true);
   }
 

@@ -125,7 +125,9 @@ public final class ExchangeClient implements AutoCloseable {
             ? client.offerQuery(request, 0, length, ReadConsistency.LINEARIZABLE)
             : client.offer(request, 0, length);
     if (number > 0) {
-      offered = isQuery ? offered : number;
+      if (!isQuery) {
+        offered = number;
+      }
       throttle.take();
     }
     return number;
@@ -159,7 +161,9 @@ public final class ExchangeClient implements AutoCloseable {
               NONE,
               client.offerQuery(
                   commands.buffer(), 0, commands.length(), ReadConsistency.LINEARIZABLE));
-      askedNs = ownQuery == NONE ? askedNs : System.nanoTime();
+      if (ownQuery != NONE) {
+        askedNs = System.nanoTime();
+      }
     }
     return work + reports.poll();
   }

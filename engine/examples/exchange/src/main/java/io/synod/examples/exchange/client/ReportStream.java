@@ -81,8 +81,12 @@ final class ReportStream implements FeedListener, AutoCloseable {
           "cannot continue after %s, because the account's latest report is %s: check that this is the right cluster"
               .formatted(position(), stateSequence));
     }
-    delivered = delivered < 0 ? stateSequence : delivered;
-    event = delivered < stateSequence ? event : Math.max(event, stateEvent);
+    if (delivered < 0) {
+      delivered = stateSequence;
+    }
+    if (delivered >= stateSequence) {
+      event = Math.max(event, stateEvent);
+    }
     if (account == null) {
       account = state.name();
       // This reveals a cluster without a feed now, and not only after a push has been lost.

@@ -250,7 +250,9 @@ final class Administration {
     for (final Instrument instrument : exchange.instruments) {
       final InstrumentSpec current = instrument.book.spec;
       free -= Book.heapBytes(current);
-      free -= current.equals(instrument.spec) ? 0 : Book.heapBytes(instrument.spec);
+      if (!current.equals(instrument.spec)) {
+        free -= Book.heapBytes(instrument.spec);
+      }
     }
     return free;
   }

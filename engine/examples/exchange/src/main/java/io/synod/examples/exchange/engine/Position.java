@@ -37,7 +37,10 @@ final class Position {
   }
 
   void addOpenQuantity(final Side side, final long shares) {
-    openBuyQuantity += side == Side.BUY ? shares : 0;
-    openSellQuantity += side == Side.BUY ? 0 : shares;
+    if (side == Side.BUY) {
+      openBuyQuantity += shares;
+    } else {
+      openSellQuantity += shares;
+    }
   }
 }

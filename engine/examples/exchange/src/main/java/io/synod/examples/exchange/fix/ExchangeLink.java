@@ -227,7 +227,9 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
 
   private void advance(final ReportPosition position) {
     store.reported(position);
-    progressNs = inFlight.isEmpty() ? System.nanoTime() : progressNs;
+    if (inFlight.isEmpty()) {
+      progressNs = System.nanoTime();
+    }
     complete();
   }
 
@@ -287,7 +289,9 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   }
 
   private void add(final ExchangeCommands command, final Answer<Request> answer) {
-    progressNs = queuedBytes == 0 ? System.nanoTime() : progressNs;
+    if (queuedBytes == 0) {
+      progressNs = System.nanoTime();
+    }
     if (current.isResent && !current.isQuery && requestId(current) <= usedRequestId) {
       current.lastReport = lastSequence;
     } else if (command != null) {

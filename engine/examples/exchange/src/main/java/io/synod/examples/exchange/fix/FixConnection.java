@@ -311,7 +311,9 @@ final class FixConnection implements Responder {
         reset(message);
         return;
       }
-      aheadBytes += sequence(message) > store.getNextTargetMsgSeqNum() ? text.length() : 0;
+      if (sequence(message) > store.getNextTargetMsgSeqNum()) {
+        aheadBytes += text.length();
+      }
       if (aheadBytes > MAX_AHEAD_BYTES) {
         throw new IllegalStateException(
             "too many messages follow a sequence gap: answer the ResendRequest");
@@ -412,7 +414,9 @@ final class FixConnection implements Responder {
         && !socket.isClosing()
         && System.nanoTime() - progressNs < PATIENCE_NS) {
       final int work = sender.send();
-      progressNs = work > 0 && owner.isLatest(this) ? System.nanoTime() : progressNs;
+      if (work > 0 && owner.isLatest(this)) {
+        progressNs = System.nanoTime();
+      }
       idle.idle(work);
     }
   }

@@ -62,7 +62,9 @@ final class StoreSender {
 
   /** Skips the output of earlier connections. Only the first call has an effect. */
   void start() {
-    position = position < 0 ? store.size() : position;
+    if (position < 0) {
+      position = store.size();
+    }
   }
 
   void resend(final int first, final int last) {

@@ -98,7 +98,9 @@ class FixLoadTest {
       int entered = 0;
       for (int i = 0; i < 3_000; i++) {
         final Message answer = client.expect("49=SYNOD");
-        entered += answer.isSetField(150) ? 1 : 0;
+        if (answer.isSetField(150)) {
+          entered++;
+        }
         Trader.check(answer, answer.isSetField(150) ? "39=0 11=" + i : "58=RATE_LIMIT 379=" + i);
       }
       client.expect("150=4 11=c");

@@ -92,7 +92,9 @@ final class ItchBooks implements ITCH50Listener {
     final Resting order = find(message.stockLocate, message.orderReferenceNumber);
     assertEquals(queue(order.locate, order.side).get(0), order, "the first order trades first");
     assertFalse(halted.get(order.locate));
-    trades = isLate ? message.matchNumber - 1 : trades;
+    if (isLate) {
+      trades = message.matchNumber - 1;
+    }
     isLate = false;
     assertEquals(++trades, message.matchNumber);
     reduce(order, message.executedShares);

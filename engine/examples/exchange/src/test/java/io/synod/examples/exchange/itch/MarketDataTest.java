@@ -755,7 +755,9 @@ class MarketDataTest {
 
     void poll() throws IOException {
       while (dropsNext ? live.receive(ByteBuffer.allocate(1)) != null : mold.receive()) {
-        dropped += dropsNext ? 1 : 0;
+        if (dropsNext) {
+          dropped++;
+        }
         dropsNext = !dropsNext && losses.nextDouble() < lossRate;
       }
       while (mold.receiveResponse()) {

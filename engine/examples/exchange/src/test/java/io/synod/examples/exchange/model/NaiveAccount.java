@@ -30,7 +30,9 @@ final class NaiveAccount {
 
   void endDaysAt(final int secondOfDay, final long nowNs) {
     dayEndNs = nowNs - nowNs % NaiveMarket.DAY_NS + secondOfDay * 1_000_000_000L;
-    dayEndNs += dayEndNs > nowNs ? 0 : NaiveMarket.DAY_NS;
+    if (dayEndNs <= nowNs) {
+      dayEndNs += NaiveMarket.DAY_NS;
+    }
   }
 
   void passTime(final long nowNs) {

@@ -295,7 +295,9 @@ public final class EventFeed implements AutoCloseable {
       final FeedMembers latest = members;
       sources.update(latest.configuration(), latest.sources());
       try {
-        work += order.doWork(nowNs) == null ? 0 : 1;
+        if (order.doWork(nowNs) != null) {
+          work++;
+        }
       } catch (final OutOfSpaceException e) {
         onOutOfSpace(e);
       }

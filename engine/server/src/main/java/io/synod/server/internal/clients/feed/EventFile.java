@@ -110,7 +110,9 @@ record EventFile(int cycle, long first, long next) {
         if (!isNext || (end != FIRST && document.number() >= end)) {
           break;
         }
-        first = first == 0 ? document.number() : first;
+        if (first == 0) {
+          first = document.number();
+        }
         next = document.number() + 1;
         if (end == FIRST) {
           return new EventFile(cycle, first, 0);

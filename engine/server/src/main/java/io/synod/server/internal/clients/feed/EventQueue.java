@@ -370,7 +370,9 @@ final class EventQueue implements AutoCloseable {
           isPositioned =
               event > 0 && reader.number() < limit && (length == 0 || reader.number() == end);
           if (isPositioned) {
-            first = length == 0 ? reader.number() : first;
+            if (length == 0) {
+              first = reader.number();
+            }
             end = reader.number() + 1;
             length += event;
           }

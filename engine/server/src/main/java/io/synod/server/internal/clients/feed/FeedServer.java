@@ -188,7 +188,9 @@ final class FeedServer extends SelectorLoop {
 
   private boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
     // Nothing extends the time for the admission.
-    sender.heardNs = sender.isAdmitted ? System.nanoTime() : sender.heardNs;
+    if (sender.isAdmitted) {
+      sender.heardNs = System.nanoTime();
+    }
     if (!frame.wrap(buffer, offset, length)) {
       refuse(sender, RefusalCode.MALFORMED, "a frame is malformed");
     } else if (frame.templateId() == RequestDecoder.TEMPLATE_ID) {
@@ -249,7 +251,9 @@ final class FeedServer extends SelectorLoop {
       refuse(subscriber, RefusalCode.UNAVAILABLE, "the node has not opened its events yet");
     } else if (subscriber.state != State.CLOSED) {
       subscriber.state = subscriber.follows ? State.FOLLOWING : State.PAGING;
-      subscriber.next = subscriber.next == 0 ? end : subscriber.next;
+      if (subscriber.next == 0) {
+        subscriber.next = end;
+      }
       subscriber.pageEnd = subscriber.next < end ? 0 : subscriber.next;
       subscriber.sentNs = System.nanoTime() - HEARTBEAT_INTERVAL_NS;
     }
@@ -354,7 +358,9 @@ final class FeedServer extends SelectorLoop {
           e instanceof IllegalStateException ? e.getMessage() : "cannot read events: " + e, e);
       return;
     }
-    subscriber.pageEnd = subscriber.pageEnd == 0 ? page.end() : subscriber.pageEnd;
+    if (subscriber.pageEnd == 0) {
+      subscriber.pageEnd = page.end();
+    }
     if (!subscriber.sendEvents(visible, Math.max(visible.first(), limitOf(subscriber)))) {
       close(subscriber);
     }

@@ -229,7 +229,9 @@ public final class ClientFrontend implements AutoCloseable {
     int work = ingress.closeAbandoned();
     for (int i = Math.min(MAX_WRITES_PER_CYCLE, connections.scheduled.size()); i > 0; i--) {
       final ClientConnection connection = connections.scheduled.remove();
-      work += connection.state == ClientConnection.State.CLOSED ? 0 : serve(connection);
+      if (connection.state != ClientConnection.State.CLOSED) {
+        work += serve(connection);
+      }
       connection.isScheduled = false;
       if (connection.hasWork()) {
         connections.schedule(connection);

@@ -77,7 +77,9 @@ final class ConnectionLimiter {
       ClientConnection weakest = connection;
       for (int i = 0; i < connections.all().size(); i++) {
         final ClientConnection other = connections.all().get(i);
-        weakest = isWeaker(other, weakest) ? other : weakest;
+        if (isWeaker(other, weakest)) {
+          weakest = other;
+        }
       }
       refuse(
           weakest,

@@ -124,7 +124,9 @@ final class ControlPublisher {
 
   /** Rejects a client whose certificate or name is not acceptable. */
   void deny(final ClientConnection connection, final String reason) {
-    counts.authenticationFailures += connection.isLive() ? 1 : 0;
+    if (connection.isLive()) {
+      counts.authenticationFailures++;
+    }
     reject(connection, RejectCode.NOT_AUTHENTICATED, reason);
   }
 

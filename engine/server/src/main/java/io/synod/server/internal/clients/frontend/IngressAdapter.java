@@ -120,7 +120,9 @@ final class IngressAdapter implements FrameChannel.Handler {
     while (reads-- > 0 && work < MAX_FRAMES_PER_CYCLE && !time.isSliceOver()) {
       connection = connections.readable.remove();
       connection.isReadable = false;
-      work += connection.isLive() ? read() : 0;
+      if (connection.isLive()) {
+        work += read();
+      }
     }
     return work;
   }
@@ -207,7 +209,9 @@ final class IngressAdapter implements FrameChannel.Handler {
     } else if (work > 0 || channel.isBackPressured()) {
       // The client's keep-alives wait behind a frame that is back-pressured.
       connection.lastHeardNs = clock.nanoTime();
-      counts.backPressuredPolls += channel.isBackPressured() ? 1 : 0;
+      if (channel.isBackPressured()) {
+        counts.backPressuredPolls++;
+      }
     }
     if (channel.isBackPressured() || (connection.isLive() && channel.stream().hasBufferedInput())) {
       connections.onReadable(connection);
@@ -292,7 +296,9 @@ final class IngressAdapter implements FrameChannel.Handler {
     connection.isPaced |= hasRoom && !run.isEmpty();
     counts.commands += run.sequence() - first;
     if (run.isEmpty()) {
-      turnBytes -= turnBytes > 0 ? frameLength : 0;
+      if (turnBytes > 0) {
+        turnBytes -= frameLength;
+      }
       counts.commandBytes += run.payloadBytes();
     }
     return onAccepted(run.isEmpty(), first) || (!hasRoom && awaitTurn());

@@ -41,7 +41,9 @@ final class ReaderDiversion {
   }
 
   void update(final boolean busy) {
-    busySinceNs = isBusy ? busySinceNs : clock.nanoTime();
+    if (!isBusy) {
+      busySinceNs = clock.nanoTime();
+    }
     isBusy = busy;
     final boolean diverting = busy && clock.nanoTime() - busySinceNs >= GRACE_NS;
     if (diverting == isDiverting) {

@@ -131,7 +131,9 @@ final class ReplyChannel {
     queuedSinceWrite = 0;
     final int written = write();
     hasEnded = written == FrameChannel.END;
-    lastProgressNs = written != 0 || !isBlocked ? nowNs : lastProgressNs;
+    if (written != 0 || !isBlocked) {
+      lastProgressNs = nowNs;
+    }
     retryNs = nowNs + Math.min(MAX_RETRY_DELAY_NS, (nowNs - lastProgressNs) / RETRY_DIVISOR);
     isBlocked = !(channel.isFlushed() && backlog.isDrained() && channel.stream().flush());
     trim();

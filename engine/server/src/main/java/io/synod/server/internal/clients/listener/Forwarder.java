@@ -229,7 +229,9 @@ final class Forwarder extends SelectorLoop {
     from.pipe.isAnswered |= from == from.pipe.member;
     to.channel.write(scratch.flip());
     if (scratch.hasRemaining()) {
-      to.unsent = to.unsent.capacity() == 0 ? ByteBuffer.allocate(BUFFER_LENGTH) : to.unsent;
+      if (to.unsent.capacity() == 0) {
+        to.unsent = ByteBuffer.allocate(BUFFER_LENGTH);
+      }
       to.unsent.clear().put(scratch).flip();
     }
   }

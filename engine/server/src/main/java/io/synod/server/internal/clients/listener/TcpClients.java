@@ -212,7 +212,9 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
         isMuted = true;
         key.interestOps(0);
       }
-      unread += isUnread ? 0 : 1;
+      if (!isUnread) {
+        unread++;
+      }
       isUnread = true;
       frontend.onReadable(connection);
     }
@@ -268,7 +270,9 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
     }
 
     private void onRead() {
-      unread -= isUnread ? 1 : 0;
+      if (isUnread) {
+        unread--;
+      }
       isUnread = false;
     }
   }

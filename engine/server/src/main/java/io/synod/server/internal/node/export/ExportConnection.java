@@ -79,7 +79,9 @@ final class ExportConnection implements AutoCloseable {
     channel.send(outgoing, ExportCodec.encode(message, outgoing));
     silentNs = 0;
     while (true) {
-      silentNs = channel.flush() > 0 ? 0 : silentNs;
+      if (channel.flush() > 0) {
+        silentNs = 0;
+      }
       if (channel.isFlushed() && stream.failure() == null) {
         return;
       }
@@ -98,7 +100,9 @@ final class ExportConnection implements AutoCloseable {
     frameLength = -1;
     while (true) {
       final int work = channel.receive(this::onFrame);
-      silentNs = work > 0 ? 0 : silentNs;
+      if (work > 0) {
+        silentNs = 0;
+      }
       final long leftNs = timeoutNs - (System.nanoTime() - startNs);
       if (frameLength >= 0 || work == FrameChannel.TOO_LONG) {
         return decode();

@@ -246,7 +246,9 @@ public final class ExportServer implements AutoCloseable {
     long advancedNs = 0;
     while (readers.appliedThrough() < instance) {
       final long steps = readers.appliedThrough() + group.snapshotProgress();
-      advancedNs = steps == seen ? advancedNs : System.nanoTime();
+      if (steps != seen) {
+        advancedNs = System.nanoTime();
+      }
       seen = steps;
       if (readers.chosenThrough() < instance
           || System.nanoTime() - advancedNs >= ExportConnection.TIMEOUT_NS) {

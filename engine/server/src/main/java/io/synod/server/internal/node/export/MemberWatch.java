@@ -91,7 +91,9 @@ final class MemberWatch implements AutoCloseable {
             exchange(connection);
           } catch (final IOException e) {
             status = null;
-            failure = route == 0 || failure == null ? e : failure;
+            if (route == 0 || failure == null) {
+              failure = e;
+            }
             route = (route + 1) % routes.size();
             isTried = isTried || route == 0;
           }

@@ -420,7 +420,9 @@ public final class NodeAgent implements Agent {
   private int doCycle() {
     final long startNs = System.nanoTime();
     longestCycleNs = Math.max(longestCycleNs, startNs - nowNs);
-    busyNs += hasWorked ? startNs - nowNs : 0;
+    if (hasWorked) {
+      busyNs += startNs - nowNs;
+    }
     latency.onCycle(startNs);
     nowNs = startNs;
     int work = runtime.doWork(startNs, peers.takeUnflushed());

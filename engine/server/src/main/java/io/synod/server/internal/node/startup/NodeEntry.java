@@ -246,7 +246,9 @@ public final class NodeEntry {
                 + ", but cluster.id or this node's certificate names another: correct that, or join");
       }
       if (answer.description() != null && config.seeds().contains(answer.node())) {
-        first = first == null ? answer.description() : first;
+        if (first == null) {
+          first = answer.description();
+        }
         checkSeed(answer, first);
       }
     }

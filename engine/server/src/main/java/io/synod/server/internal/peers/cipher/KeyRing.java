@@ -62,7 +62,9 @@ public final class KeyRing {
       final KeyOffer own = offer();
       synchronized (KeyRing.this) {
         unconfirmed = derive(own, call, isTrusted);
-        outbound = outbound == null ? unconfirmed.outbound : outbound;
+        if (outbound == null) {
+          outbound = unconfirmed.outbound;
+        }
         closeUnused();
       }
       return own;

@@ -240,7 +240,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
       int connections = 0;
       for (int i = 0; i < links.length; i++) {
         links[i].watch(nowNs, adapter.receiver(i).isConnected());
-        connections += links[i].connection().isConnected() ? 1 : 0;
+        if (links[i].connection().isConnected()) {
+          connections++;
+        }
       }
       counts.crashHintConnections(connections);
     }

@@ -89,7 +89,9 @@ final class TunedDutyCycle implements DriverDutyCycle {
     final int received = sockets.read(isFullCycleDue);
     isQuiet = received == 0 && !isFullCycleDue;
     bytes += received;
-    heardNs = received > 0 ? nowNs : heardNs;
+    if (received > 0) {
+      heardNs = nowNs;
+    }
     silentCycles = received > 0 ? 0 : Math.min(silentCycles + 1, MAX_CYCLES);
     return work + (received > 0 || hasMoreWork ? 1 : 0);
   }
@@ -129,11 +131,15 @@ final class TunedDutyCycle implements DriverDutyCycle {
     int work = 0;
     do {
       hasMoreWork = driver.invoke() > 0;
-      work += hasMoreWork ? 1 : 0;
+      if (hasMoreWork) {
+        work++;
+      }
     } while (hasMoreWork && System.nanoTime() - startNs < MAX_FULL_CYCLES_NS);
     final int responses = conductor.doWork(nowNs, false);
     cycles = responses > 0 ? MAX_CYCLES : 0;
-    unsettledNs = responses > 0 || bytes >= 2 * FEW_BYTES ? nowNs : unsettledNs;
+    if (responses > 0 || bytes >= 2 * FEW_BYTES) {
+      unsettledNs = nowNs;
+    }
     bytes = 0;
     return work + responses;
   }

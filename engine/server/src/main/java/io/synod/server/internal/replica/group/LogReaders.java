@@ -122,7 +122,9 @@ public final class LogReaders {
   int doWork() {
     int work = 0;
     for (final Cursor cursor : cursors) {
-      work += cursor.isRequested ? fill(cursor) : 0;
+      if (cursor.isRequested) {
+        work += fill(cursor);
+      }
     }
     return work;
   }
@@ -164,8 +166,10 @@ public final class LogReaders {
     boolean isDone = false;
     while (!isDone && count < VALUES_PER_CYCLE && cursor.length < limit) {
       isDone = position >= replica.status().appliedThrough() || !copy(position + 1, cursor);
-      position += isDone ? 0 : 1;
-      count += isDone ? 0 : 1;
+      if (!isDone) {
+        position++;
+        count++;
+      }
     }
     cursor.position = position;
     cursor.isRequested = !isDone;

@@ -68,7 +68,9 @@ final class PortCheck {
     int reporters = 0;
     for (int i = 0; i < intervalsLeft.length; i++) {
       intervalsLeft[i] = Math.max(0, intervalsLeft[i] - 1);
-      reporters += intervalsLeft[i] > 0 ? 1 : 0;
+      if (intervalsLeft[i] > 0) {
+        reporters++;
+      }
     }
     isUnreachable = reporters >= (frontend.hearsNoClient() ? 1 : 2);
     final List<Member> members = replica.configuration().members();

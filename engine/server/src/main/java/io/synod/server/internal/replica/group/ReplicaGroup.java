@@ -267,7 +267,9 @@ public final class ReplicaGroup implements AutoCloseable {
       peers.flush();
     }
     work += store.doWork();
-    work += isIsolated ? 0 : replica.doWork(nowNs);
+    if (!isIsolated) {
+      work += replica.doWork(nowNs);
+    }
     selectPeers(nowNs);
     work += changes.doWork(nowNs);
     replay.doWork(nowNs);

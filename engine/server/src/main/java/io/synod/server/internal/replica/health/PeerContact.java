@@ -125,7 +125,9 @@ public final class PeerContact {
   int votersUpBesides(final int id) {
     int count = 0;
     for (final Peer peer : peers) {
-      count += peer.id != id && peer.isUp() && peer.member.isAcceptor() ? 1 : 0;
+      if (peer.id != id && peer.isUp() && peer.member.isAcceptor()) {
+        count++;
+      }
     }
     return count;
   }

@@ -232,17 +232,19 @@ public final class MembershipWatch {
     if (discovered.get() != null) {
       final Discovered found = discovered.getAndSet(null);
       replica.inbox().onConfiguration(NO_PEER, found.configuration());
-      settledNumber =
-          found.isSettled() && found.configuration().equals(replica.status().latestConfiguration())
-              ? found.configuration().number()
-              : settledNumber;
+      if (found.isSettled()
+          && found.configuration().equals(replica.status().latestConfiguration())) {
+        settledNumber = found.configuration().number();
+      }
     }
     update();
     updateCatchUpTarget();
     isLost =
         replica.status().leaderId() == Replica.NO_LEADER
             && replica.status().leaderSilenceNs() >= ASK_INTERVAL_NS;
-    neededNs = isReleased ? neededNs : nowNs;
+    if (!isReleased) {
+      neededNs = nowNs;
+    }
     mayEnd = nowNs - neededNs >= REDIRECT_NS;
   }
 

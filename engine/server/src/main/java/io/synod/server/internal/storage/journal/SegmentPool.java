@@ -112,7 +112,9 @@ final class SegmentPool {
       final Path spare;
       synchronized (this) {
         spare = files.poll();
-        expected = spare == null ? expected : expected - 1;
+        if (spare != null) {
+          expected--;
+        }
       }
       if (spare == null) {
         Files.createFile(file);

@@ -91,7 +91,9 @@ final class TornTail {
         final RecordDecoder record = scanner.record().record();
         if (isOwn(i, record)) {
           synced = Math.max(synced, record.syncedThrough());
-          firstNumber = firstNumber == UNKNOWN ? record.recordNumber() : firstNumber;
+          if (firstNumber == UNKNOWN) {
+            firstNumber = record.recordNumber();
+          }
         }
       }
       if (firstNumber != UNKNOWN && firstNumber <= synced) {

@@ -273,7 +273,9 @@ public final class SnapshotDirectory {
       verified.removeIf(each -> each.instance() == instance);
       verified.add(head);
       verified.sort(Comparator.comparingLong(SnapshotMetadata::instance));
-      newestLength = instance == newestInstance() ? length : newestLength;
+      if (instance == newestInstance()) {
+        newestLength = length;
+      }
       deleteOldest();
       return head;
     } catch (final IOException ex) {

@@ -105,7 +105,9 @@ public final class SnapshotSchedule {
 
   private boolean isOwn(final long turn, final String cause) {
     final boolean isOwn = turn % turns == ownTurn;
-    trigger = isOwn ? cause : trigger;
+    if (isOwn) {
+      trigger = cause;
+    }
     return isOwn;
   }
 

@@ -455,8 +455,9 @@ class FeedServerTest {
 
   private Node start(final boolean hasTls) throws IOException {
     final int id = nodes.size() + 1;
-    authority =
-        hasTls && authority == null ? new TemporaryAuthority(directory, CLUSTER) : authority;
+    if (hasTls && authority == null) {
+      authority = new TemporaryAuthority(directory, CLUSTER);
+    }
     final TestPort port =
         new TestPort(
             id, hasTls ? authority.context(Role.MEMBER, "node:" + id) : null, TestPort.ROOMY);

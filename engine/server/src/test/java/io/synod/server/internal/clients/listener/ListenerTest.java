@@ -202,7 +202,9 @@ class ListenerTest {
     port.open(MEMBER, 0, member);
     int unanswered = 0;
     for (final Socket socket : storm) {
-      unanswered += socket.getInputStream().available() == 0 ? 1 : 0;
+      if (socket.getInputStream().available() == 0) {
+        unanswered++;
+      }
     }
     assertTrue(unanswered > 0);
   }

@@ -302,14 +302,13 @@ class ExportClientTest {
   }
 
   private void send(final int count, final int length) {
-    client =
-        client == null
-            ? cluster.connect(
-                cluster
-                    .clientContext(
-                        IntStream.rangeClosed(1, cluster.connectedIds().size()).toArray())
-                    .maxCommandLength(maxCommandLength))
-            : client;
+    if (client == null) {
+      client =
+          cluster.connect(
+              cluster
+                  .clientContext(IntStream.rangeClosed(1, cluster.connectedIds().size()).toArray())
+                  .maxCommandLength(maxCommandLength));
+    }
     for (int i = 0; i < count; i++) {
       try {
         client.call(new UnsafeBuffer(new byte[length]), 0, length, Duration.ofSeconds(60));

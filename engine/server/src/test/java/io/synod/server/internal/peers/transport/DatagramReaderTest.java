@@ -54,7 +54,9 @@ class DatagramReaderTest {
           Thread.onSpinWait();
         }
         final InetSocketAddress source = reader.source();
-        allocatingReads += threads.getCurrentThreadAllocatedBytes() > before ? 1 : 0;
+        if (threads.getCurrentThreadAllocatedBytes() > before) {
+          allocatingReads++;
+        }
         assertEquals(sender.getLocalAddress(), source);
         assertEquals(i % 50, bytes.position());
       }

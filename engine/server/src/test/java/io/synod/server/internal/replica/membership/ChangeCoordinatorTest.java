@@ -271,7 +271,9 @@ class ChangeCoordinatorTest {
         node.coordinator.doWork(nowNs);
         node.coordinator.doSlowWork(nowNs);
       }
-      pausedSteps += replica(1).status().isLeader() && !replica(1).mayPropose(1) ? 1 : 0;
+      if (replica(1).status().isLeader() && !replica(1).mayPropose(1)) {
+        pausedSteps++;
+      }
     }
   }
 
@@ -354,7 +356,9 @@ class ChangeCoordinatorTest {
       if (length > 0) {
         claimed.putBytes(claimed.capacity() - length, value, offset, length);
       }
-      probes += kind == MessageKind.MEMBER_PROBE ? 1 : 0;
+      if (kind == MessageKind.MEMBER_PROBE) {
+        probes++;
+      }
       for (int to = 1; to <= 3; to++) {
         if (to == receiver || (to != id && receiver == PeerOutput.ALL)) {
           network.add(new Packet(id, to, kind, claimed.byteArray()));

@@ -208,7 +208,9 @@ class ChangePlannerTest {
                 new Edit.FormatVersion(a));
         edits[j] = kinds.get(random.nextInt(kinds.size()));
       }
-      current = i % 100 == 0 ? servers(Quorums.majority(3)) : current;
+      if (i % 100 == 0) {
+        current = servers(Quorums.majority(3));
+      }
       try {
         final Configuration next = check(edits).next();
         if (next != null) {

@@ -181,7 +181,9 @@ class SegmentReuseTest {
             probe = failing;
             long instance = 1;
             while (journal.outOfSpaceReason().isEmpty()) {
-              instance += tryVote(journal, instance) == VoteStore.REFUSED ? 0 : 1;
+              if (tryVote(journal, instance) != VoteStore.REFUSED) {
+                instance++;
+              }
             }
             assertTrue(journal.outOfSpaceReason().contains(cause), journal::outOfSpaceReason);
           }
@@ -301,7 +303,9 @@ class SegmentReuseTest {
         isFull =
             tryVote(journal, instance) == VoteStore.REFUSED
                 && !journal.outOfSpaceReason().isEmpty();
-        instance += isFull ? 0 : 1;
+        if (!isFull) {
+          instance++;
+        }
       }
       assertTrue(
           journal.outOfSpaceReason().contains("reached its size limit"), journal::outOfSpaceReason);

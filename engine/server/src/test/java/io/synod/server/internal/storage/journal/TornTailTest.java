@@ -108,7 +108,9 @@ class TornTailTest {
         }
         if (random.nextInt(RECORDS / CRASHES) == 0) {
           final Path left = crash("left-" + crashes++, random);
-          cuts += assertVotesAtOnce(left, counted, journal.promised(), instance) ? 1 : 0;
+          if (assertVotesAtOnce(left, counted, journal.promised(), instance)) {
+            cuts++;
+          }
         }
       }
     }

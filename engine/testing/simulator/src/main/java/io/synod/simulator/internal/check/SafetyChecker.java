@@ -513,7 +513,9 @@ public final class SafetyChecker {
     long bytes = 0;
     for (long i = accept.chosenThrough() + 1; i <= accept.instance(); i++) {
       final byte[] value = proposed.getOrDefault(i, Map.of()).get(accept.ballot());
-      bytes += value == null ? 0 : value.length;
+      if (value != null) {
+        bytes += value.length;
+      }
     }
     final long sum = bytes;
     require(

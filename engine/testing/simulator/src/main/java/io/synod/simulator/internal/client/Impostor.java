@@ -81,7 +81,9 @@ final class Impostor {
       } else if (isLie) {
         throw new SimulationFailure("a client is admitted under a false name");
       }
-      sessionId = sessionId == 0 ? response.sessionId() : sessionId;
+      if (sessionId == 0) {
+        sessionId = response.sessionId();
+      }
     }
 
     @Override

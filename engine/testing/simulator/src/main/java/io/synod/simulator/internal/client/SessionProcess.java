@@ -269,7 +269,9 @@ public final class SessionProcess extends ClientProcess implements ReplyListener
   @Override
   public void onMissed(final long count) {
     environment.note(ClientFeature.PUSH_MISSED, true);
-    pushedThrough += pushedThrough == UNKNOWN ? 0 : count;
+    if (pushedThrough != UNKNOWN) {
+      pushedThrough += count;
+    }
   }
 
   private boolean isBehind() {

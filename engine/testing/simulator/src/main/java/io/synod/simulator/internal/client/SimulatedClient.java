@@ -169,7 +169,9 @@ public final class SimulatedClient {
     process.poll();
     if (!process.isStopped()) {
       // After a poll, this must succeed only if back pressure has held the command back.
-      budget += process.maybeWithdraw() ? 1 : 0;
+      if (process.maybeWithdraw()) {
+        budget++;
+      }
       if (hasFaults && random.chance(session.unanswered.isEmpty() ? SLEEP : 2 * SLEEP)) {
         final long maxNs = plan.sessionTimeoutNs() * (random.nextBoolean() ? 1 : 2);
         process.sleep(random.nextLong(maxNs), random.nextInt(MAX_WINDOW_WHILE_ASLEEP));
@@ -189,7 +191,9 @@ public final class SimulatedClient {
     // A burst sends each command in its own message, so that a loss can leave a gap within it.
     final boolean isBurst = random.chance(BURST);
     while (budget > 0 && process.offerNewCommand()) {
-      budget -= process.maybeWithdraw() ? 0 : 1;
+      if (!process.maybeWithdraw()) {
+        budget--;
+      }
       if (isBurst) {
         process.poll();
       } else if (!plan.has(Fault.SLOW_CLIENT) && random.nextBoolean()) {

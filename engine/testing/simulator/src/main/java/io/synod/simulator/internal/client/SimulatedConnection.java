@@ -159,7 +159,9 @@ public final class SimulatedConnection {
     reader.read(frame);
     if (sender == nodeEnd) {
       replyCheck.onSent(reader);
-      session = reader.connected() == null ? session : reader.connected().sessionId();
+      if (reader.connected() != null) {
+        session = reader.connected().sessionId();
+      }
     } else if (reader.templateId() == ConnectDecoder.TEMPLATE_ID) {
       receiver.onConnectSent(reader.connectEpoch());
     } else {

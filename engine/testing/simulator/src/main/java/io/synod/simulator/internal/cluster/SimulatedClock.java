@@ -60,7 +60,9 @@ public final class SimulatedClock {
     this.wallOffsetNs = wallOffsetNs;
     minOffsetNs = Math.min(minOffsetNs, wallOffsetNs);
     maxOffsetNs = Math.max(maxOffsetNs, wallOffsetNs);
-    shortJumpsNs += aheadNs < PeerClocks.MAX_SAMPLE_AGE_NS ? aheadNs : 0;
+    if (aheadNs < PeerClocks.MAX_SAMPLE_AGE_NS) {
+      shortJumpsNs += aheadNs;
+    }
   }
 
   /** Returns how far the wall clock is ahead of the simulated time. */

@@ -230,7 +230,9 @@ public class SimulatedStore implements SimulatedDisk {
   @Override
   public void workerErrorRate(final double rate, final SeededRandom random) {
     workerErrorRate = rate;
-    errors = rate > 0 ? random : errors;
+    if (rate > 0) {
+      errors = random;
+    }
   }
 
   @Override
@@ -347,7 +349,9 @@ public class SimulatedStore implements SimulatedDisk {
   public Worker createWorker(final String name, final SeededRandom delays) {
     final DelayedWorker worker = new DelayedWorker(delays);
     workers.add(worker);
-    stateWorker = name.startsWith("synod-state") ? worker : stateWorker;
+    if (name.startsWith("synod-state")) {
+      stateWorker = worker;
+    }
     return worker;
   }
 
@@ -401,7 +405,9 @@ public class SimulatedStore implements SimulatedDisk {
     snapshotFiles.errorRate(workerErrorRate, errors);
     try {
       for (final DelayedWorker worker : workers) {
-        work += stallsState && worker == stateWorker ? 0 : worker.advance(nowNs, boundary);
+        if (!stallsState || worker != stateWorker) {
+          work += worker.advance(nowNs, boundary);
+        }
       }
     } finally {
       snapshotFiles.errorRate(0, null);

@@ -99,7 +99,11 @@ public final class Operator {
       return;
     }
     switch (random.nextInt(12)) {
-      case 0, 1, 2 -> randomChanges += start(leader, draw(leader)) ? 1 : 0;
+      case 0, 1, 2 -> {
+        if (start(leader, draw(leader))) {
+          randomChanges++;
+        }
+      }
       case 3 -> requests.repeat(leader);
       case 4 -> replace(leader, drawReplaced(leader.replica().status().configuration()));
       default -> {

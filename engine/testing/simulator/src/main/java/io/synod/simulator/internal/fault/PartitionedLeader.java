@@ -191,7 +191,9 @@ final class PartitionedLeader {
     side.add(old.id());
     final Quorums quorums = configuration.quorums();
     int spare = quorums.acceptors() - Math.max(quorums.phase1(), quorums.phase2());
-    spare -= cluster.member(old.id()).isAcceptor() ? 1 : 0;
+    if (cluster.member(old.id()).isAcceptor()) {
+      spare--;
+    }
     for (final Member member : configuration.members()) {
       final int needed = member.isAcceptor() ? 1 : 0;
       if (!side.contains(member.id()) && spare >= needed && random.nextInt(3) == 0) {

@@ -88,7 +88,9 @@ public final class EventfulMachine implements StateMachine {
   @Override
   public void onLeaderMessage(
       final EventContext context, final DirectBuffer buffer, final int offset, final int length) {
-    lastMessage += messages.isNext(buffer, offset) ? 1 : 0;
+    if (messages.isNext(buffer, offset)) {
+      lastMessage++;
+    }
     onCall(context, 6, lastMessage, "");
     maybeThrow(0);
   }

@@ -66,7 +66,9 @@ class WorkloadTest {
       for (int i = 1; i <= plan.clients() * plan.commandsPerClient(); i++) {
         machine.execute(source.next(random, 0, i));
       }
-      large += SnapshotBytes.save(machine, 1).length > plan.snapshots(1).partLength() ? 1 : 0;
+      if (SnapshotBytes.save(machine, 1).length > plan.snapshots(1).partLength()) {
+        large++;
+      }
     }
     assertTrue(large >= 10, "large=" + large);
   }

@@ -600,7 +600,9 @@ public final class JournalReader implements AutoCloseable {
     try {
       final SegmentOwner owner = SegmentOwner.read(file);
       if (owner != null) {
-        salt = salt == null ? Long.valueOf(owner.salt()) : salt;
+        if (salt == null) {
+          salt = owner.salt();
+        }
         return owner.salt();
       }
     } catch (final IOException | JournalException ex) {
