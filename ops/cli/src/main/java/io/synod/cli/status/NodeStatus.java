@@ -3,7 +3,6 @@ package io.synod.cli.status;
 import com.google.gson.JsonObject;
 import io.synod.cli.AdminClient;
 import io.synod.net.protocol.Endpoint;
-import io.synod.server.internal.replica.health.Liveness;
 import io.synod.server.internal.replica.membership.ClusterHealth.Condition;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
@@ -31,6 +30,7 @@ import java.util.stream.Collectors;
  * @param metrics the metrics by name, or none if the node did not answer.
  * @param warnings the current warnings, or none if the node did not answer.
  * @param notReadyReason why the node is not ready, or an empty string if it is or did not answer.
+ * @param isStale whether the node's thread is blocked, so that its metrics are out of date.
  * @param isRefusal whether the request failed although the node may be running, because of a token,
  *     a certificate, a host name or another program on the port.
  */
@@ -42,6 +42,7 @@ public record NodeStatus(
     Map<String, Long> metrics,
     List<String> warnings,
     String notReadyReason,
+    boolean isStale,
     boolean isRefusal) {
   /** The admin API's answer while the process has no node, for example before the bootstrap. */
   private static final String WAITING = "the node is not ready";
@@ -72,6 +73,7 @@ public record NodeStatus(
           metrics,
           warnings,
           answer.get("notReadyReason").getAsString(),
+          answer.get("stale").getAsBoolean(),
           false);
     } catch (final IOException e) {
       return unavailable(endpoint, AdminClient.describe(e), !isDown(e));
@@ -138,7 +140,7 @@ public record NodeStatus(
    * blocked reports old values.
    */
   public boolean isCurrent() {
-    return isUp() && !Liveness.isStall(notReadyReason);
+    return isUp() && !isStale;
   }
 
   /** Returns the value of a metric, or -1 if the node did not report it. */
@@ -178,6 +180,7 @@ public record NodeStatus(
 
   private static NodeStatus unavailable(
       final Endpoint endpoint, final String problem, final boolean isRefusal) {
-    return new NodeStatus(endpoint, problem, "", Map.of(), Map.of(), List.of(), "", isRefusal);
+    return new NodeStatus(
+        endpoint, problem, "", Map.of(), Map.of(), List.of(), "", false, isRefusal);
   }
 }

@@ -77,6 +77,7 @@ class StatusCommandTest {
             8L),
         List.of(),
         "",
+        false,
         false);
   }
 
@@ -103,6 +104,7 @@ class StatusCommandTest {
         metrics,
         List.of(),
         "",
+        false,
         false);
   }
 
@@ -132,6 +134,7 @@ class StatusCommandTest {
             metrics,
             List.of(),
             "",
+            false,
             false);
     final StringWriter out = new StringWriter();
     StatusCommand.printHistory(List.of(node), new PrintWriter(out, true));
@@ -165,6 +168,7 @@ class StatusCommandTest {
             isRecoveringVotes),
         List.of(),
         "",
+        false,
         false);
   }
 
@@ -185,6 +189,7 @@ class StatusCommandTest {
             1L),
         List.of(),
         "",
+        false,
         false);
   }
 }

@@ -73,12 +73,11 @@ class VerdictTest {
 
   @Test
   void shouldNotBelieveTheLastMetricsOfABlockedNode() {
-    final String stall = "has not run its duty cycle for 9 s";
     for (final int leader : List.of(1, 2)) {
       check(
           4,
           "unavailable: no leader, and 1 of 2 members are running; 127.0.0.1:1002 is down",
-          node(1, leader, stall),
+          node(1, leader, "is blocked", "server", true),
           silent(2, "down", false));
     }
   }
@@ -122,6 +121,15 @@ class VerdictTest {
 
   private static NodeStatus node(
       final int id, final long leader, final String reason, final String kind) {
+    return node(id, leader, reason, kind, false);
+  }
+
+  private static NodeStatus node(
+      final int id,
+      final long leader,
+      final String reason,
+      final String kind,
+      final boolean isStale) {
     return new NodeStatus(
         endpoint(id),
         "",
@@ -130,11 +138,13 @@ class VerdictTest {
         Map.of(Metric.LEADER_ID.key(), leader, Metric.IS_LEADER.key(), id == leader ? 1L : 0L),
         List.of(),
         reason,
+        isStale,
         false);
   }
 
   private static NodeStatus silent(final int id, final String problem, final boolean isRefusal) {
-    return new NodeStatus(endpoint(id), problem, "", Map.of(), Map.of(), List.of(), "", isRefusal);
+    return new NodeStatus(
+        endpoint(id), problem, "", Map.of(), Map.of(), List.of(), "", false, isRefusal);
   }
 
   private static Endpoint endpoint(final int id) {

@@ -27,7 +27,6 @@ import io.synod.server.internal.node.startup.MemoryBudget;
 import io.synod.server.internal.node.startup.NodeEntry;
 import io.synod.server.internal.node.startup.PackageSettings;
 import io.synod.server.internal.peers.control.ControlServer;
-import io.synod.server.internal.peers.transport.PeerTransport;
 import io.synod.server.internal.replica.health.HostState;
 import io.synod.server.internal.replica.health.Liveness;
 import io.synod.server.internal.replica.health.NodeWarnings;
@@ -473,8 +472,7 @@ public final class NodeRunner implements AutoCloseable, AdminSource {
   public List<String> warnings() {
     final List<String> links = agent.peers().warnings();
     final boolean hasHistory = agent.founding().historyId() != Founding.NO_HISTORY;
-    return warnings.list(
-        hostState(), hasHistory, links, id -> PeerTransport.reportsDown(links, id));
+    return warnings.list(hostState(), hasHistory, links, agent.peers()::reportsDown);
   }
 
   @Override

@@ -117,11 +117,16 @@ final class PeerLink implements AutoCloseable {
   /** The current faults with their remedies, or empty strings. Any thread may call this. */
   Stream<String> problems() {
     return Stream.concat(
-        Stream.of(monitor.problem()),
+        Stream.of(monitor.problem().text()),
         Arrays.stream(publications)
             .map(PeerPublication::problem)
             .filter(text -> !text.isEmpty())
             .limit(1));
+  }
+
+  /** Whether one of the problems says that the peer may be down. Any thread may call this. */
+  boolean reportsDown() {
+    return monitor.problem().isPeerDown();
   }
 
   /** Follows changes of the route and completes the opening of publications. */

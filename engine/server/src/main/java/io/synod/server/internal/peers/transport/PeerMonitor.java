@@ -64,7 +64,7 @@ final class PeerMonitor implements AutoCloseable {
   private final Set<String> logged = new HashSet<>();
 
   private volatile Route route;
-  private volatile String problem = "";
+  private volatile Problem problem = Problem.NONE;
   private volatile boolean isClosed;
 
   private int pathMtu;
@@ -81,6 +81,28 @@ final class PeerMonitor implements AutoCloseable {
    * @param isUsable false if not even datagrams of the shortest supported MTU arrive.
    */
   record Route(InetSocketAddress remote, InetAddress local, int mtu, boolean isUsable) {}
+
+  /**
+   * A fault of the link.
+   *
+   * @param text the cause and the remedy, or an empty string if there is no fault.
+   * @param isPeerDown true if the peer does not listen or answer, so that it may be down.
+   */
+  record Problem(String text, boolean isPeerDown) {
+    static final Problem NONE = ofLink("");
+
+    static Problem ofLink(final String text) {
+      return new Problem(text, false);
+    }
+
+    static Problem peerDown(final String text) {
+      return new Problem(text, true);
+    }
+
+    boolean exists() {
+      return !text.isEmpty();
+    }
+  }
 
   /** The link activity that the node's thread publishes to the monitor's thread. */
   static final class Activity {
@@ -119,14 +141,9 @@ final class PeerMonitor implements AutoCloseable {
     return route;
   }
 
-  /** The current fault with its remedy, or an empty string. */
-  String problem() {
+  /** The current fault, or {@link Problem#NONE}. */
+  Problem problem() {
     return problem;
-  }
-
-  /** Returns the start of every {@link #problem} that means that a peer may be down. */
-  static String downPrefix(final int peerId) {
-    return "node " + peerId + " does not";
   }
 
   /** Asks for a check before the next regular one. */
@@ -160,54 +177,62 @@ final class PeerMonitor implements AutoCloseable {
     final boolean hadAnswered = hasAnswered;
     final List<InetAddress> addresses = addresses();
     final boolean isResolved = !addresses.isEmpty();
-    final String fault = isResolved || route != null ? probe(addresses) : "";
+    final Problem fault = isResolved || route != null ? probe(addresses) : Problem.NONE;
     // A peer that has just come back gets a new grace period.
     isFaulty &= hasAnswered == hadAnswered;
     if (!isResolved && !hasAnswered) {
       onFault(
-          String.format(
-              Locale.ROOT,
-              "cannot resolve %s, the host of node %d, and keeps trying: check its address and DNS",
-              target.host(),
-              peerId),
+          Problem.ofLink(
+              String.format(
+                  Locale.ROOT,
+                  "cannot resolve %s, the host of node %d, and keeps trying: check its address and DNS",
+                  target.host(),
+                  peerId)),
           0);
     } else if (!activity.isReceiving && isLoopbackMismatch()) {
       onFault(
-          String.format(
-              Locale.ROOT,
-              "listens on the loopback address %s, which node %d at %s cannot reach: correct this"
-                  + " node's advertised address or /etc/hosts, or set bind.address",
-              listenEndpoint,
-              peerId,
-              describeTarget()),
+          Problem.ofLink(
+              String.format(
+                  Locale.ROOT,
+                  "listens on the loopback address %s, which node %d at %s cannot reach: correct this"
+                      + " node's advertised address or /etc/hosts, or set bind.address",
+                  listenEndpoint,
+                  peerId,
+                  describeTarget())),
           GRACE_INTERVALS);
     } else if (!connection.failure().isEmpty()
         && (connection.lacksKey() || (connection.isRefused() && !activity.isSending))) {
       onFault(
-          downPrefix(peerId) + " accept a control connection" + describeControlFailure(),
+          Problem.peerDown(
+              "node "
+                  + peerId
+                  + " does not accept a control connection"
+                  + describeControlFailure()),
           GRACE_INTERVALS);
-    } else if (!fault.isEmpty()) {
+    } else if (fault.exists()) {
       onFault(fault, GRACE_INTERVALS);
     } else if (activity.isSending && !activity.isReceiving) {
       onFault(
-          String.format(
-              Locale.ROOT,
-              "reaches node %d but receives nothing from it on UDP %s: that node may still be"
-                  + " starting; if this persists, check this node's advertised"
-                  + " address, bind.address, port mappings and firewalls",
-              peerId,
-              listenEndpoint),
+          Problem.ofLink(
+              String.format(
+                  Locale.ROOT,
+                  "reaches node %d but receives nothing from it on UDP %s: that node may still be"
+                      + " starting; if this persists, check this node's advertised"
+                      + " address, bind.address, port mappings and firewalls",
+                  peerId,
+                  listenEndpoint)),
           GRACE_INTERVALS);
     } else if (settings.isEncrypted() && !connection.failure().isEmpty()) {
       onFault(
-          "cannot open a control connection to node "
-              + peerId
-              + describeControlFailure()
-              + "; it keeps its present keys, but clients may not reach that node either",
+          Problem.ofLink(
+              "cannot open a control connection to node "
+                  + peerId
+                  + describeControlFailure()
+                  + "; it keeps its present keys, but clients may not reach that node either"),
           GRACE_INTERVALS);
     } else if (activity.isSending || hasAnswered) {
       isFaulty = false;
-      report(describeMtu());
+      report(Problem.ofLink(describeMtu()));
     }
   }
 
@@ -223,12 +248,12 @@ final class PeerMonitor implements AutoCloseable {
     }
   }
 
-  /** Probes the first address that has a route. Returns the fault, or an empty string. */
-  private String probe(final List<InetAddress> addresses) {
+  /** Probes the first address that has a route. Returns the fault, if there is one. */
+  private Problem probe(final List<InetAddress> addresses) {
     hasAnswered = false;
     final boolean keepsAddress =
         route != null && (addresses.isEmpty() || addresses.contains(route.remote().getAddress()));
-    String fault = "";
+    Problem fault = Problem.NONE;
     for (final InetAddress address :
         keepsAddress ? List.of(route.remote().getAddress()) : addresses) {
       final InetSocketAddress remote = new InetSocketAddress(address, target.port());
@@ -236,13 +261,13 @@ final class PeerMonitor implements AutoCloseable {
         publish(remote, probe.localAddress());
         return measure(probe);
       } catch (final IOException e) {
-        fault = describeSendError(e);
+        fault = Problem.ofLink(describeSendError(e));
       }
     }
     return fault;
   }
 
-  private String measure(final PathProbe probe) {
+  private Problem measure(final PathProbe probe) {
     try {
       final long offeredBefore = activity.offeredBytes;
       final int measured = probe.measure(activity.sessionId, streamId);
@@ -251,24 +276,26 @@ final class PeerMonitor implements AutoCloseable {
         pathMtu = measured;
         publish(route.remote(), route.local());
       }
-      return "";
+      return Problem.NONE;
     } catch (final SocketTimeoutException e) {
       // Probes are not answered before this node has opened its streams, and may be filtered.
       return activity.isSending || activity.sessionId == 0
-          ? ""
-          : String.format(
-              Locale.ROOT,
-              "%s answer at UDP %s: it is down or hangs, as on a frozen disk, or a firewall drops the traffic",
-              downPrefix(peerId),
-              describeTarget());
+          ? Problem.NONE
+          : Problem.peerDown(
+              String.format(
+                  Locale.ROOT,
+                  "node %d does not answer at UDP %s: it is down or hangs, as on a frozen disk, or a firewall drops the traffic",
+                  peerId,
+                  describeTarget()));
     } catch (final PortUnreachableException e) {
-      return String.format(
-          Locale.ROOT,
-          "%s listen on UDP %s: it is down, or it listens on another address",
-          downPrefix(peerId),
-          describeTarget());
+      return Problem.peerDown(
+          String.format(
+              Locale.ROOT,
+              "node %d does not listen on UDP %s: it is down, or it listens on another address",
+              peerId,
+              describeTarget()));
     } catch (final IOException e) {
-      return describeSendError(e);
+      return Problem.ofLink(describeSendError(e));
     }
   }
 
@@ -339,7 +366,7 @@ final class PeerMonitor implements AutoCloseable {
         : target + " (" + address + ")";
   }
 
-  private void onFault(final String fault, final int graceIntervals) {
+  private void onFault(final Problem fault, final int graceIntervals) {
     final long nowNs = System.nanoTime();
     if (!isFaulty) {
       isFaulty = true;
@@ -351,16 +378,16 @@ final class PeerMonitor implements AutoCloseable {
     }
   }
 
-  private void report(final String text) {
-    if (text.isEmpty() && !problem.isEmpty()) {
+  private void report(final Problem found) {
+    if (!found.exists() && problem.exists()) {
       warn("the link to node " + peerId + " works again");
     }
-    if (text.isEmpty() || logged.size() == MAX_LOGGED) {
+    if (!found.exists() || logged.size() == MAX_LOGGED) {
       logged.clear();
     }
-    problem = text;
-    if (!text.isEmpty() && logged.add(text)) {
-      warn(text);
+    problem = found;
+    if (found.exists() && logged.add(found.text())) {
+      warn(found.text());
     }
   }
 

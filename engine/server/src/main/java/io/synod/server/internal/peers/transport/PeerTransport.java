@@ -258,9 +258,12 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     return problems.get().filter(problem -> !problem.isEmpty()).toList();
   }
 
-  /** Returns true if a result of {@link #warnings} says that a peer does not listen or answer. */
-  public static boolean reportsDown(final List<String> warnings, final int nodeId) {
-    return warnings.stream().anyMatch(text -> text.startsWith(PeerMonitor.downPrefix(nodeId)));
+  /**
+   * Returns true if one of the {@link #warnings} says that a peer does not listen or answer. Any
+   * thread may call this.
+   */
+  public boolean reportsDown(final int nodeId) {
+    return sharedLinks.stream().anyMatch(link -> link.peerId() == nodeId && link.reportsDown());
   }
 
   @Override

@@ -15,14 +15,7 @@ public final class Liveness {
   /** Far longer than an fsync of a busy disk, a full garbage collection or a slow state hash. */
   static final long STUCK_NS = TimeUnit.SECONDS.toNanos(60);
 
-  private static final String STALL = "has not run its duty cycle for ";
-
   private Liveness() {}
-
-  /** Returns true if the reason of a probe says that the node's thread is blocked. */
-  public static boolean isStall(final String reason) {
-    return reason.startsWith(STALL);
-  }
 
   /**
    * Returns true if a failure needs an operator. A restart would run the node on a failed disk or
@@ -53,7 +46,7 @@ public final class Liveness {
   }
 
   static String describeStall(final HostState host) {
-    return STALL
+    return "has not run its duty cycle for "
         + TimeUnit.NANOSECONDS.toSeconds(host.stalledNs())
         + " s because of "
         + host.stallCause()
