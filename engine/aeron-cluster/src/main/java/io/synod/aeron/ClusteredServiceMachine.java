@@ -268,6 +268,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   /** This does not stop the node, because a service may put its role into its messages. */
   private void onMismatch(final long logPosition) {
     mismatchCounter.increment();
+    // The node's limiter is not public, and a service may cause a mismatch with every message.
     if (Long.bitCount(++mismatches) != 1) {
       return;
     }

@@ -14,7 +14,7 @@ import org.slf4j.helpers.NOPLogger;
  * A node's log. Any thread may report an event, which only adds it to an {@link EventRing}. A
  * thread of the logger writes the events to SLF4J, so an appender that blocks or throws cannot
  * delay the node. If that thread falls behind by a whole ring, it logs how many events it has lost.
- * Repeated warnings and errors are summarised by a {@link LoggingThrottle}.
+ * Repeated warnings and errors are summarised by {@link SimilarWarnings}.
  */
 public final class NodeLogger implements ErrorLogger, AutoCloseable {
   private static final Logger ADMIN_LOG = LoggerFactory.getLogger("io.synod.admin");
@@ -32,7 +32,7 @@ public final class NodeLogger implements ErrorLogger, AutoCloseable {
   private final Logger logger;
   private final long flushTimeoutNs;
   private final EventRing ring = new EventRing();
-  private final LoggingThrottle throttle = new LoggingThrottle();
+  private final SimilarWarnings warnings = new SimilarWarnings();
   private final ThreadWorker writer = new ThreadWorker("synod-log");
   private volatile int nodeId;
   private volatile long written;
@@ -64,15 +64,15 @@ public final class NodeLogger implements ErrorLogger, AutoCloseable {
 
   @Override
   public void onWarning(final String message) {
-    addThrottled(Level.WARN, message, null);
+    addLimited(Level.WARN, message, null);
   }
 
   @Override
   public void onError(final String message, final Throwable cause) {
     if (cause instanceof ExplainedException) {
-      addThrottled(Level.ERROR, message + ": " + cause.getMessage(), null);
+      addLimited(Level.ERROR, message + ": " + cause.getMessage(), null);
     } else {
-      addThrottled(Level.ERROR, message, cause);
+      addLimited(Level.ERROR, message, cause);
     }
   }
 
@@ -104,7 +104,7 @@ public final class NodeLogger implements ErrorLogger, AutoCloseable {
   /** Waits for up to two seconds until all events so far are written, including the summaries. */
   public void flush() {
     final long startNs = System.nanoTime();
-    throttle.flush(startNs);
+    warnings.flush();
     final long last = ring.last();
     // A pending interrupt would end each wait at once.
     final boolean wasInterrupted = Thread.interrupted();
@@ -127,8 +127,8 @@ public final class NodeLogger implements ErrorLogger, AutoCloseable {
     }
   }
 
-  private void addThrottled(final Level level, final String message, final Throwable cause) {
-    throttle.log(
+  private void addLimited(final Level level, final String message, final Throwable cause) {
+    warnings.log(
         message,
         line -> {
           ring.add(level, Kind.WARNING, line, NO_ARGUMENTS, cause);
@@ -140,7 +140,7 @@ public final class NodeLogger implements ErrorLogger, AutoCloseable {
   /** Allocates nothing without events, because a garbage collection would also pause the node. */
   private void run() {
     while (isRunning) {
-      throttle.doWork(System.nanoTime());
+      warnings.doWork(System.nanoTime());
       writeNewEvents();
       // An appender may have consumed the wake-up by parking this thread.
       LockSupport.parkNanos(written == ring.last() ? IDLE_NS : FLUSH_POLL_NS);

@@ -3,6 +3,7 @@ package io.synod.server.internal.statemachine;
 import io.synod.api.CommandContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.codec.snapshot.Outcome;
+import io.synod.server.internal.runtime.LogLimiter;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -34,6 +35,7 @@ final class StateMachineInvoker implements CommandContext {
 
   private SessionListener sessionListener = SessionListener.NONE;
   private Consumer<String> warnings = text -> {};
+  private final LogLimiter tooLongLines = new LogLimiter();
   private long tooLong;
   private long instance;
   private long lastCallInstance;
@@ -337,9 +339,13 @@ final class StateMachineInvoker implements CommandContext {
     }
   }
 
-  /** Checks a message's length. Warnings become ever rarer, because a client can provoke them. */
+  /** Checks a message's length. The warnings are limited, because a client can provoke them. */
   private boolean fits(final int length, final String consequence) {
-    if (length > MAX_MESSAGE_LENGTH && Long.bitCount(++tooLong) == 1) {
+    if (length <= MAX_MESSAGE_LENGTH) {
+      return true;
+    }
+    tooLong++;
+    if (tooLongLines.tryAcquire(clusterTimeNs)) {
       warnings.accept(
           consequence
               + " because it is too long: length="
@@ -352,6 +358,6 @@ final class StateMachineInvoker implements CommandContext {
               + tooLong
               + "; split the message");
     }
-    return length <= MAX_MESSAGE_LENGTH;
+    return false;
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.synod.server.internal.latency.LatencyEvent.Kind;
+import io.synod.server.internal.runtime.LogLimiter;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.metrics.Metric;
@@ -172,22 +173,22 @@ class PauseSamplerTest implements PauseSampler.Probe {
     sampler.sample();
     assertEquals(
         "was paused for 900 ms by a query (principal=bob) (95 similar suppressed)",
-        log().get(PauseLog.BURST));
+        log().get(LogLimiter.BURST));
     final Metrics metrics = new Metrics();
     events.registerMetrics(metrics);
     assertEquals(101, metrics.values().get(Metric.LONG_PAUSES.key("callback")));
     assertEquals(6900 * MS, metrics.values().get(Metric.PAUSE_NANOSECONDS.key("callback")));
 
-    events.add(Kind.CALLBACK, nowNs + PauseLog.INTERVAL_NS, 60 * MS, 0);
-    assertEquals(PauseLog.BURST + 2, log().size());
+    events.add(Kind.CALLBACK, nowNs + LogLimiter.INTERVAL_NS, 60 * MS, 0);
+    assertEquals(LogLimiter.BURST + 2, log().size());
   }
 
   @Test
   void shouldLogEveryPauseOfASecond() {
-    for (int i = 0; i < 2 * PauseLog.BURST; i++) {
+    for (int i = 0; i < 2 * LogLimiter.BURST; i++) {
       events.add(Kind.HOST, i * 1000L * MS, 1000 * MS, 0);
     }
-    assertEquals(2 * PauseLog.BURST, log().size());
+    assertEquals(2 * LogLimiter.BURST, log().size());
   }
 
   @Test

@@ -104,10 +104,9 @@ class NodeLoggerTest {
     logger.close();
     assertTrue(Thread.interrupted());
     assertEquals(1, logger.dropped());
-    assertEquals(LoggingThrottle.BURST + 1, lines.size());
+    assertEquals(LogLimiter.BURST + 1, lines.size());
     assertEquals(
-        "warn node 7: {} \\{} is full: 19 (14 similar suppressed)",
-        lines.get(LoggingThrottle.BURST));
+        "warn node 7: {} \\{} is full: 19 (14 similar suppressed)", lines.get(LogLimiter.BURST));
     assertFalse(logger.events(0).isEmpty());
   }
 }

@@ -352,7 +352,8 @@ public final class ClientFrontend implements AutoCloseable {
     if (connection.replies.hasEnded() && !connection.isPaced) {
       connections.close(connection);
     } else if (connection.replies.hasOverflowed()) {
-      limiter.evict(connection, "is further behind than reply.buffer.length allows");
+      limiter.evict(
+          connection, "is further behind than reply.buffer.length allows", clock.nanoTime());
     }
     return work;
   }

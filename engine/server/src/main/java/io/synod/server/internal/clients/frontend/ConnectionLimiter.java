@@ -3,6 +3,7 @@ package io.synod.server.internal.clients.frontend;
 import io.synod.codec.client.RejectCode;
 import io.synod.net.protocol.ByteQueue;
 import io.synod.server.internal.clients.frontend.ClientConnection.State;
+import io.synod.server.internal.runtime.LogLimiter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -36,6 +37,7 @@ final class ConnectionLimiter {
   private final ControlPublisher control;
   private final FrontendCounts counts;
   private final Consumer<String> warnings;
+  private final LogLimiter evictionLines = new LogLimiter();
   private final long sessionTimeoutNs;
   private final long electionTimeoutNs;
   private final long silenceNs;
@@ -88,9 +90,9 @@ final class ConnectionLimiter {
   }
 
   /** Closes the connection of a slow client. The client may connect again. */
-  void evict(final ClientConnection connection, final String fault) {
+  void evict(final ClientConnection connection, final String fault, final long nowNs) {
     counts.evicted++;
-    if (Long.bitCount(counts.evicted) == 1 || counts.evicted < 16) {
+    if (evictionLines.tryAcquire(nowNs)) {
       warnings.accept(
           "evicted a client that "
               + fault
@@ -129,9 +131,9 @@ final class ConnectionLimiter {
         counts.timeouts++;
         connections.close(connection);
       } else if (connection.replies.isStuck(nowNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR)) {
-        evict(connection, "does not read its replies");
+        evict(connection, "does not read its replies", nowNs);
       } else if (staysBehind(connection, nowNs)) {
-        evict(connection, "sends faster than the application's throttle allows");
+        evict(connection, "sends faster than the application's throttle allows", nowNs);
       } else if (mayHaveMissedItsLeader(connection, nowNs)) {
         connections.close(connection);
       } else if (connection.isAuthenticated()) {
@@ -213,7 +215,7 @@ final class ConnectionLimiter {
       connection.lastFrameNs = nowNs;
     } else if (isScarce
         && nowNs - connection.lastFrameNs > sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR) {
-      evict(connection, "does not complete its frame");
+      evict(connection, "does not complete its frame", nowNs);
       return;
     }
     if (!input.isEmpty()) {

@@ -2,15 +2,18 @@ package io.synod.server.internal.peers.transport;
 
 import io.aeron.exceptions.AeronException;
 import io.synod.server.internal.runtime.ErrorLogger;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import io.synod.server.internal.runtime.LogLimiter;
+import java.util.HashMap;
+import java.util.Map;
 import org.agrona.ErrorHandler;
 
-/** Logs each distinct Aeron error once, so that a repeating error does not bury the others. */
+/**
+ * Logs Aeron's errors. Each has its own limit, so that a repeating one does not bury the others.
+ */
 final class ErrorReporter implements ErrorHandler {
   private static final int MAX_DISTINCT = 256;
 
-  private final Set<String> seen = ConcurrentHashMap.newKeySet();
+  private final Map<String, LogLimiter> limiters = new HashMap<>();
   private final String where;
   private final ErrorLogger listener;
 
@@ -20,14 +23,18 @@ final class ErrorReporter implements ErrorHandler {
   }
 
   @Override
-  public void onError(final Throwable throwable) {
+  public synchronized void onError(final Throwable throwable) {
     final String words = where + ": " + reason(throwable);
-    if (seen.size() < MAX_DISTINCT && seen.add(words)) {
-      if (throwable instanceof AeronException ex && ex.category() == AeronException.Category.WARN) {
-        listener.onWarning(words);
-      } else {
-        listener.onError(words, throwable);
-      }
+    // An error can quote remote input, so all errors beyond the limit share one key.
+    final String key = limiters.size() < MAX_DISTINCT || limiters.containsKey(words) ? words : "";
+    final LogLimiter limiter = limiters.computeIfAbsent(key, each -> new LogLimiter());
+    if (!limiter.tryAcquire(System.nanoTime())) {
+      limiter.onSuppressed();
+    } else if (throwable instanceof AeronException ex
+        && ex.category() == AeronException.Category.WARN) {
+      listener.onWarning(words + limiter.takeSuffix());
+    } else {
+      listener.onError(words + limiter.takeSuffix(), throwable);
     }
   }
 

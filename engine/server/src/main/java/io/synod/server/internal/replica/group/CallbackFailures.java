@@ -1,6 +1,7 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.LogLimiter;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.runtime.metrics.Metrics;
 import io.synod.server.internal.statemachine.Callback;
@@ -8,19 +9,16 @@ import io.synod.server.internal.statemachine.UserCode;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Counts and logs the exceptions of callbacks. A client can provoke them at will, so each kind is
- * logged at most once in an interval, and a flood of one kind does not hide another.
+ * Counts and logs the exceptions of callbacks. A client can provoke them at will, so the lines are
+ * limited. Each kind has its own limit, so that a flood of one kind does not hide another.
  */
 final class CallbackFailures implements UserCode.FailureListener {
-  static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
-
   private record Kind(Callback callback, Class<?> exception) {}
 
-  private final Map<Kind, Long> loggedNs = new HashMap<>();
+  private final Map<Kind, LogLimiter> limiters = new HashMap<>();
   private final long[] counts = new long[Callback.values().length];
   private final NanoClock clock;
   private final ErrorLogger logger;
@@ -40,9 +38,7 @@ final class CallbackFailures implements UserCode.FailureListener {
   public void onFailure(final Callback callback, final String call, final Throwable thrown) {
     final long count = ++counts[callback.ordinal()];
     final Kind kind = new Kind(callback, thrown.getClass());
-    final long nowNs = clock.nanoTime();
-    if (nowNs - loggedNs.getOrDefault(kind, nowNs - INTERVAL_NS) >= INTERVAL_NS) {
-      loggedNs.put(kind, nowNs);
+    if (limiters.computeIfAbsent(kind, key -> new LogLimiter()).tryAcquire(clock.nanoTime())) {
       logger.onError(
           "caught "
               + thrown.getClass().getSimpleName()

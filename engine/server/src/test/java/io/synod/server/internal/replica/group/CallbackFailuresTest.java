@@ -3,6 +3,7 @@ package io.synod.server.internal.replica.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.server.internal.runtime.ErrorLogger;
+import io.synod.server.internal.runtime.LogLimiter;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.runtime.metrics.Metrics;
 import io.synod.server.internal.statemachine.Callback;
@@ -15,15 +16,15 @@ class CallbackFailuresTest implements ErrorLogger {
   private long nowNs;
 
   @Test
-  void shouldCountEveryFailureButLogEachKindOncePerInterval() {
+  void shouldCountEveryFailureButLimitTheLinesOfEachKind() {
     final Metrics metrics = new Metrics();
     final CallbackFailures failures = new CallbackFailures(() -> nowNs, this, metrics);
-    for (; nowNs < 2 * CallbackFailures.INTERVAL_NS; nowNs += CallbackFailures.INTERVAL_NS / 500) {
+    for (; nowNs < 2 * LogLimiter.INTERVAL_NS; nowNs += LogLimiter.INTERVAL_NS / 500) {
       failures.onFailure(Callback.COMMAND, "a command", new IndexOutOfBoundsException());
     }
     failures.onFailure(Callback.COMMAND, "another", new ArithmeticException());
 
-    assertEquals(3, lines.size(), lines::toString);
+    assertEquals(LogLimiter.BURST + 2, lines.size(), lines::toString);
     assertEquals(1_001, metrics.values().get(Metric.CALLBACK_FAILURES.key("command")));
   }
 

@@ -1,24 +1,24 @@
 package io.synod.server.internal.runtime;
 
-import static io.synod.server.internal.runtime.LoggingThrottle.BURST;
-import static io.synod.server.internal.runtime.LoggingThrottle.INTERVAL_NS;
-import static io.synod.server.internal.runtime.LoggingThrottle.MAX_KINDS;
+import static io.synod.server.internal.runtime.LogLimiter.BURST;
+import static io.synod.server.internal.runtime.LogLimiter.INTERVAL_NS;
+import static io.synod.server.internal.runtime.SimilarWarnings.MAX_KINDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class LoggingThrottleTest {
-  private final LoggingThrottle throttle = new LoggingThrottle();
+class SimilarWarningsTest {
+  private final SimilarWarnings warnings = new SimilarWarnings();
   private final List<String> lines = new ArrayList<>();
 
   @Test
   void shouldSummariseSimilarMessagesOncePerInterval() {
     for (int i = 0; i < 200; i++) {
-      throttle.log("disk full: " + i, lines::add, i * INTERVAL_NS / 100);
+      warnings.log("disk full: " + i, lines::add, i * INTERVAL_NS / 100);
     }
-    throttle.doWork(2 * INTERVAL_NS);
+    warnings.doWork(2 * INTERVAL_NS);
 
     assertEquals(
         List.of("disk full: 99 (94 similar suppressed)", "disk full: 199 (99 similar suppressed)"),
@@ -28,9 +28,9 @@ class LoggingThrottleTest {
   @Test
   void shouldLogADifferentMessageAtOnce() {
     for (int i = 0; i < 100; i++) {
-      throttle.log("disk full", lines::add, 0);
+      warnings.log("disk full", lines::add, 0);
     }
-    throttle.log("clock is wrong", lines::add, 0);
+    warnings.log("clock is wrong", lines::add, 0);
 
     assertEquals("clock is wrong", lines.get(BURST));
   }
@@ -38,11 +38,11 @@ class LoggingThrottleTest {
   @Test
   void shouldLiftTheLimitAfterAQuietInterval() {
     for (int i = 0; i < 100; i++) {
-      throttle.log("disk full", lines::add, 0);
+      warnings.log("disk full", lines::add, 0);
     }
-    throttle.doWork(INTERVAL_NS);
+    warnings.doWork(INTERVAL_NS);
     lines.clear();
-    throttle.log("disk full", lines::add, 2 * INTERVAL_NS);
+    warnings.log("disk full", lines::add, 2 * INTERVAL_NS);
 
     assertEquals(List.of("disk full"), lines);
   }
@@ -50,7 +50,7 @@ class LoggingThrottleTest {
   @Test
   void shouldBoundMessagesThatAreAllDifferent() {
     for (char c = 'A'; c < 10_000; c++) {
-      throttle.log("client " + c, lines::add, 0);
+      warnings.log("client " + c, lines::add, 0);
     }
 
     assertEquals(MAX_KINDS + BURST, lines.size());
