@@ -3,6 +3,7 @@ package io.synod.examples.exchange.fix;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.synod.examples.exchange.log.Warnings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
@@ -46,7 +47,7 @@ final class ConnectionGuard extends IoFilterAdapter {
 
   private final Map<String, FixSession> sessions;
   private final Map<InetAddress, Set<IoSession>> anonymous = new LinkedHashMap<>();
-  private final LimitedLogger logger = new LimitedLogger();
+  private final Warnings warnings = new Warnings(FixSession::logWarning);
   private int anonymousCount;
 
   private static final class Peer {
@@ -196,7 +197,7 @@ final class ConnectionGuard extends IoFilterAdapter {
     if (connection != null) {
       connection.refuseInput(reason);
     } else if (!socket.isClosing()) {
-      logger.warn("Closing the connection from " + socket.getRemoteAddress(), reason);
+      warnings.warn("Closing the connection from " + socket.getRemoteAddress() + ": " + reason);
       socket.closeNow();
     }
   }

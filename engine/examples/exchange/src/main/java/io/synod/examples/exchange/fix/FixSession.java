@@ -1,6 +1,7 @@
 package io.synod.examples.exchange.fix;
 
 import io.synod.client.ClientContext;
+import io.synod.examples.exchange.log.Warnings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -29,6 +30,8 @@ final class FixSession implements Log {
   /** A Logon opens a Synod session and syncs the store, so its rate is limited. */
   private static final long LOGON_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  private static final int MAX_WARNING_LENGTH = 1000;
+
   private static final long STACK_BYTES = 8 << 20;
   private static final ThreadLocal<FixConnection> SERVED = new ThreadLocal<>();
 
@@ -36,7 +39,7 @@ final class FixSession implements Log {
   final SessionOptions options;
   final SessionStore store;
   private final Supplier<ClientContext> cluster;
-  private final LimitedLogger logger = new LimitedLogger();
+  private final Warnings warnings = new Warnings(FixSession::logWarning);
   private final ThreadPoolExecutor executor;
   private FixConnection latest;
   private long nextLogonNs = System.nanoTime();
@@ -129,13 +132,22 @@ final class FixSession implements Log {
 
   @Override
   public void onErrorEvent(final String text) {
-    logger.warn(id.getTargetCompID(), text);
+    warnings.warn(id.getTargetCompID() + ": " + text);
+  }
+
+  /** Logs a warning that may quote a client's message, with a bounded length and no password. */
+  static void logWarning(final String text) {
+    LOG.warn("{}", redact(text.substring(0, Math.min(text.length(), MAX_WARNING_LENGTH))));
+  }
+
+  private static String redact(final String text) {
+    return text.replaceAll("\001(554|925)=[^\001]*", "\001$1=***").replaceAll("\\p{Cntrl}", "|");
   }
 
   @Override
   public void onEvent(final String text) {
     if (LOG.isDebugEnabled()) {
-      LOG.debug("{}: {}", id.getTargetCompID(), LimitedLogger.redact(text));
+      LOG.debug("{}: {}", id.getTargetCompID(), redact(text));
     }
   }
 

@@ -5,6 +5,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.FeedReader;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
+import io.synod.examples.exchange.log.Warnings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.StandardSocketOptions;

@@ -9,6 +9,7 @@ import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.BookPageDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
+import io.synod.examples.exchange.log.Warnings;
 import io.synod.examples.exchange.protocol.Messages;
 import java.io.IOException;
 import java.net.InetSocketAddress;

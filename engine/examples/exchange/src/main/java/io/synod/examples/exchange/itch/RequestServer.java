@@ -3,6 +3,7 @@ package io.synod.examples.exchange.itch;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedReader;
+import io.synod.examples.exchange.log.Warnings;
 import io.synod.examples.exchange.protocol.Messages;
 import java.io.IOException;
 import java.net.InetAddress;

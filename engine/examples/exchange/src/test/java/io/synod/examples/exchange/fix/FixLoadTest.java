@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.examples.exchange.codec.Side;
+import io.synod.examples.exchange.log.Warnings;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -163,7 +164,7 @@ class FixLoadTest {
       System.setErr(original);
     }
     final long lines = log.toString(UTF_8).lines().filter(line -> line.contains("Reject")).count();
-    assertTrue(lines >= LimitedLogger.LINES_PER_PERIOD && lines < 1000, "lines=" + lines);
+    assertTrue(lines >= Warnings.BURST && lines < 1000, "lines=" + lines);
   }
 
   /** The input exceeds the gateway's queues, so it has to suspend and resume reading. */

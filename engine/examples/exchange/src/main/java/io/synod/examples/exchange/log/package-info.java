@@ -1,0 +1,2 @@
+/** The logging that the FIX gateway and the market data servers share. */
+package io.synod.examples.exchange.log;
