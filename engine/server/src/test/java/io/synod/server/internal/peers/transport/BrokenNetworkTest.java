@@ -57,6 +57,7 @@ class BrokenNetworkTest {
       start(cluster, 1, 2);
       assertAcceptsArrive(cluster, 2, 1_000);
       awaitWarning(cluster, 1, "cannot send to node 3 at UDP 255.255.255.255");
+      assertFalse(cluster.node(1).transport().reportsDown(3));
     }
   }
 
@@ -76,6 +77,7 @@ class BrokenNetworkTest {
       }
       final List<String> logged = cluster.node(1).listener().warnings();
       assertEquals(logged.stream().distinct().toList(), logged);
+      assertTrue(cluster.node(1).transport().reportsDown(2));
     }
   }
 
