@@ -27,7 +27,7 @@ final class ScriptedMutants {
               .edit("Log", "firstFaulty <= instance", "firstFaulty < instance")
               .failsTest(SEAL, "shouldNotApplyAnUnsealedChangeAfterAReadError"),
           mutant("own snapshot repairs nothing", "the newest snapshot replaces a corrupt record")
-              .edit("SnapshotManager", "loader.install(newestHead);", "")
+              .edit("SnapshotManager", "loader.install(stored.head);", "")
               .failsTest(
                   "server.internal.storage.snapshot.SnapshotManagerTest",
                   "shouldSealIfItsNewestSnapshotCoversTheCorruptRecord"),

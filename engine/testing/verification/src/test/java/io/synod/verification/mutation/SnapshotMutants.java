@@ -18,13 +18,10 @@ final class SnapshotMutants {
                   "position >= replica.status().tail()")
               .caughtBy("a reader got a value that is not chosen"),
           mutant("reader's position ignored", "compaction waits for a reader of the log")
-              .edit(
-                  "SnapshotManager",
-                  "Math.min(retention.neededAfter(compacted, nowNs), readerNeedsAfter)",
-                  "retention.neededAfter(compacted, nowNs)")
+              .edit("LogRetention", "readerNeedsAfter = forReaders;", "")
               .caughtBy("compacted the log that a reader needs"),
           mutant("archive's position ignored", "compaction waits for the archive")
-              .edit("SnapshotManager", "archivedThrough = forArchive;", "")
+              .edit("LogRetention", "archivedThrough = forArchive;", "")
               .caughtBy("compacted the log that a reader needs"),
           mutant("archive fills the disk", "unarchived log is dropped before the disk is full")
               .edit("LogCompactor", "store.spareBytes() - margin", "store.spareBytes()")

@@ -17,6 +17,8 @@ import java.util.List;
  *
  * <p>Every learner also reports its position regularly. A report does not expire, so a member that
  * is paused or partitioned can catch up from the log, and need not trust a snapshot.
+ *
+ * <p>The readers of this node's log and its archive hold back compaction too.
  */
 final class LogRetention {
   /** Means that no log needs to be retained. */
@@ -40,6 +42,8 @@ final class LogRetention {
    */
   private long[] reported = {};
 
+  private long readerNeedsAfter = NONE;
+  private long archivedThrough = NONE;
   private boolean hasReported;
   private long reportedNs;
   private boolean hasSent;
@@ -117,6 +121,17 @@ final class LogRetention {
     }
   }
 
+  /** Sets the instances after which this node's readers and its archive need the log. */
+  void retainLocally(final long forReaders, final long forArchive) {
+    readerNeedsAfter = forReaders;
+    archivedThrough = forArchive;
+  }
+
+  /** Returns the instance after which the archive needs the log, or {@link #NONE}. */
+  long archivedThrough() {
+    return archivedThrough;
+  }
+
   /** Returns the lowest reported position from which the log can be served, or {@link #NONE}. */
   long lowestReported(final long compactedThrough) {
     long lowest = NONE;
@@ -128,9 +143,12 @@ final class LogRetention {
     return lowest;
   }
 
-  /** Returns the lowest instance of the requests that can still be met, or {@link #NONE}. */
+  /**
+   * Returns the lowest instance after which the log is needed by a reader, or by a request that can
+   * still be met. Returns {@link #NONE} if there is none.
+   */
   long neededAfter(final long compactedThrough, final long nowNs) {
-    long lowest = NONE;
+    long lowest = readerNeedsAfter;
     for (int i = 0; i < neededAfter.length; i++) {
       if (nowNs - heardNs[i] < expiryNs && neededAfter[i] >= compactedThrough) {
         lowest = Math.min(lowest, neededAfter[i]);

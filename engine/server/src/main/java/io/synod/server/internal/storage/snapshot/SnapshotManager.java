@@ -68,26 +68,18 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private final SnapshotServer server;
   private final SnapshotFetcher fetcher;
   private final LogRetention retention;
+  private final FetchedSnapshots fetches = new FetchedSnapshots();
+
+  /** The directory as the node's thread last learned it from the worker. */
+  private volatile Stored stored = Stored.NOTHING;
+
+  /** When {@link #stored} was last replaced. */
+  private long storedNs;
 
   /** The last request for a hash of the whole state, or null. */
   private CompletableFuture<StateHash> fullHash;
 
-  /** The header of the last snapshot that was fetched, or null. */
-  private SnapshotMetadata lastFetched;
-
-  /** The header of the newest snapshot, or null. */
-  private SnapshotMetadata newestHead;
-
-  private String fetchProblem = "";
-  private volatile long newest;
   private volatile boolean isOutgrowingSpace;
-  private long readerNeedsAfter = LogRetention.NONE;
-  private long archivedThrough = LogRetention.NONE;
-  private int count;
-  private long newestLength;
-  private long newestNs;
-  private long fetched;
-  private long failedFetches;
   private long nowNs;
 
   /**
@@ -147,12 +139,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     server = new SnapshotServer(settings, directory.disk(), peers, worker, directory::file);
     fetcher =
         new SnapshotFetcher(
-            settings,
-            directory.disk(),
-            peers,
-            worker,
-            directory.incoming(),
-            new FetchedSnapshots());
+            settings, directory.disk(), peers, worker, directory.incoming(), fetches);
   }
 
   /**
@@ -170,7 +157,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** Starts to load the newest snapshot into the state machine. The replica must have started. */
   public void start() {
     if (directory.newestInstance() > 0) {
-      onNewest(stored());
+      onStored(Stored.of(directory));
       if (isLearner) {
         loader.start(directory.newest());
       }
@@ -238,7 +225,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** Returns the instance of the newest snapshot, or 0. Any thread may call this. */
   public long newest() {
-    return newest;
+    return stored.newest;
   }
 
   /** Returns the conditions that need an operator, and empty texts. Any thread may call this. */
@@ -253,8 +240,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    * @param forArchive counts for as long as the disk has room.
    */
   public void retainAfter(final long forReaders, final long forArchive) {
-    readerNeedsAfter = forReaders;
-    archivedThrough = forArchive;
+    retention.retainLocally(forReaders, forArchive);
   }
 
   /** Offers the newest snapshot to a node that has asked for compacted instances. */
@@ -297,9 +283,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     }
     final long compacted = replica.prefix().compactedThrough();
     compactor.doSlowWork(
-        Math.min(retention.neededAfter(compacted, nowNs), readerNeedsAfter),
+        retention.neededAfter(compacted, nowNs),
         retention.lowestReported(compacted),
-        archivedThrough,
+        retention.archivedThrough(),
         nowNs);
     if (wantsCopy() || compactor.needsSnapshot()) {
       fetcher.look(nowNs);
@@ -311,11 +297,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     metrics.register(Metric.SNAPSHOT_NEEDED, () -> isOutgrowingSpace ? 1 : 0);
     saver.registerMetrics(metrics);
     compactor.registerMetrics(metrics);
-    metrics.register(Metric.SNAPSHOT_INSTANCE, () -> newest);
-    metrics.register(Metric.SNAPSHOTS_RETAINED, () -> count);
-    metrics.register(Metric.SNAPSHOTS_FETCHED, () -> fetched);
+    metrics.register(Metric.SNAPSHOT_INSTANCE, () -> stored.newest);
+    metrics.register(Metric.SNAPSHOTS_RETAINED, () -> stored.count);
+    metrics.register(Metric.SNAPSHOTS_FETCHED, () -> fetches.count);
     metrics.register(Metric.SNAPSHOTS_INSTALLED, loader::installed);
-    metrics.register(Metric.SNAPSHOTS_FAILED, () -> saver.failures() + failedFetches);
+    metrics.register(Metric.SNAPSHOTS_FAILED, () -> saver.failures() + fetches.failures);
     metrics.register(Metric.SNAPSHOT_FETCH_BYTES, fetcher::received);
   }
 
@@ -406,14 +392,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     return directory.admit(file, instance);
   }
 
-  private void onNewest(final Stored stored) {
-    newest = stored.newest;
-    newestHead = stored.head;
-    count = stored.count;
-    newestLength = stored.bytes;
-    newestNs = nowNs;
-    compactor.onNewest(stored.coveredThrough, stored.bytes);
-    server.newest(stored.newest, stored.bytes);
+  private void onStored(final Stored latest) {
+    stored = latest;
+    storedNs = nowNs;
+    compactor.onNewest(latest.coveredThrough, latest.length);
+    server.newest(latest.newest, latest.length);
   }
 
   /**
@@ -423,11 +406,11 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    * the snapshot, but not while it fetches a newer one, whose arrival could delete the file.
    */
   private void replaceCorruptRecords() {
-    if (replica.status().firstFaulty() <= newest
+    if (replica.status().firstFaulty() <= stored.newest
         && replica.status().leaderId() == Replica.NO_LEADER
         && !task.isInProgress()
-        && (newest <= replica.status().appliedThrough() || fetcher.isIdle())) {
-      loader.install(newestHead);
+        && (stored.newest <= replica.status().appliedThrough() || fetcher.isIdle())) {
+      loader.install(stored.head);
     }
   }
 
@@ -464,34 +447,43 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   /** Whether a witness, which takes no snapshots itself, should fetch a newer one. */
   private boolean isCopyDue() {
     final long bytes = settings.intervalBytes();
-
     final long ns = settings.intervalNs();
     return (bytes > 0 && compactor.bytesSinceNewest() >= bytes)
-        || (ns > 0 && nowNs - newestNs >= ns);
+        || (ns > 0 && nowNs - storedNs >= ns);
   }
 
-  /** Summarizes the directory. Only the thread that currently owns the directory may call this. */
-  private Stored stored() {
-    return new Stored(
-        directory.newestInstance(),
-        directory.newest(),
-        directory.newestLength(),
-        directory.count(),
-        directory.coveredThrough());
-  }
-
+  /**
+   * A summary of the snapshots in the directory.
+   *
+   * @param newest the instance of the newest snapshot, or 0.
+   * @param head its header, or null.
+   * @param length its length in bytes.
+   */
   private record Stored(
-      long newest, SnapshotMetadata head, long bytes, int count, long coveredThrough) {}
+      long newest, SnapshotMetadata head, long length, int count, long coveredThrough) {
+    static final Stored NOTHING = new Stored(0, null, 0, 0, 0);
 
+    /** Only the thread that currently owns the directory may call this. */
+    static Stored of(final SnapshotDirectory directory) {
+      return new Stored(
+          directory.newestInstance(),
+          directory.newest(),
+          directory.newestLength(),
+          directory.count(),
+          directory.coveredThrough());
+    }
+  }
+
+  /** Keeps the snapshots that this node has saved. */
   private final class SavedSnapshots implements SnapshotSaver.Owner {
     @Override
     public long newest() {
-      return newest;
+      return stored.newest;
     }
 
     @Override
     public long newestLength() {
-      return newestLength;
+      return stored.length;
     }
 
     @Override
@@ -506,24 +498,34 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
     @Override
     public void onRequestServed() {
-      compactor.freeSpace(newest);
+      compactor.freeSpace(stored.newest);
     }
 
     private void admitOutgoing(final long instance, final Consumer<Throwable> done) {
       admit(directory.outgoing(), instance);
-      final Stored stored = stored();
+      final Stored latest = Stored.of(directory);
       worker.complete(
           () -> {
-            onNewest(stored);
+            onStored(latest);
             done.accept(null);
           });
     }
   }
 
+  /** Decides which snapshots to fetch, and keeps or installs those that arrive. */
   private final class FetchedSnapshots implements SnapshotFetcher.Owner {
+    /** The header of the last snapshot that was fetched, or null. */
+    private SnapshotMetadata lastFetched;
+
+    /** Why the last transfer failed, so that a repetition is not logged. Otherwise it is empty. */
+    private String problem = "";
+
+    private long count;
+    private long failures;
+
     @Override
     public boolean wants(final long instance) {
-      if (instance <= newest || loader.installing() != 0) {
+      if (instance <= stored.newest || loader.installing() != 0) {
         return false;
       }
       if (!replica.prefix().lacks(instance)) {
@@ -545,22 +547,22 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     @Override
     public void admit(final Path file, final long instance) {
       final SnapshotMetadata head = SnapshotManager.this.admit(file, instance);
-      final Stored stored = stored();
+      final Stored latest = Stored.of(directory);
       worker.complete(
           () -> {
             lastFetched = head;
             // The node may have saved a snapshot during the transfer, and be due for the next.
-            if (stored.newest > newest) {
+            if (latest.newest > stored.newest) {
               saver.onCopied();
             }
-            onNewest(stored);
+            onStored(latest);
           });
     }
 
     @Override
     public void onFetched(final long instance) {
       store.recordChosen();
-      fetched++;
+      count++;
       logger.onInfo(
           Kind.SNAPSHOT,
           "fetched the snapshot of instance {} from a peer: {}",
@@ -568,7 +570,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
           replica.prefix().lacks(instance)
               ? "it lacks log entries that the snapshot covers"
               : "it needs one to compact its journal");
-      fetchProblem = "";
+      problem = "";
       if (replica.prefix().lacks(instance)) {
         loader.install(lastFetched);
       }
@@ -576,9 +578,9 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
     @Override
     public void onFetchFailed(final String reason) {
-      failedFetches++;
-      if (!reason.equals(fetchProblem)) {
-        fetchProblem = reason;
+      failures++;
+      if (!reason.equals(problem)) {
+        problem = reason;
         logger.onWarning("could not fetch a snapshot and will retry: " + reason);
       }
     }
