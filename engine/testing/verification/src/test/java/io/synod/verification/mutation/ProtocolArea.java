@@ -84,6 +84,8 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               List.of(
                   "SnapshotManager",
                   "SnapshotFetcher",
+                  "SnapshotSources",
+                  "SnapshotRetryTimer",
                   "SnapshotServer",
                   "LogCompactor",
                   "SnapshotSaver",

@@ -32,7 +32,7 @@ final class ScriptedMutants {
                   "server.internal.storage.snapshot.SnapshotManagerTest",
                   "shouldSealIfItsNewestSnapshotCoversTheCorruptRecord"),
           mutant("slow snapshot source abandoned", "a repeated transfer waits longer")
-              .edit("SnapshotFetcher", "Math.min(MAX_SLOWDOWN, 2 * slowdown)", "1")
+              .edit("SnapshotRetryTimer", "Math.min(MAX_SLOWDOWN, 2 * slowdown)", "1")
               .failsTest(
                   "server.internal.storage.snapshot.SnapshotFetcherTest",
                   "shouldWarnAndWaitLongerEachTimeThatItAbandonsATransfer"),

@@ -1,7 +1,6 @@
 package io.synod.server.internal.storage.snapshot;
 
 import io.synod.paxos.Configuration;
-import io.synod.paxos.Member;
 import io.synod.paxos.SnapshotSender;
 import io.synod.server.internal.runtime.Worker;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Queue;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -27,8 +25,6 @@ import org.agrona.DirectBuffer;
  * and the transfer starts again.
  */
 final class SnapshotFetcher implements AutoCloseable {
-  private static final int NO_NODE = -1;
-
   /** The maximum number of parts that have been requested but not yet written. */
   private static final int MAX_UNWRITTEN_PARTS = 64;
 
@@ -38,54 +34,54 @@ final class SnapshotFetcher implements AutoCloseable {
    */
   private static final int GROWTH_DIVISOR = 5;
 
-  /** Consecutive timeouts double the timeout, up to this multiple of the retry interval. */
-  private static final int MAX_BACKOFF = 4;
+  /**
+   * The stages of a transfer. A failure returns each of them to IDLE.
+   *
+   * <pre>
+   * IDLE -> CHECKING -> FETCHING -> FINISHING -> IDLE
+   * </pre>
+   */
+  private enum State {
+    /** No transfer is in progress. An offer that the owner wants starts one. */
+    IDLE,
+    /** The worker finds out how much of the file is already there, and whether the rest fits. */
+    CHECKING,
+    /** Parts are requested, and the worker writes them as they arrive. */
+    FETCHING,
+    /** The file is complete, and the worker verifies and publishes it. No source is needed. */
+    FINISHING
+  }
 
-  /** Each abandoned transfer doubles all timeouts, up to this factor, until one has finished. */
-  private static final int MAX_SLOWDOWN = 64;
-
-  private final int nodeId;
   private final SnapshotDisk disk;
-  private final SnapshotSender peers;
+  private final SnapshotSources sources;
+  private final SnapshotRetryTimer timer;
   private final Worker worker;
   private final Path file;
   private final Owner owner;
   private final int partLength;
-  private final long retryNs;
   private final long reserveBytes;
   private final Queue<ByteBuffer> free = new ArrayDeque<>();
-
-  /** The peers of the latest configuration. This node is not among them before it has joined. */
-  private List<Member> nodes;
-
   private State state = State.IDLE;
-  private long instance;
-  private long total;
-  private long received;
-  private long written;
-  private long askedThrough;
-  private long requestedNs;
-  private long receivedAtSwitch;
-  private int backoff = 1;
-  private int slowdown = 1;
-  private int source = NO_NODE;
 
-  private boolean hasAnswered;
-  private boolean isUnreachable;
-  private boolean isLeaderSkipped;
-  private int refusals;
+  /** Numbers the transfers, so that the worker's reports about an earlier one are ignored. */
   private long transfer;
+
+  private long instance;
+
+  // Positions in the file. While FETCHING, written <= received <= askedThrough <= total.
+  private long written;
+  private long received;
+  private long askedThrough;
+  private long total;
+
+  /** The position from which the current source has delivered. */
+  private long receivedAtSwitch;
+
+  /** The part that has begun to arrive, or null. */
   private ByteBuffer filling;
 
   /** Only the worker uses this, until the worker has ended. */
   private SeekableByteChannel channel;
-
-  private enum State {
-    IDLE,
-    CHECKING,
-    FETCHING,
-    FINISHING
-  }
 
   /** A task for the worker, which may block on the disk and fail. */
   @FunctionalInterface
@@ -126,25 +122,23 @@ final class SnapshotFetcher implements AutoCloseable {
       final Path file,
       final Owner owner) {
     this.disk = disk;
-    this.peers = peers;
     this.worker = worker;
     this.file = file;
     this.owner = owner;
-    nodes = settings.configuration().peers();
+    sources = new SnapshotSources(settings, peers, owner::leaderId);
+    timer = new SnapshotRetryTimer(settings.retryNs());
     partLength = settings.partLength();
-    retryNs = settings.retryNs();
     reserveBytes = settings.reserveBytes();
-    nodeId = settings.nodeId();
   }
 
   /** Fetches from the peers of a new latest configuration. A transfer in progress continues. */
   void reconfigure(final Configuration latest) {
-    final int sourceId = source == NO_NODE ? NO_NODE : id(source);
-    nodes = latest.peers();
-    source = Configuration.indexOf(nodes, sourceId);
-    if (source == NO_NODE && state != State.IDLE && !nextSource() && state != State.FINISHING) {
-      state = State.IDLE;
-      transfer++;
+    sources.reconfigure(latest);
+    if (!sources.hasSource()
+        && state != State.IDLE
+        && !sources.selectNext()
+        && state != State.FINISHING) {
+      abort();
     }
   }
 
@@ -165,14 +159,14 @@ final class SnapshotFetcher implements AutoCloseable {
 
   /** Returns {@link #instance()}, or 0 if the source of the transfer is silent. */
   long advancingInstance() {
-    return state == State.FETCHING && backoff == MAX_BACKOFF ? 0 : instance();
+    return state == State.FETCHING && timer.isAtMaxBackoff() ? 0 : instance();
   }
 
   /** Asks the next node which snapshot it has, unless a transfer is in progress. */
   void look(final long nowNs) {
-    if (state == State.IDLE && nowNs - requestedNs >= retryNs && nextSource()) {
-      requestedNs = nowNs;
-      peers.fetchSnapshot(id(source), 0, 0);
+    if (state == State.IDLE && timer.hasIntervalPassed(nowNs) && sources.selectNext()) {
+      timer.restart(nowNs);
+      sources.askForOffer();
     }
   }
 
@@ -186,7 +180,7 @@ final class SnapshotFetcher implements AutoCloseable {
       final int length,
       final long nowNs) {
     if (length == 0) {
-      onOffer(Configuration.indexOf(nodes, from), ofInstance, ofTotal, nowNs);
+      onOffer(from, ofInstance, ofTotal, nowNs);
     } else if (state == State.FETCHING
         && ofInstance == instance
         && ofTotal == total
@@ -194,15 +188,13 @@ final class SnapshotFetcher implements AutoCloseable {
       take(buffer, offset, length);
       // An abandoned source may still deliver more than the new one has been asked for.
       askedThrough = Math.max(askedThrough, received);
-      hasAnswered = true;
-      backoff = 1;
-      refusals = 0;
-      requestedNs = nowNs;
+      sources.onAnswered();
+      timer.onChunk(nowNs);
     } else if (state == State.FETCHING && ofInstance == instance && ofTotal != total) {
-      onRefused(Configuration.indexOf(nodes, from), nowNs);
+      onRefused(from, nowNs);
     } else if (ofInstance == instance && position < received) {
       // The link is busy with a repeated request. Another timeout would only add to its queue.
-      requestedNs = nowNs;
+      timer.restart(nowNs);
     }
   }
 
@@ -211,31 +203,27 @@ final class SnapshotFetcher implements AutoCloseable {
       return 0;
     }
     if (written == total) {
-      state = State.FINISHING;
-      final long transferId = transfer;
-      final long finished = instance;
-      execute(transferId, () -> finish(transferId, finished));
+      startFinishing();
       return 1;
     }
-    if (received == askedThrough && !isUnreachable) {
+    if (received == askedThrough && !sources.isUnreachable()) {
       // No request is in flight. The fetcher is waiting for the disk, so the source must not time
       // out.
-      requestedNs = nowNs;
-    } else if (nowNs - requestedNs >= timeoutNs()) {
-      nextSource();
+      timer.restart(nowNs);
+    } else if (timer.hasExpired(nowNs)) {
+      sources.selectNext();
       // Treat the requests in flight as lost, and repeat them to the next source.
       askedThrough = received;
       receivedAtSwitch = received;
-      backoff = Math.min(MAX_BACKOFF, 2 * backoff);
-      requestedNs = nowNs;
+      timer.onTimeout(nowNs);
     }
     int work = 0;
     // Send one request at a time until the source is known to have the snapshot. Each refusal makes
     // the fetcher ask the next node, so pipelined requests would multiply.
     while (askedThrough < total
-        && ((hasAnswered && mayAskAhead()) || askedThrough == received)
+        && ((sources.hasAnswered() && mayAskAhead()) || askedThrough == received)
         && askedThrough + partLength - written <= (long) MAX_UNWRITTEN_PARTS * partLength
-        && ask()) {
+        && sources.askForPart(instance, askedThrough)) {
       askedThrough = Math.min(total, askedThrough + partLength);
       work++;
     }
@@ -248,46 +236,29 @@ final class SnapshotFetcher implements AutoCloseable {
     CloseHelper.quietClose(channel);
   }
 
-  private long timeoutNs() {
-    return retryNs * backoff * slowdown;
-  }
-
   private boolean mayAskAhead() {
     return askedThrough + partLength - received <= (received - receivedAtSwitch) / GROWTH_DIVISOR;
-  }
-
-  private boolean ask() {
-    isUnreachable = !peers.fetchSnapshot(id(source), instance, askedThrough);
-    return !isUnreachable;
   }
 
   private void onOffer(final int from, final long offered, final long length, final long nowNs) {
     if (state == State.FETCHING && (offered != instance || length != total)) {
       onRefused(from, nowNs);
     }
-    if (from >= 0 && state == State.IDLE && owner.wants(offered)) {
-      refusals = 0;
-      source = from;
-      instance = offered;
-      total = length;
-      filling = null;
-      hasAnswered = true;
-      state = State.CHECKING;
-      final long transferId = ++transfer;
-      execute(transferId, () -> check(transferId, offered, length));
+    if (sources.contains(from) && state == State.IDLE && owner.wants(offered)) {
+      sources.select(from);
+      startChecking(offered, length);
     }
   }
 
   /** Tries the next node, because the source does not have this file or no longer has it. */
   private void onRefused(final int from, final long nowNs) {
-    if (from != source) {
+    if (!sources.isSource(from)) {
       return;
     }
-    refusals++;
-    requestedNs = nowNs - timeoutNs();
-    if (refusals >= nodes.size()) {
-      // The only source may be slower than the timeout, and then every attempt would end here.
-      slowdown = Math.min(MAX_SLOWDOWN, 2 * slowdown);
+    sources.onRefused();
+    timer.expire(nowNs);
+    if (sources.haveAllRefused()) {
+      timer.onTransferAbandoned();
       onFailed(transfer, "its source does not answer, and no other node has the same snapshot");
     }
   }
@@ -311,28 +282,6 @@ final class SnapshotFetcher implements AutoCloseable {
         execute(transferId, () -> write(transferId, full, position));
       }
     }
-  }
-
-  /**
-   * Selects the next source in round-robin order. It skips the leader in every second round if
-   * there is another source.
-   */
-  private boolean nextSource() {
-    final int size = nodes.size();
-    if (size == 1 && id(0) == nodeId) {
-      return false;
-    }
-    hasAnswered = false;
-    do {
-      source = (source + 1) % size;
-      if (size > 2 && id(source) == owner.leaderId()) {
-        isLeaderSkipped = !isLeaderSkipped;
-        if (isLeaderSkipped) {
-          source = (source + 1) % size;
-        }
-      }
-    } while (id(source) == nodeId);
-    return true;
   }
 
   /**
@@ -394,6 +343,15 @@ final class SnapshotFetcher implements AutoCloseable {
     worker.complete(() -> onFinished(transferId, finished));
   }
 
+  private void startChecking(final long offered, final long length) {
+    state = State.CHECKING;
+    instance = offered;
+    total = length;
+    filling = null;
+    final long transferId = ++transfer;
+    execute(transferId, () -> check(transferId, offered, length));
+  }
+
   private void onChecked(final long transferId, final long held) {
     if (transferId == transfer) {
       state = State.FETCHING;
@@ -401,7 +359,7 @@ final class SnapshotFetcher implements AutoCloseable {
       written = held;
       askedThrough = held;
       receivedAtSwitch = held;
-      backoff = 1;
+      timer.onTransferStarted();
     }
   }
 
@@ -412,23 +370,30 @@ final class SnapshotFetcher implements AutoCloseable {
     }
   }
 
+  private void startFinishing() {
+    state = State.FINISHING;
+    final long transferId = transfer;
+    final long finished = instance;
+    execute(transferId, () -> finish(transferId, finished));
+  }
+
   private void onFinished(final long transferId, final long finished) {
     if (transferId == transfer) {
       state = State.IDLE;
-      slowdown = 1;
+      timer.onTransferFinished();
       owner.onFetched(finished);
     }
   }
 
   private void onFailed(final long transferId, final String reason) {
     if (transferId == transfer && state != State.IDLE) {
-      state = State.IDLE;
-      transfer++;
+      abort();
       owner.onFetchFailed(reason);
     }
   }
 
-  private int id(final int index) {
-    return nodes.get(index).id();
+  private void abort() {
+    state = State.IDLE;
+    transfer++;
   }
 }

@@ -19,6 +19,16 @@ final class SnapshotLoader {
   /** A live node asks its peers for the log during this many retry intervals after an offer. */
   private static final int LOG_SEARCH_RETRIES = 4;
 
+  /**
+   * Where the node's state comes from.
+   *
+   * <pre>
+   * at the start:     APPLYING -> LOADING -> APPLYING
+   * an installation:  APPLYING -> LOADING -> CATCHING_UP -> APPLYING
+   * </pre>
+   *
+   * <p>An installation skips LOADING on a witness, or if the state already covers the snapshot.
+   */
   private enum State {
     /** The node applies the log. */
     APPLYING,

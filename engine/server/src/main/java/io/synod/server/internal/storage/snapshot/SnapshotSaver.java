@@ -27,6 +27,19 @@ final class SnapshotSaver {
   /** A node that lags by more instances postpones its snapshot. */
   private static final long MAX_LAG = 4096;
 
+  /**
+   * The stages of a turn.
+   *
+   * <pre>
+   * IDLE -> DUE ------------------> SAVING -> IDLE
+   *          |                        ^
+   *          +-> COPYING -> OVERDUE --+
+   * </pre>
+   *
+   * <p>A newer snapshot from a peer ends every state but SAVING. An OVERDUE leader that has space
+   * returns to COPYING, and a node that no longer leads saves from either state. A request starts a
+   * save without a turn. An abandoned save returns to DUE.
+   */
   private enum State {
     /** The node waits for its next turn. */
     IDLE,
