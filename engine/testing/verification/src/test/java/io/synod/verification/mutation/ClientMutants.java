@@ -26,7 +26,7 @@ final class ClientMutants {
               .edit("BacklogPool", "append(message, length);", "")
               .failsTest(HOSTILE, "shouldDeliverEveryReplyInOrderToAClientThatReadsLate"),
           mutant("new leader stays silent", "a node tells its idle clients that it leads")
-              .edit("ControlPublisher", "connection.isLeaderDue = true;", "")
+              .edit("ControlPublisher", "connection, Notice.LEADER", "connection")
               .failsTest(ADMISSION, "shouldTellIdleClientsWhenItLeadsAndAdmittedOnesWhenItStops"),
           mutant("lower epoch admitted", "a replaced client is not admitted again")
               .edit(
@@ -35,7 +35,7 @@ final class ClientMutants {
                   "if (false) {")
               .failsTest(ADMISSION, "shouldFenceEveryConnectionWithALowerEpoch"),
           mutant("failures cost nothing", "a client waits after a failed command")
-              .edit("ReplyBatcher", "connection.penalise(clock.nanoTime());", "")
+              .edit("ReplyBatcher", "connection.pause.penalise(clock.nanoTime());", "")
               .failsTest(FAILING, "shouldServeAnotherClientAtFullSpeedDuringAFlood"),
           mutant("throttle ignored", "a throttled command stays out of the log")
               .edit("RequestChecks", "if (delayNs != 0) {", "if (false) {")
@@ -44,7 +44,7 @@ final class ClientMutants {
               .edit("RequestChecks", "verdict.isPending()", "false")
               .failsTest(THROTTLE, "shouldAskOnceForACommandThatIsBackPressuredAfterwards"),
           mutant("backlog behind a throttle", "a client that stays behind loses its session")
-              .edit("ConnectionLimiter", "heldBackSinceNs > MAX_BEHIND_NS", "heldBackSinceNs < 0")
+              .edit("ReadPause", "heldBackSinceNs > MAX_BEHIND_NS", "heldBackSinceNs < 0")
               .failsTest(THROTTLE, "shouldEndTheSessionOnlyOfAClientThatStaysBehind"),
           mutant("abandoned session kept", "a session ends if its throttled client leaves")
               .edit("ConnectionTable", "abandoned.add(connection);", "")

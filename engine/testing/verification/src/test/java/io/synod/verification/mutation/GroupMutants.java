@@ -131,7 +131,7 @@ final class GroupMutants {
               .edit("CongestionWindow", "2 * baseDelayNs", "baseDelayNs")
               .failsTest(FULL_LINK, "shouldFillLinksThatHaveBecomeLong"),
           mutant("one client takes every turn", "waiting clients share the links")
-              .edit("IngressAdapter", "waiting.add(connection)", "waiting.addFirst(connection)")
+              .edit("ReadQueues", "waiting.add(connection)", "waiting.addFirst(connection)")
               .failsTest(FULL_LINK, "shouldServeReadsAndShortCommandsWhileTheLinksAreFull"),
           mutant(
                   "snapshot request answered with an old one",

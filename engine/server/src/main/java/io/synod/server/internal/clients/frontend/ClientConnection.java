@@ -3,32 +3,27 @@ package io.synod.server.internal.clients.frontend;
 import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.statemachine.ClientSession;
 import io.synod.server.internal.statemachine.QueryApplier;
-import java.util.concurrent.TimeUnit;
+import java.util.EnumSet;
 
 /**
  * The state of one client's connection to this node. A connection is local and is lost with the
  * node. The client's session is replicated state and outlives its connections.
- *
- * <pre>
- * UNAUTHENTICATED -> IDLE -> PROPOSING -> PROPOSED -> ADMITTED
- *                     |
- *                     +----> READ_ONLY
- * </pre>
- *
- * <p>The loss of leadership returns a connection with a session to IDLE. Any state can change to
- * REJECTED or CLOSED. The {@link ConnectionTable} makes all transitions.
  */
 public final class ClientConnection {
   /**
-   * An exception costs every node many times the work of a command. A connection is not read for
-   * this long after each one, so that it cannot starve the others. It gets keep-alives meanwhile.
+   * What the client may do. The {@link ConnectionTable} makes all transitions.
+   *
+   * <pre>
+   * UNAUTHENTICATED -> IDLE -> PROPOSING -> PROPOSED -> ADMITTED
+   *                     |
+   *                     +----> READ_ONLY
+   * </pre>
+   *
+   * <p>The loss of leadership returns a connection with a session to IDLE. Any state can change to
+   * REJECTED or CLOSED.
    */
-  private static final long FAILURE_PENALTY_NS = TimeUnit.MICROSECONDS.toNanos(100);
-
-  /** A connection with a backlog is held back again within this time after each delay. */
-  private static final long BACKLOG_GAP_NS = TimeUnit.MILLISECONDS.toNanos(50);
-
   enum State {
+    /** The client has yet to state its name, and may send nothing else. */
     UNAUTHENTICATED,
     /** The client is told who leads, and may ask for admission. */
     IDLE,
@@ -42,7 +37,38 @@ public final class ClientConnection {
     READ_ONLY,
     /** The connection stays open for a moment, so that a reset cannot overtake the rejection. */
     REJECTED,
+    /** The connection has left the table, and its buffers are released. */
     CLOSED
+  }
+
+  /**
+   * When the connection is read next. The {@link ReadQueues} make all transitions.
+   *
+   * <pre>
+   * UNQUEUED -> READABLE -> UNQUEUED
+   * UNQUEUED -> WAITING  -> UNQUEUED
+   * </pre>
+   */
+  enum ReadState {
+    /** It is being read, or no input has been reported since it was. */
+    UNQUEUED,
+    /** It may have input, and is read in one of the next duty cycles. */
+    READABLE,
+    /** Its commands wait for room at the leader. Nothing is read until it gets a turn. */
+    WAITING
+  }
+
+  /**
+   * A control message that states the latest values. It is encoded only when it can be sent, so a
+   * slow client never has many queued.
+   */
+  enum Notice {
+    /** Lists the members. */
+    CLUSTER,
+    /** Names the leader. */
+    LEADER,
+    /** Shows that the node is alive, and numbers its latest push. */
+    KEEP_ALIVE_ACK
   }
 
   /** The random identity of a session, which is known before the log has given it an id. */
@@ -61,18 +87,44 @@ public final class ClientConnection {
   final FrameChannel channel;
   final ReplyChannel replies;
   final String host;
-  final CommandWindow window = new CommandWindow();
-  final RequestVerdict verdict = new RequestVerdict();
 
   /** The name in the client's certificate, or null if it has none. */
   final String certifiedName;
 
+  final CommandWindow window = new CommandWindow();
+  final RequestVerdict verdict = new RequestVerdict();
+  final ReadPause pause;
+
+  /** The notices that the {@link ControlPublisher} has yet to send. */
+  final EnumSet<Notice> due = EnumSet.noneOf(Notice.class);
+
+  // The ConnectionTable keeps the state, the client's identity and the positions in its lists.
   State state = State.UNAUTHENTICATED;
   long stateSinceNs;
-  long lastHeardNs;
-  long lastFrameNs;
+  Quota quota;
 
-  /** True if the last read had so many frames that the next one must wait for its turn. */
+  /** Null until the client is authenticated, as is {@link #queries}. */
+  String principal;
+
+  QueryApplier.Client queries;
+  int index;
+  int pushIndex;
+  boolean isScheduled;
+
+  // SessionAdmission binds the connection to a session.
+  Request request;
+  long sessionId;
+
+  /** The read round after which it is certain whether the claimed session exists, or 0. */
+  long readRound;
+
+  /** The number of the session's latest push. */
+  long pushedThrough;
+
+  // The IngressAdapter shares the node among the connections that have input.
+  ReadState readState = ReadState.UNQUEUED;
+
+  /** True if the last read had so many frames that the next one may not overtake the others. */
   boolean isFlooding;
 
   /**
@@ -80,54 +132,19 @@ public final class ClientConnection {
    */
   boolean isPaced;
 
-  Quota quota;
-
   /** The bytes by which a long frame has exceeded the connection's turns so far. */
   int turnDebt;
-
-  private long penaltyEndNs;
-
-  private long heldBackUntilNs;
-
-  /** The start of the latest series of the throttle's delays. */
-  long heldBackSinceNs;
-
-  /** The time for which the node itself has let the current backlog of requests build up. */
-  long delayedByNodeNs;
-
-  // These are null until the client is authenticated.
-  String principal;
-  QueryApplier.Client queries;
-
-  // Admission.
-  Request request;
-  long sessionId;
-
-  /** The read round after which it is certain whether the claimed session exists, or 0. */
-  long readRound;
 
   /** The requests to skip when a partly accepted frame is offered again, or 0. */
   long acceptedThrough;
 
-  /** True if the client has sent a query that only a node with a leader can answer. */
-  boolean needsLeader;
-
+  // The ConnectionLimiter measures its timeouts from these times.
+  long lastHeardNs;
+  long lastFrameNs;
   long leaderlessSinceNs;
 
-  /** The number of the session's latest push. */
-  long pushedThrough;
-
-  // Control messages that state the latest values, so a slow client never has many queued.
-  boolean isClusterDue;
-  boolean isLeaderDue;
-  boolean isKeepAliveAckDue;
-
-  // The positions in the lists and queues of the table.
-  int index;
-  int pushIndex;
-  boolean isReadable;
-  boolean isWaiting;
-  boolean isScheduled;
+  /** True if the client has sent a query that only a node with a leader can answer. */
+  boolean needsLeader;
 
   ClientConnection(
       final long id,
@@ -141,31 +158,15 @@ public final class ClientConnection {
     this.replies = replies;
     this.certifiedName = certifiedName;
     this.host = host;
+    pause = new ReadPause(nowNs);
     stateSinceNs = nowNs;
     lastHeardNs = nowNs;
     lastFrameNs = nowNs;
     leaderlessSinceNs = nowNs;
-    penaltyEndNs = nowNs;
-    heldBackUntilNs = nowNs - BACKLOG_GAP_NS;
   }
 
-  void penalise(final long nowNs) {
-    penaltyEndNs = nowNs + Math.max(0, penaltyEndNs - nowNs) + FAILURE_PENALTY_NS;
-  }
-
-  /** Stops reading for a time that the application's throttle has chosen. */
-  void holdBack(final long nowNs, final long delayNs) {
-    heldBackSinceNs = isBehind(nowNs) ? heldBackSinceNs : nowNs;
-    penaltyEndNs = heldBackUntilNs = nowNs + delayNs;
-  }
-
-  /** Returns true if requests are probably waiting for the application's throttle. */
-  boolean isBehind(final long nowNs) {
-    return nowNs - heldBackUntilNs < BACKLOG_GAP_NS;
-  }
-
-  boolean isPenalised(final long nowNs) {
-    return penaltyEndNs - nowNs > 0;
+  boolean isWaitingForTurn() {
+    return readState == ReadState.WAITING;
   }
 
   boolean isAdmitted() {
@@ -193,10 +194,6 @@ public final class ClientConnection {
   /** Returns true if the connection needs attention in the next duty cycle. */
   boolean hasWork() {
     return state != State.CLOSED
-        && (state == State.PROPOSING
-            || !replies.isFlushed()
-            || isClusterDue
-            || isLeaderDue
-            || isKeepAliveAckDue);
+        && (state == State.PROPOSING || !replies.isFlushed() || !due.isEmpty());
   }
 }

@@ -6,6 +6,7 @@ import io.synod.net.protocol.ByteStream;
 import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
+import io.synod.server.internal.clients.frontend.ClientConnection.Notice;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.CommandProposer;
@@ -155,22 +156,21 @@ public final class ClientFrontend implements AutoCloseable {
   public ClientConnection accept(final ByteStream stream, final String name, final String host) {
     final ClientConnection connection = connections.add(stream, name, host);
     limiter.enforceLimits(connection);
-    connections.onReadable(connection);
+    connections.reads.addReadable(connection);
     return connection;
   }
 
   /** Has a connection read once. The transport must repeat this for as long as input remains. */
   public void onReadable(final ClientConnection connection) {
-    connections.onReadable(connection);
+    connections.reads.addReadable(connection);
   }
 
   /** Has a connection read ahead of the others. The transport may do this for only a few. */
   public void onBusy(final ClientConnection connection) {
     if (connection.isFlooding) {
-      connections.onReadable(connection);
-    } else if (!connection.isReadable && !connection.isWaiting && connection.isLive()) {
-      connection.isReadable = true;
-      connections.readable.addFirst(connection);
+      connections.reads.addReadable(connection);
+    } else {
+      connections.reads.addReadableFirst(connection);
     }
   }
 
@@ -194,7 +194,7 @@ public final class ClientFrontend implements AutoCloseable {
   /** Reads a bounded amount of input, and returns the work count. */
   public int poll() {
     transport.poll(this, clock.nanoTime());
-    if (connections.readable.isEmpty() && connections.waiting.isEmpty()) {
+    if (connections.reads.isEmpty()) {
       return 0;
     }
     final int work = ingress.poll();
@@ -261,7 +261,7 @@ public final class ClientFrontend implements AutoCloseable {
     for (int i = 0; i < connections.all().size(); i++) {
       final ClientConnection connection = connections.all().get(i);
       if (connection.isAuthenticated() && !connection.replies.isBlocked()) {
-        connection.isKeepAliveAckDue = true;
+        connection.due.add(Notice.KEEP_ALIVE_ACK);
         control.sendDue(connection);
       }
       if (!connection.replies.hasEnded()) {

@@ -2,6 +2,7 @@ package io.synod.server.internal.clients.frontend;
 
 import io.synod.codec.client.RejectCode;
 import io.synod.net.protocol.ByteQueue;
+import io.synod.server.internal.clients.frontend.ClientConnection.Notice;
 import io.synod.server.internal.clients.frontend.ClientConnection.State;
 import io.synod.server.internal.runtime.LogLimiter;
 import java.util.concurrent.TimeUnit;
@@ -17,12 +18,6 @@ final class ConnectionLimiter {
 
   /** A long session timeout must not delay the transfer from a leader that has lost TCP. */
   private static final long MAX_SILENCE_NS = TimeUnit.SECONDS.toNanos(3);
-
-  /** A cancel, a Disconnect and the keep-alives all wait behind a client's throttled commands. */
-  private static final long MAX_BEHIND_NS = TimeUnit.SECONDS.toNanos(1);
-
-  /** A client at nine tenths of its rate needs nine times as long as it was delayed to catch up. */
-  private static final int CATCH_UP_FACTOR = 16;
 
   /** The time for which a client can read its rejection before the connection is closed. */
   private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -120,7 +115,7 @@ final class ConnectionLimiter {
       final ClientConnection connection = connections.all().get(i);
       // A client's keep-alives are not read while its commands wait for their turn.
       connection.lastHeardNs =
-          connection.isWaiting ? nowNs : Math.min(nowNs, connection.lastHeardNs + stallNs);
+          connection.isWaitingForTurn() ? nowNs : Math.min(nowNs, connection.lastHeardNs + stallNs);
       hearsNoClient &=
           connection.channel.stream().isLocal() || nowNs - connection.lastHeardNs > silenceNs;
       connection.replies.onStall(nowNs, stallNs);
@@ -132,7 +127,7 @@ final class ConnectionLimiter {
         connections.close(connection);
       } else if (connection.replies.isStuck(nowNs, sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR)) {
         evict(connection, "does not read its replies", nowNs);
-      } else if (staysBehind(connection, nowNs)) {
+      } else if (connection.pause.staysBehind(nowNs, sessionTimeoutNs)) {
         evict(connection, "sends faster than the application's throttle allows", nowNs);
       } else if (mayHaveMissedItsLeader(connection, nowNs)) {
         connections.close(connection);
@@ -183,19 +178,16 @@ final class ConnectionLimiter {
    */
   private static void accountForDelay(
       final ClientConnection connection, final long nowNs, final long elapsedNs) {
+    final ReadPause pause = connection.pause;
     if (elapsedNs > 2 * ClientFrontend.SWEEP_INTERVAL_NS) {
-      connection.delayedByNodeNs += elapsedNs;
-    } else if (!connection.isBehind(nowNs)) {
-      connection.delayedByNodeNs =
-          connection.channel.isBackPressured() ? connection.delayedByNodeNs + elapsedNs : 0;
+      pause.onDelayedByNode(elapsedNs);
+    } else if (!pause.isBehind(nowNs)) {
+      if (connection.channel.isBackPressured()) {
+        pause.onDelayedByNode(elapsedNs);
+      } else {
+        pause.onCaughtUp();
+      }
     }
-  }
-
-  /** The allowance is bounded, because a client's Disconnect waits behind its backlog. */
-  private boolean staysBehind(final ClientConnection connection, final long nowNs) {
-    final long catchUpNs = CATCH_UP_FACTOR * Math.min(connection.delayedByNodeNs, sessionTimeoutNs);
-    return connection.isBehind(nowNs)
-        && nowNs - connection.heldBackSinceNs > MAX_BEHIND_NS + catchUpNs;
   }
 
   private boolean hasTimedOut(final ClientConnection connection, final long nowNs) {
@@ -219,8 +211,7 @@ final class ConnectionLimiter {
       return;
     }
     if (!input.isEmpty()) {
-      connection.isKeepAliveAckDue = true;
-      connections.schedule(connection);
+      connections.schedule(connection, Notice.KEEP_ALIVE_ACK);
     }
     if (!input.budget().isAmpleFor(ConnectionTable.READ_LENGTH)) {
       input.trim();

@@ -3,6 +3,7 @@ package io.synod.server.internal.clients.frontend;
 import io.synod.net.protocol.ByteStream;
 import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.clients.frontend.ClientConnection.ClientId;
+import io.synod.server.internal.clients.frontend.ClientConnection.Notice;
 import io.synod.server.internal.clients.frontend.ClientConnection.State;
 import io.synod.server.internal.statemachine.QueryApplier;
 import java.nio.ByteBuffer;
@@ -19,11 +20,8 @@ import org.agrona.concurrent.NanoClock;
 
 /** Owns this node's client connections, indexes them, and accounts for their resources. */
 final class ConnectionTable {
-  /** The connections that may have input, in the order in which they are read. */
-  final ArrayDeque<ClientConnection> readable = new ArrayDeque<>();
-
-  /** The connections whose commands wait for their turn. They are not in {@link #readable}. */
-  final ArrayDeque<ClientConnection> waiting = new ArrayDeque<>();
+  /** The connections with input. */
+  final ReadQueues reads = new ReadQueues();
 
   /** The connections with other work, so that a duty cycle does not visit all of them. */
   final ArrayDeque<ClientConnection> scheduled = new ArrayDeque<>();
@@ -157,7 +155,11 @@ final class ConnectionTable {
     unindex(connection);
     connection.state = next;
     connection.stateSinceNs = clock.nanoTime();
-    connection.isLeaderDue = next == State.IDLE;
+    if (next == State.IDLE) {
+      connection.due.add(Notice.LEADER);
+    } else {
+      connection.due.remove(Notice.LEADER);
+    }
     if (connection.isAdmitting()) {
       admitting
           .computeIfAbsent(connection.request.client(), client -> new ArrayList<>())
@@ -182,16 +184,15 @@ final class ConnectionTable {
     }
   }
 
-  void onReadable(final ClientConnection connection) {
-    if (!connection.isReadable && !connection.isWaiting && connection.isLive()) {
-      connection.isReadable = true;
-      readable.add(connection);
-    }
+  /** Has a notice sent to a client in one of the next duty cycles. */
+  void schedule(final ClientConnection connection, final Notice notice) {
+    connection.due.add(notice);
+    schedule(connection);
   }
 
   void close(final ClientConnection connection) {
     if (connection.state != State.CLOSED) {
-      if (connection.isAdmitted() && connection.isBehind(clock.nanoTime())) {
+      if (connection.isAdmitted() && connection.pause.isBehind(clock.nanoTime())) {
         abandoned.add(connection);
       }
       transition(connection, State.CLOSED);

@@ -12,6 +12,7 @@ import io.synod.codec.frame.ClientFrame;
 import io.synod.net.protocol.NodeAddress;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
+import io.synod.server.internal.clients.frontend.ClientConnection.Notice;
 import io.synod.server.internal.statemachine.ClientSession;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -75,7 +76,9 @@ final class ControlPublisher {
     configuration = latest.number();
     members = list(latest.members());
     for (final ClientConnection connection : connections.all()) {
-      connection.isClusterDue = connection.isAuthenticated();
+      if (connection.isAuthenticated()) {
+        connection.due.add(Notice.CLUSTER);
+      }
       connections.schedule(connection);
     }
     return true;
@@ -96,8 +99,7 @@ final class ControlPublisher {
     for (int i = 0; i < connections.all().size(); i++) {
       final ClientConnection connection = connections.all().get(i);
       if (connection.state == ClientConnection.State.IDLE) {
-        connection.isLeaderDue = true;
-        connections.schedule(connection);
+        connections.schedule(connection, Notice.LEADER);
       }
     }
   }
@@ -105,8 +107,7 @@ final class ControlPublisher {
   /** Queues the messages that are due to a client. */
   void sendDue(final ClientConnection connection) {
     sendClusterIfDue(connection);
-    if (connection.isLeaderDue) {
-      connection.isLeaderDue = false;
+    if (connection.due.remove(Notice.LEADER)) {
       send(
           connection,
           leader
@@ -115,8 +116,7 @@ final class ControlPublisher {
               .leaderId(leaderId)
               .encodedLength());
     }
-    if (connection.isKeepAliveAckDue) {
-      connection.isKeepAliveAckDue = false;
+    if (connection.due.remove(Notice.KEEP_ALIVE_ACK)) {
       keepAliveAck.wrapAndApplyHeader(message, 0, header).pushedThrough(connection.pushedThrough);
       send(connection, keepAliveAck.encodedLength());
     }
@@ -164,7 +164,7 @@ final class ControlPublisher {
     if (connection.isLive()) {
       sendClusterIfDue(connection);
       connections.transition(connection, ClientConnection.State.REJECTED);
-      connection.isKeepAliveAckDue = false;
+      connection.due.remove(Notice.KEEP_ALIVE_ACK);
       rejected
           .wrapAndApplyHeader(message, 0, header)
           .latestEpoch(latestEpoch)
@@ -176,8 +176,7 @@ final class ControlPublisher {
   }
 
   private void sendClusterIfDue(final ClientConnection connection) {
-    if (connection.isClusterDue) {
-      connection.isClusterDue = false;
+    if (connection.due.remove(Notice.CLUSTER)) {
       cluster
           .wrapAndApplyHeader(message, 0, header)
           .sessionTimeoutMs((int) settings.sessionTimeoutMs())

@@ -12,6 +12,7 @@ import io.synod.codec.client.RejectCode;
 import io.synod.codec.frame.ClientFrame;
 import io.synod.net.protocol.ClientName;
 import io.synod.net.protocol.FrameChannel;
+import io.synod.server.internal.clients.frontend.ClientConnection.Notice;
 import io.synod.server.internal.statemachine.CommandProposer;
 import io.synod.server.internal.statemachine.CommandRun;
 import io.synod.server.internal.statemachine.QueryApplier;
@@ -116,10 +117,9 @@ final class IngressAdapter implements FrameChannel.Handler {
     time.beginSlice(CHECKS_PER_CYCLE_NS);
     int work = serveWaiting();
     time.beginSlice(CHECKS_PER_CYCLE_NS);
-    int reads = Math.min(MAX_READS_PER_CYCLE, connections.readable.size());
+    int reads = Math.min(MAX_READS_PER_CYCLE, connections.reads.readableCount());
     while (reads-- > 0 && work < MAX_FRAMES_PER_CYCLE && !time.isSliceOver()) {
-      connection = connections.readable.remove();
-      connection.isReadable = false;
+      connection = connections.reads.takeReadable();
       if (connection.isLive()) {
         work += read();
       }
@@ -142,13 +142,12 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** Gives turns while there is room. They leave half of the cycle's frames to the other reads. */
   private int serveWaiting() {
     int work = 0;
-    int turns = Math.min(MAX_READS_PER_CYCLE, connections.waiting.size());
+    int turns = Math.min(MAX_READS_PER_CYCLE, connections.reads.waitingCount());
     while (turns-- > 0
         && work < MAX_FRAMES_PER_CYCLE / 2
         && room.hasRoom()
         && !time.isSliceOver()) {
-      connection = connections.waiting.remove();
-      connection.isWaiting = false;
+      connection = connections.reads.takeWaiting();
       turnBytes = room.turnBytes() - connection.turnDebt;
       if (turnBytes <= 0) {
         awaitTurn();
@@ -156,9 +155,9 @@ final class IngressAdapter implements FrameChannel.Handler {
       } else if (connection.isLive()) {
         final long commandsBefore = counts.commands;
         work += read();
-        if (connection.isWaiting && counts.commands == commandsBefore) {
+        if (connection.isWaitingForTurn() && counts.commands == commandsBefore) {
           // The window is full, which must not cost the connection its turn.
-          connections.waiting.addFirst(connections.waiting.removeLast());
+          connections.reads.returnTurn();
           break;
         }
       }
@@ -200,7 +199,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     final FrameChannel channel = connection.channel;
     hasConnected = false;
     final int work = channel.receive(this);
-    connection.isPaced &= channel.isBackPressured() && !connection.isBehind(clock.nanoTime());
+    connection.isPaced &= channel.isBackPressured() && !connection.pause.isBehind(clock.nanoTime());
     connection.isFlooding = work > MAX_FRAMES_AHEAD;
     if (work == FrameChannel.END) {
       connections.close(connection);
@@ -214,14 +213,14 @@ final class IngressAdapter implements FrameChannel.Handler {
       }
     }
     if (channel.isBackPressured() || (connection.isLive() && channel.stream().hasBufferedInput())) {
-      connections.onReadable(connection);
+      connections.reads.addReadable(connection);
     }
     return work < 0 ? 1 : work;
   }
 
   private boolean isThrottled() {
     return connection.quota.isThrottled(clock.nanoTime())
-        || connection.isPenalised(clock.nanoTime());
+        || connection.pause.isActive(clock.nanoTime());
   }
 
   private boolean onAuthenticate(final DirectBuffer buffer, final int offset) {
@@ -245,7 +244,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       return;
     }
     connections.identify(connection, certified == null ? stated : certified);
-    connection.isClusterDue = true;
+    connection.due.add(Notice.CLUSTER);
     connections.transition(connection, ClientConnection.State.IDLE);
     limiter.enforceLimits(connection);
   }
@@ -271,7 +270,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       // The log would skip these commands, or apply them outside the window if the gap were filled.
       return onAccepted(true, run.sequence());
     }
-    if (turnBytes <= 0 && !(connections.waiting.isEmpty() && room.hasRoom())) {
+    if (turnBytes <= 0 && !(connections.reads.waitingCount() == 0 && room.hasRoom())) {
       return awaitTurn();
     }
     return acceptCommands(length);
@@ -334,8 +333,7 @@ final class IngressAdapter implements FrameChannel.Handler {
 
   /** Puts the connection at the end of the queue, and back-pressures its frame. */
   private boolean awaitTurn() {
-    connection.isWaiting = true;
-    connections.waiting.add(connection);
+    connections.reads.addWaiting(connection);
     return false;
   }
 
@@ -445,8 +443,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onKeepAlive() {
-    connection.isKeepAliveAckDue = true;
-    connections.schedule(connection);
+    connections.schedule(connection, Notice.KEEP_ALIVE_ACK);
     return true;
   }
 

@@ -76,7 +76,7 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
     if (connection != null) {
       // A resent outcome has cost no exception.
       if (!exception.isEmpty()) {
-        connection.penalise(clock.nanoTime());
+        connection.pause.penalise(clock.nanoTime());
       }
       final DirectBuffer name =
           new UnsafeBuffer(

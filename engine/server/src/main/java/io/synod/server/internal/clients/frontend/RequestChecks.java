@@ -105,10 +105,10 @@ final class RequestChecks {
   private boolean onThrottled(
       final ClientConnection connection, final Request kind, final long delayNs) {
     if (delayNs > 0 && kind != Request.QUERY) {
-      connection.holdBack(clock.nanoTime(), delayNs);
+      connection.pause.holdBack(clock.nanoTime(), delayNs);
       return false;
     }
-    connection.penalise(clock.nanoTime());
+    connection.pause.penalise(clock.nanoTime());
     return connection.verdict.decide(
         delayNs == UserCode.THROTTLE_FAILED
             ? THROTTLE_FAILED

@@ -63,7 +63,7 @@ class FailingCommandsTest {
   @Test
   void shouldChargeEveryFailureOfALargeWindowAndKeepTheClientAlive() {
     for (int i = 0; i < 65_536; i++) {
-      faulty.connection.penalise(node.nowNs);
+      faulty.connection.pause.penalise(node.nowNs);
     }
     faulty.commit(1, VALID);
     node.pass(6500, node::choose);
