@@ -10,6 +10,7 @@ import io.synod.server.common.StateHash;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.admin.AdminSource;
 import io.synod.server.internal.node.host.NodeInternals;
+import io.synod.server.internal.node.host.NodeLauncher;
 import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.runtime.metrics.Metric;
@@ -60,7 +61,7 @@ public final class SynodNode implements AutoCloseable {
    * @throws RuntimeException if a port or the data directory cannot be used.
    */
   public static SynodNode launch(final NodeContext context, final StateMachine stateMachine) {
-    return new SynodNode(NodeRunner.launch(context.config(), stateMachine).checkJvm());
+    return new SynodNode(NodeLauncher.launch(context.config(), stateMachine).checkJvm());
   }
 
   /**
@@ -72,7 +73,7 @@ public final class SynodNode implements AutoCloseable {
   public static SynodNode launchOnCallerThread(
       final NodeContext context, final StateMachine stateMachine) {
     return new SynodNode(
-        NodeRunner.launchOnCallerThread(context.config(), stateMachine, Journal::new).checkJvm());
+        NodeLauncher.launchOnCallerThread(context.config(), stateMachine, Journal::new).checkJvm());
   }
 
   /**

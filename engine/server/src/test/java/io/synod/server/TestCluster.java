@@ -8,7 +8,7 @@ import io.synod.server.internal.config.NetworkTap;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.NodeInternals;
-import io.synod.server.internal.node.host.NodeRunner;
+import io.synod.server.internal.node.host.NodeLauncher;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
@@ -102,7 +102,8 @@ public final class TestCluster extends InProcessCluster {
       final NodeContext context,
       final StateMachine machine,
       final BiFunction<JournalSettings, RecoveryProgress, Journal> journals) {
-    return NodeInternals.node(NodeRunner.launchOnCallerThread(context.config(), machine, journals));
+    return NodeInternals.node(
+        NodeLauncher.launchOnCallerThread(context.config(), machine, journals));
   }
 
   public void startAll(final int count) {

@@ -14,6 +14,7 @@ import io.synod.server.common.NodeRemovedException;
 import io.synod.server.common.RestartRequiredException;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.node.host.NodeLauncher;
 import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.node.host.Standby;
 import io.synod.server.internal.peers.transport.TransportException;
@@ -195,7 +196,7 @@ public class NodeCommand implements Callable<Integer> {
 
   private static NodeRunner launch(final NodeConfig config, final StateMachine machine) {
     try {
-      return NodeRunner.launch(config, machine).checkJvm();
+      return NodeLauncher.launch(config, machine).checkJvm();
     } catch (final NodeRemovedException e) {
       throw e;
     } catch (final RuntimeException e) {

@@ -199,10 +199,10 @@ public class InProcessCluster implements AutoCloseable {
   public NodeRunner launch(final int id, final NodeConfig config, final StateMachine machine) {
     final NodeRunner node =
         switch (mode) {
-          case OWN_THREADS -> NodeRunner.launch(config, machine);
-          case CALLER_THREAD -> NodeRunner.launchOnCallerThread(config, machine, Journal::new);
+          case OWN_THREADS -> NodeLauncher.launch(config, machine);
+          case CALLER_THREAD -> NodeLauncher.launchOnCallerThread(config, machine, Journal::new);
           case SILENT ->
-              NodeRunner.launchOnCallerThread(config, machine, Journal::new, NodeLogger::silent);
+              NodeLauncher.launchOnCallerThread(config, machine, Journal::new, NodeLogger::silent);
         };
     add(id, node);
     return node;

@@ -78,7 +78,7 @@ public final class Standby {
         return false;
       }
       if (stateMachines != null) {
-        NodeRunner.checkStart(bootstrapConfig, stateMachines.get(), logger);
+        NodeLauncher.checkStart(bootstrapConfig, stateMachines.get(), logger);
       }
       listener.identify(0, config.clusterId());
       listener.serve(Service.MEMBER, control::accept);
