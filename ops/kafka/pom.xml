@@ -38,6 +38,17 @@
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
+      <artifactId>synod-bench</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.aeron</groupId>
+          <artifactId>aeron-driver</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
       <artifactId>synod-cli</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

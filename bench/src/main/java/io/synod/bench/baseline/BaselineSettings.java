@@ -1,7 +1,7 @@
 package io.synod.bench.baseline;
 
 import io.synod.bench.load.Idle;
-import io.synod.cli.process.Hosts;
+import io.synod.bench.process.Hosts;
 
 /**
  * The settings that all processes of the baseline share. Buffer sizes match Synod's defaults.

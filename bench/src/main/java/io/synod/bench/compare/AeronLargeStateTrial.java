@@ -2,7 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
-import io.synod.cli.process.LoopbackCluster;
+import io.synod.bench.process.LoopbackCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.process.Hosts;
 import io.synod.bench.report.HostInfo;
 import io.synod.cli.Arguments;
 import io.synod.cli.Termination;
-import io.synod.cli.process.Hosts;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

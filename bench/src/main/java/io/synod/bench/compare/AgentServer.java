@@ -2,10 +2,10 @@ package io.synod.bench.compare;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.synod.bench.process.Hosts;
 import io.synod.bench.report.HostInfo;
 import io.synod.cli.Json;
 import io.synod.cli.UserException;
-import io.synod.cli.process.Hosts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;

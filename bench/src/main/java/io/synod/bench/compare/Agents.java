@@ -1,10 +1,10 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.baseline.BaselineSettings;
+import io.synod.bench.process.Hosts;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.Report;
 import io.synod.cli.UserException;
-import io.synod.cli.process.Hosts;
 import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
 import java.net.DatagramSocket;

@@ -2,11 +2,11 @@ package io.synod.bench.compare;
 
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.report.Report;
 import io.synod.cli.Choice;
 import io.synod.cli.Durations;
 import io.synod.cli.UserException;
-import io.synod.cli.process.LoopbackCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

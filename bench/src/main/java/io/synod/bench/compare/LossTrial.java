@@ -2,9 +2,9 @@ package io.synod.bench.compare;
 
 import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SynodConnection;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.run.Measurement;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.util.Map;

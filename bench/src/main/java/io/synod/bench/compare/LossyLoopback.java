@@ -1,7 +1,7 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.process.Shell;
 import io.synod.cli.UserException;
-import io.synod.cli.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

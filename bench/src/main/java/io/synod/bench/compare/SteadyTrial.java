@@ -2,8 +2,8 @@ package io.synod.bench.compare;
 
 import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Pacing;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.run.Measurement;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.AdminClient;
 import io.synod.cli.Synod;
 import io.synod.cli.UserException;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.net.tls.Identity.Role;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;

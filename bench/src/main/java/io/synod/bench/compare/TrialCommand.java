@@ -1,10 +1,10 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.run.WorkDirectory;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.Json;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
-import io.synod.cli.process.ChildProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,10 +1,10 @@
 package io.synod.bench.demo;
 
 import io.synod.bench.flow.OrderFlow;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.run.FlowRun;
 import io.synod.bench.run.LoadOptions;
 import io.synod.bench.run.Market;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;

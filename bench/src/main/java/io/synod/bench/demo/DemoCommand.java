@@ -2,6 +2,7 @@ package io.synod.bench.demo;
 
 import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Pacing;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.LatencyReport;
 import io.synod.bench.report.PercentilePlot;
@@ -13,7 +14,6 @@ import io.synod.cli.AdminClient;
 import io.synod.cli.Arguments;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
-import io.synod.cli.process.LoopbackCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.synod.bench.demo;
 
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.run.Market;
 import io.synod.cli.UserException;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.examples.exchange.fix.FixGateway;
 import io.synod.examples.exchange.fix.GatewaySettings;
 import io.synod.examples.exchange.protocol.AccountLimits;

@@ -2,7 +2,7 @@ package io.synod.bench.demo;
 
 import io.synod.bench.load.LoadGenerator;
 import io.synod.bench.load.SynodConnection;
-import io.synod.cli.process.LoopbackCluster;
+import io.synod.bench.process.LoopbackCluster;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

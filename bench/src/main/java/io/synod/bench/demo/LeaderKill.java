@@ -2,8 +2,8 @@ package io.synod.bench.demo;
 
 import io.synod.bench.load.LoadGenerator;
 import io.synod.bench.load.SynodConnection;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.run.FaultHook;
-import io.synod.cli.process.LoopbackCluster;
 import java.util.Map;
 import java.util.function.Consumer;
 

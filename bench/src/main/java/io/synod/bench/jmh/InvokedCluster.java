@@ -1,7 +1,7 @@
 package io.synod.bench.jmh;
 
 import io.synod.api.ReadConsistency;
-import io.synod.cli.process.LoopbackCluster;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.client.SynodClient;
 import io.synod.examples.echo.EchoMachine;
 import io.synod.server.internal.config.NodeConfig;

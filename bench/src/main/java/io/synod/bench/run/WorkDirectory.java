@@ -1,8 +1,8 @@
 package io.synod.bench.run;
 
+import io.synod.bench.process.Shell;
 import io.synod.cli.FileProblem;
 import io.synod.cli.UserException;
-import io.synod.cli.process.Shell;
 import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.synod.aeron.ClusteredServiceMachine;
 import io.synod.aeron.HabitualService;
 import io.synod.aeron.Inbox;
 import io.synod.aeron.SynodCluster;
-import io.synod.cli.process.ChildProcess;
+import io.synod.cli.ChildProcess;
 import io.synod.client.ClientContext;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import io.synod.bench.load.Await;
+import io.synod.bench.process.Hosts;
 import io.synod.cli.CommandRun;
 import io.synod.cli.Json;
 import io.synod.cli.UserException;
-import io.synod.cli.process.Hosts;
 import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;

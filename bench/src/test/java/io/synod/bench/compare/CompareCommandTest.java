@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.synod.bench.process.Hosts;
 import io.synod.cli.CommandRun;
 import io.synod.cli.Json;
-import io.synod.cli.process.Hosts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

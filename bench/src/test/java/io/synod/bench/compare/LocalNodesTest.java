@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.bench.load.Await;
+import io.synod.bench.process.Hosts;
+import io.synod.bench.process.Shell;
 import io.synod.cli.CommandRun;
 import io.synod.cli.JvmFlags;
-import io.synod.cli.process.Hosts;
-import io.synod.cli.process.Shell;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package io.synod.bench.compare;
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
-import io.synod.cli.process.LoopbackCluster;
+import io.synod.bench.process.LoopbackCluster;
 import java.util.List;
 
 /** Trials for the tests that do not run them. */

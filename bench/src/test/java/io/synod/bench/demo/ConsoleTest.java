@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.load.Await;
+import io.synod.bench.process.LoopbackCluster;
+import io.synod.bench.process.Shell;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
-import io.synod.cli.process.ChildProcess;
-import io.synod.cli.process.LoopbackCluster;
-import io.synod.cli.process.Shell;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;

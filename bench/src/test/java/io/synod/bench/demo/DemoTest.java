@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
-import io.synod.cli.process.ChildProcess;
 import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

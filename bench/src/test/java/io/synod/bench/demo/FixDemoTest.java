@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.load.Await;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
-import io.synod.cli.process.ChildProcess;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

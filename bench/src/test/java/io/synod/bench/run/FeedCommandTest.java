@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
 import io.synod.cli.IdentityOption;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity.Role;
 import java.nio.file.Files;

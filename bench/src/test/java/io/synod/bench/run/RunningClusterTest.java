@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;

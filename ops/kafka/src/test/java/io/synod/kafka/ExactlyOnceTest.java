@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.bench.process.Hosts;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
-import io.synod.cli.process.Hosts;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.AsyncClient;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.runtime.metrics.Metric;

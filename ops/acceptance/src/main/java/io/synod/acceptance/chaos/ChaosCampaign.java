@@ -1,9 +1,9 @@
 package io.synod.acceptance.chaos;
 
+import io.synod.cli.ChildProcess;
 import io.synod.cli.Choice;
 import io.synod.cli.Json;
 import io.synod.cli.Termination;
-import io.synod.cli.process.ChildProcess;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.BufferedReader;
 import java.io.File;

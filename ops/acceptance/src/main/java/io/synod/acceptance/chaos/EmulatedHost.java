@@ -1,9 +1,9 @@
 package io.synod.acceptance.chaos;
 
 import io.synod.acceptance.conformance.Adapter;
+import io.synod.bench.process.Shell;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.JvmFlags;
-import io.synod.cli.process.ChildProcess;
-import io.synod.cli.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

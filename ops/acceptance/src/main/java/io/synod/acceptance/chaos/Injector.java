@@ -1,7 +1,7 @@
 package io.synod.acceptance.chaos;
 
 import io.synod.acceptance.chaos.Disruption.Link;
-import io.synod.cli.process.Shell;
+import io.synod.bench.process.Shell;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

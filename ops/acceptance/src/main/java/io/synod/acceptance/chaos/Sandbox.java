@@ -1,7 +1,7 @@
 package io.synod.acceptance.chaos;
 
+import io.synod.bench.process.Shell;
 import io.synod.cli.UserException;
-import io.synod.cli.process.Shell;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.synod.acceptance.chaos;
 
+import io.synod.bench.process.ProcessCluster;
+import io.synod.bench.process.Shell;
 import io.synod.cli.AdminClient;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.Choice;
 import io.synod.cli.UserException;
-import io.synod.cli.process.ChildProcess;
-import io.synod.cli.process.ProcessCluster;
-import io.synod.cli.process.Shell;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.net.protocol.Endpoint;

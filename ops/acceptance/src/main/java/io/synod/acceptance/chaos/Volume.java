@@ -3,7 +3,7 @@ package io.synod.acceptance.chaos;
 import com.sun.jna.Function;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLong;
-import io.synod.cli.process.Shell;
+import io.synod.bench.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

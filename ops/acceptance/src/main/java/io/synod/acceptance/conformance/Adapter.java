@@ -1,6 +1,6 @@
 package io.synod.acceptance.conformance;
 
-import io.synod.cli.process.ChildProcess;
+import io.synod.cli.ChildProcess;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.synod.acceptance.archive;
 
-import static io.synod.cli.process.LoopbackCluster.IDS;
+import static io.synod.bench.process.LoopbackCluster.IDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,12 +10,12 @@ import io.synod.acceptance.archive.DigestLoad.Reply;
 import io.synod.acceptance.archive.DigestLoad.State;
 import io.synod.api.ReadConsistency;
 import io.synod.archive.SeaweedFs;
+import io.synod.bench.process.Hosts;
+import io.synod.bench.process.LoopbackCluster;
+import io.synod.bench.process.Shell;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
 import io.synod.cli.UserException;
-import io.synod.cli.process.ChildProcess;
-import io.synod.cli.process.Hosts;
-import io.synod.cli.process.LoopbackCluster;
-import io.synod.cli.process.Shell;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.net.tls.Identity.Role;

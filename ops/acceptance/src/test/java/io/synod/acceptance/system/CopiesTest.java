@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.synod.bench.process.Hosts;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
 import io.synod.cli.JvmFlags;
-import io.synod.cli.process.Hosts;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.synod.acceptance.system;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.bench.process.ProcessCluster;
 import io.synod.cli.AdminClient;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
-import io.synod.cli.process.ChildProcess;
-import io.synod.cli.process.ProcessCluster;
 import io.synod.cli.status.ClusterFinder;
 import io.synod.cli.status.ClusterView;
 import io.synod.net.protocol.Endpoint;

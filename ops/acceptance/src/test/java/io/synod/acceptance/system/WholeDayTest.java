@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
+import io.synod.bench.process.Hosts;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
-import io.synod.cli.process.Hosts;
-import io.synod.cli.process.LoopbackCluster;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;

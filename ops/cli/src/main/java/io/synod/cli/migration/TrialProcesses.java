@@ -1,8 +1,8 @@
 package io.synod.cli.migration;
 
 import com.google.gson.Gson;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.TaskProgress;
-import io.synod.cli.process.ChildProcess;
 import io.synod.server.internal.runtime.ComparedJvm;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.archive.Archive;
 import io.synod.archive.StoreOptions;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
 import io.synod.cli.SettingsSources;
 import io.synod.cli.SumCluster;
 import io.synod.cli.SumMachine;
-import io.synod.cli.process.ChildProcess;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.config.NodeConfig;

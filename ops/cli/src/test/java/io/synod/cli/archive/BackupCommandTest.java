@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
 import io.synod.cli.SumCluster;
 import io.synod.cli.SumMachine;
-import io.synod.cli.process.ChildProcess;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.NodeRunner;
 import java.io.ByteArrayInputStream;

@@ -1,4 +1,4 @@
-package io.synod.cli.process;
+package io.synod.bench.process;
 
 import io.synod.cli.UserException;
 import java.io.IOException;

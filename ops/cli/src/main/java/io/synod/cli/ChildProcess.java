@@ -1,8 +1,5 @@
-package io.synod.cli.process;
+package io.synod.cli;
 
-import io.synod.cli.JvmFlags;
-import io.synod.cli.Synod;
-import io.synod.cli.UserException;
 import io.synod.server.internal.config.EnvironmentSettings;
 import io.synod.server.internal.config.NodeSettings;
 import java.io.IOException;
@@ -146,7 +143,7 @@ public final class ChildProcess implements AutoCloseable {
   }
 
   /** Returns true if SIGKILL has ended the child. */
-  boolean wasKilled() {
+  public boolean wasKilled() {
     return !process.isAlive() && process.exitValue() == EXIT_CODE_OF_SIGKILL;
   }
 

@@ -1,6 +1,7 @@
-package io.synod.cli.process;
+package io.synod.bench.process;
 
 import io.synod.cli.AdminClient;
+import io.synod.cli.ChildProcess;
 import io.synod.cli.ClusterOptions;
 import io.synod.cli.IdentityOption;
 import io.synod.cli.JvmFlags;

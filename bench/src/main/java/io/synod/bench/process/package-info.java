@@ -1,2 +1,2 @@
 /** Starts real processes for the demo, the benchmarks, the fault campaign and the system tests. */
-package io.synod.cli.process;
+package io.synod.bench.process;

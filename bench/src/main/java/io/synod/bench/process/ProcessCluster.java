@@ -1,5 +1,6 @@
-package io.synod.cli.process;
+package io.synod.bench.process;
 
+import io.synod.cli.ChildProcess;
 import io.synod.cli.UserException;
 import java.util.HashSet;
 import java.util.List;
