@@ -19,7 +19,9 @@ public final class PriceBand {
   public void include(final long price, final LobsterMessages message) {
     low = Math.min(low, price);
     high = Math.max(high, price);
-    tickSize = price % tickSize == 0 ? tickSize : 1;
+    if (price % tickSize != 0) {
+tickSize = 1;
+}
     if (high > InstrumentSpec.MAX_PRICE || (high - low) / tickSize >= InstrumentSpec.MAX_TICKS) {
       throw message.error(
           "price=%d does not fit into a price band, which has at most %d ticks and ends at %d"

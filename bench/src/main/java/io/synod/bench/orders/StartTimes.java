@@ -60,7 +60,9 @@ public record StartTimes(long createdNs, long loadNs, long firstCommandNs, long 
     }
 
     void onLoaded(final long durationNs) {
-      loadNs = loadNs == 0 ? durationNs : loadNs;
+      if (loadNs == 0) {
+        loadNs = durationNs;
+      }
     }
 
     void onCommand(final long sentNs) {
@@ -68,7 +70,9 @@ public record StartTimes(long createdNs, long loadNs, long firstCommandNs, long 
         return;
       }
       final long nowNs = System.nanoTime();
-      firstCommandNs = firstCommandNs == 0 ? nowNs : firstCommandNs;
+      if (firstCommandNs == 0) {
+        firstCommandNs = nowNs;
+      }
       hasCaughtUp = nowNs - sentNs < FRESH_NS;
       if (hasCaughtUp) {
         System.out.println(

@@ -56,7 +56,9 @@ final class Ramp {
     for (final int share : SHARES) {
       final boolean isSustained = measure(source, share);
       if (failed == 0) {
-        sustained = isSustained ? share : sustained;
+        if (isSustained) {
+sustained = share;
+}
         failed = isSustained ? 0 : share;
       }
     }

@@ -407,7 +407,9 @@ public final class Archive implements AutoCloseable {
   private ChunkEntry lastChunk(final long reaching) {
     ChunkEntry last = null;
     for (final ChunkEntry entry : chunks(Math.max(0, reaching - 1))) {
-      last = last == null || entry.last() > last.last() ? entry : last;
+      if (last == null || entry.last() > last.last()) {
+        last = entry;
+      }
     }
     return last;
   }

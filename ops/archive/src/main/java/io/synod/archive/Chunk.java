@@ -111,7 +111,9 @@ final class Chunk {
     digests.addLong((mixed ^ (mixed >>> 29)) + 1);
     ends.addInt(at + length);
     lastTimeNs = Math.max(lastTimeNs, batches.clusterTimeNs(values, at, length));
-    firstTimeNs = firstTimeNs == 0 ? lastTimeNs : firstTimeNs;
+    if (firstTimeNs == 0) {
+      firstTimeNs = lastTimeNs;
+    }
   }
 
   boolean visit(final long instance, final ValueVisitor visitor) {

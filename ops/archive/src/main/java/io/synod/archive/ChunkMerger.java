@@ -46,7 +46,9 @@ final class ChunkMerger {
           || entry.first() > last + 1
           || entry.first() / ChunkEntry.FOLDER_INSTANCES != last / ChunkEntry.FOLDER_INSTANCES) {
         // The result may be small, for example if the chunks overlap.
-        next = merge(run) ? Math.min(next, run.get(0).first() - 1) : next;
+        if (merge(run)) {
+          next = Math.min(next, run.get(0).first() - 1);
+        }
         run.clear();
         length = 0;
         last = 0;
@@ -88,7 +90,9 @@ final class ChunkMerger {
         throw archive.disagreement(furthest, entry);
       }
       merged.append(chunk);
-      furthest = entry.last() > furthest.last() ? entry : furthest;
+      if (entry.last() > furthest.last()) {
+        furthest = entry;
+      }
     }
     final Chunk.Encoded encoded = merged.encode(archive.clusterId());
     final ChunkEntry result = encoded.entry();

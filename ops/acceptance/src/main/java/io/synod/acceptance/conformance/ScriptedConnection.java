@@ -178,7 +178,9 @@ final class ScriptedConnection {
       trial.require(wire.getInputStream().available() == 0, "Nothing may precede the welcome.");
       final boolean hangs = node.hangs;
       final boolean isDown = node.isDown;
-      node = hello.nodeId() == 0 ? node : cluster.node(hello.nodeId());
+      if (hello.nodeId() != 0) {
+node = cluster.node(hello.nodeId());
+}
       name += " of node " + node.id;
       final String refusal = cluster.welcome.apply(this);
       if (isDown || node.isDown) {

@@ -180,7 +180,9 @@ public final class FeedCommand implements Callable<Integer> {
       }
       if (printed < limit) {
         out.print(text.line(number, clusterTimeNs, buffer, offset, length) + '\n');
-        first = printed == 0 ? number : first;
+        if (printed == 0) {
+          first = number;
+        }
         last = number;
         printed++;
       }

@@ -78,7 +78,9 @@ public final class ArchiveHistory implements ClusterHistory {
   /** Each download replaces the previous one, which was unusable. */
   private Path download(final SnapshotEntry entry) {
     try (TaskProgress progress = new TaskProgress("download", entry.bytes())) {
-      download = download == null ? Files.createTempFile(scratch, ".snapshot", "") : download;
+      if (download == null) {
+        download = Files.createTempFile(scratch, ".snapshot", "");
+      }
       archive.download(entry, download, progress::to);
       return download;
     } catch (final ArchiveException e) {

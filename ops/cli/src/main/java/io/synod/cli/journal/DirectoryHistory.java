@@ -223,8 +223,12 @@ public final class DirectoryHistory implements ClusterHistory {
     public void onCorruption(final JournalCorruption corruption) {
       final JournalCorruption.Kind kind = corruption.kind();
       if (kind != JournalCorruption.Kind.BODY) {
-        firstLoss = firstLoss == null ? corruption : firstLoss;
-        finalLoss = kind == JournalCorruption.Kind.TORN ? finalLoss : corruption;
+        if (firstLoss == null) {
+          firstLoss = corruption;
+        }
+        if (kind != JournalCorruption.Kind.TORN) {
+finalLoss = corruption;
+}
       }
       if (kind == JournalCorruption.Kind.LOST) {
         dropVotes();

@@ -46,7 +46,9 @@ final class PeriodOptions {
         spec,
         from == null || from.isTime() != to.isTime() || to.includes(from.instance(), from.timeNs()),
         "--from is after --to");
-    source = source == null ? SettingsSources.orDataDirectory(null, spec).toString() : source;
+    if (source == null) {
+      source = SettingsSources.orDataDirectory(null, spec).toString();
+    }
     return options.open(source, Path.of(System.getProperty("java.io.tmpdir")));
   }
 

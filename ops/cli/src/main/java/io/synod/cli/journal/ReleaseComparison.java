@@ -126,7 +126,9 @@ final class ReleaseComparison {
         return false;
       }
       calls = one.number;
-      equalThrough = one.state == null ? equalThrough : one.number;
+      if (one.state != null) {
+equalThrough = one.number;
+}
     }
     if (ones.size() != others.size()) {
       difference = "the numbers of calls differ after call " + calls;

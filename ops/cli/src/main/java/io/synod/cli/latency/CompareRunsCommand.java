@@ -60,7 +60,9 @@ final class CompareRunsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Arguments.check(spec, stage == null || plot != null, "--stage needs --plot");
-    stage = stage == null ? COMMIT : stage;
+    if (stage == null) {
+      stage = COMMIT;
+    }
     final LatencyPlots plots = plot == null ? null : new LatencyPlots(plot);
     final RecordedRun a = RecordedRun.read(first);
     final RecordedRun b = RecordedRun.read(second);

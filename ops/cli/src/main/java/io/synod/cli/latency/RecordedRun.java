@@ -47,7 +47,9 @@ record RecordedRun(
           final String stage = next.getTag() == null ? Stage.COMMIT.label() : next.getTag();
           found.computeIfAbsent(stage, tag -> new Histogram(DIGITS)).add(histogram);
           // Use the nodes' clock. The log's start time comes from the recording host.
-          firstMs = firstMs == 0 ? next.getStartTimeStamp() : firstMs;
+          if (firstMs == 0) {
+            firstMs = next.getStartTimeStamp();
+          }
           samples
               .computeIfAbsent(stage, tag -> new ArrayList<>())
               .add(

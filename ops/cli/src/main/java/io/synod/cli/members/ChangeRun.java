@@ -164,7 +164,9 @@ public final class ChangeRun implements AutoCloseable {
   }
 
   private void showCatchUp(final long percent) {
-    catchUp = catchUp == null ? TaskProgress.ofSteps("catch-up", PERCENT) : catchUp;
+    if (catchUp == null) {
+      catchUp = TaskProgress.ofSteps("catch-up", PERCENT);
+    }
     catchUp.to(percent);
   }
 

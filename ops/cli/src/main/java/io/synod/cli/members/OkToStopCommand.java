@@ -40,7 +40,9 @@ final class OkToStopCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     final ClusterFinder finder = seeds.finder();
-    id = id == null ? seeds.nodeId() : id;
+    if (id == null) {
+      id = seeds.nodeId();
+    }
     final String obstacle =
         Waiting.until(finder, this::obstacle, timeout, spec.commandLine().getErr());
     if (!obstacle.isEmpty()) {

@@ -202,7 +202,9 @@ public final class ClusterFinder {
     for (final Map.Entry<Endpoint, FutureTask<ClusterView>> request : requests.entrySet()) {
       try {
         views.add(request.getValue().get());
-        first = first == null ? views.get(0) : first;
+        if (first == null) {
+          first = views.get(0);
+        }
       } catch (final ExecutionException e) {
         isRefused |= e.getCause() instanceof IOException cause && !NodeStatus.isDown(cause);
         problems.put(
