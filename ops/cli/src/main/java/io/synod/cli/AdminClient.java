@@ -48,6 +48,7 @@ public final class AdminClient {
   private static final Duration FULL_HASH_TIMEOUT = Duration.ofMinutes(16);
   private static final int OK = 200;
   private static final int ACCEPTED = 202;
+  private static final int UNAVAILABLE = 503;
 
   /** A state hash in hexadecimal, and the last instance that was applied to that state. */
   public record Hash(long appliedThrough, String hash) {}
@@ -190,20 +191,45 @@ public final class AdminClient {
     return response.body();
   }
 
+  /** A node has answered that it cannot serve the request at present. */
+  public static final class UnavailableException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private UnavailableException(final String message) {
+      super(message);
+    }
+  }
+
+  /** Returns true if a request has failed because nothing accepts connections at the address. */
+  public static boolean isDown(final IOException error) {
+    return error instanceof ConnectException && nameOrTlsFailure(error) == null;
+  }
+
   /** Describes why a request to a node failed. */
   public static String describe(final IOException error) {
-    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-      if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
-        return "unknown host";
-      }
-      if (cause instanceof SSLException) {
-        return describeTls(String.valueOf(cause.getMessage()));
-      }
+    final Throwable cause = nameOrTlsFailure(error);
+    if (cause instanceof SSLException) {
+      return describeTls(String.valueOf(cause.getMessage()));
     }
-    if (error instanceof ConnectException) {
+    if (cause != null) {
+      return "unknown host";
+    }
+    if (isDown(error)) {
       return "down";
     }
     return error.getMessage() == null ? error.getClass().getSimpleName() : error.getMessage();
+  }
+
+  /** Returns the failure of the name lookup or of TLS that has caused an error, or null. */
+  private static Throwable nameOrTlsFailure(final IOException error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnresolvedAddressException
+          || cause instanceof UnknownHostException
+          || cause instanceof SSLException) {
+        return cause;
+      }
+    }
+    return null;
   }
 
   private static String describeTls(final String reason) {
@@ -295,7 +321,10 @@ public final class AdminClient {
   private static IOException refusal(
       final Endpoint node, final HttpResponse<?> response, final String body) {
     try {
-      return new IOException(parse(node, body).get("error").getAsString());
+      final String error = parse(node, body).get("error").getAsString();
+      return response.statusCode() == UNAVAILABLE
+          ? new UnavailableException(error)
+          : new IOException(error);
     } catch (final IOException | RuntimeException e) {
       return new IOException(
           node + " answers " + response.statusCode() + " to " + response.uri().getPath(), e);

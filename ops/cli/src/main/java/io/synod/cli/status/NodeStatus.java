@@ -31,8 +31,7 @@ import java.util.stream.Collectors;
  * @param warnings the current warnings, or none if the node did not answer.
  * @param notReadyReason why the node is not ready, or an empty string if it is or did not answer.
  * @param isStale whether the node's thread is blocked, so that its metrics are out of date.
- * @param isRefusal whether the request failed although the node may be running, because of a token,
- *     a certificate, a host name or another program on the port.
+ * @param answer whether the node answered, or why it did not.
  */
 public record NodeStatus(
     Endpoint endpoint,
@@ -43,9 +42,34 @@ public record NodeStatus(
     List<String> warnings,
     String notReadyReason,
     boolean isStale,
-    boolean isRefusal) {
-  /** The admin API's answer while the process has no node, for example before the bootstrap. */
-  private static final String WAITING = "the node is not ready";
+    Answer answer) {
+  /** The outcome of a request for a node's status, or for the members that it knows. */
+  public enum Answer {
+    /** The node has answered. It may have failed. */
+    RECEIVED,
+    /** The process runs but has no node yet, for example before the bootstrap. */
+    WAITING,
+    /** Nothing accepts connections at the address. */
+    DOWN,
+    /** No answer has arrived in time. */
+    TIMED_OUT,
+    /**
+     * The request failed although the node may be running, because of a token, a certificate, a
+     * host name or another program on the port.
+     */
+    REFUSED;
+
+    /** These requests do not need the node's thread, so they are unavailable only without a node. */
+    static Answer of(final IOException error) {
+      if (error instanceof AdminClient.UnavailableException) {
+        return WAITING;
+      }
+      if (error instanceof HttpTimeoutException) {
+        return TIMED_OUT;
+      }
+      return AdminClient.isDown(error) ? DOWN : REFUSED;
+    }
+  }
 
   /** Fetches a node's status. If the request fails, the result has the reason as its problem. */
   public static NodeStatus of(final AdminClient client, final Endpoint endpoint)
@@ -74,11 +98,11 @@ public record NodeStatus(
           warnings,
           answer.get("notReadyReason").getAsString(),
           answer.get("stale").getAsBoolean(),
-          false);
+          Answer.RECEIVED);
     } catch (final IOException e) {
-      return unavailable(endpoint, AdminClient.describe(e), !isDown(e));
+      return unavailable(endpoint, AdminClient.describe(e), Answer.of(e));
     } catch (final RuntimeException e) {
-      return unavailable(endpoint, "is not a Synod node", true);
+      return unavailable(endpoint, "is not a Synod node", Answer.REFUSED);
     }
   }
 
@@ -128,7 +152,11 @@ public record NodeStatus(
 
   /** Returns whether the process answered, even if it is still waiting to start its node. */
   boolean isRunning() {
-    return isUp() || problem.contains(WAITING);
+    return isUp() || answer == Answer.WAITING;
+  }
+
+  boolean isRefusal() {
+    return answer == Answer.REFUSED;
   }
 
   public boolean isReady() {
@@ -170,17 +198,8 @@ public record NodeStatus(
         isCurrent());
   }
 
-  /** Returns true if a request has failed because no node runs there, and not by a refusal. */
-  static boolean isDown(final IOException error) {
-    final String problem = AdminClient.describe(error);
-    return problem.equals("down")
-        || problem.contains(WAITING)
-        || error instanceof HttpTimeoutException;
-  }
-
   private static NodeStatus unavailable(
-      final Endpoint endpoint, final String problem, final boolean isRefusal) {
-    return new NodeStatus(
-        endpoint, problem, "", Map.of(), Map.of(), List.of(), "", false, isRefusal);
+      final Endpoint endpoint, final String problem, final Answer answer) {
+    return new NodeStatus(endpoint, problem, "", Map.of(), Map.of(), List.of(), "", false, answer);
   }
 }

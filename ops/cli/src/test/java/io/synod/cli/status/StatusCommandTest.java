@@ -78,7 +78,7 @@ class StatusCommandTest {
         List.of(),
         "",
         false,
-        false);
+        NodeStatus.Answer.RECEIVED);
   }
 
   @Test
@@ -105,7 +105,7 @@ class StatusCommandTest {
         List.of(),
         "",
         false,
-        false);
+        NodeStatus.Answer.RECEIVED);
   }
 
   @Test
@@ -135,7 +135,7 @@ class StatusCommandTest {
             List.of(),
             "",
             false,
-            false);
+            NodeStatus.Answer.RECEIVED);
     final StringWriter out = new StringWriter();
     StatusCommand.printHistory(List.of(node), new PrintWriter(out, true));
     return out.toString().strip();
@@ -169,7 +169,7 @@ class StatusCommandTest {
         List.of(),
         "",
         false,
-        false);
+        NodeStatus.Answer.RECEIVED);
   }
 
   private static NodeStatus archived(final long lag) {
@@ -190,6 +190,6 @@ class StatusCommandTest {
         List.of(),
         "",
         false,
-        false);
+        NodeStatus.Answer.RECEIVED);
   }
 }

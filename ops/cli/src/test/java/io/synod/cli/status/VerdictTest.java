@@ -2,6 +2,7 @@ package io.synod.cli.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.synod.cli.status.NodeStatus.Answer;
 import io.synod.net.protocol.Endpoint;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.replica.membership.ClusterHealth;
@@ -22,9 +23,9 @@ class VerdictTest {
         "unavailable: no leader, and 2 of 3 members are running; 127.0.0.1:1001, 127.0.0.1:1003: "
             + waiting
             + "; 127.0.0.1:1002 is down",
-        silent(1, waiting, false),
-        silent(2, "down", false),
-        silent(3, waiting, false));
+        silent(1, waiting, Answer.WAITING),
+        silent(2, "down", Answer.DOWN),
+        silent(3, waiting, Answer.WAITING));
   }
 
   @Test
@@ -45,12 +46,12 @@ class VerdictTest {
             + " 127.0.0.1:1003 is down",
         node(1, 2, "is catching up"),
         node(2, 2, ""),
-        silent(3, "down", false));
+        silent(3, "down", Answer.DOWN));
     check(
         3,
         "degraded: node 2 leads, and 1 of 2 members are ready; 127.0.0.1:1002: timed out",
         node(1, 2, ""),
-        silent(2, "timed out", false));
+        silent(2, "timed out", Answer.TIMED_OUT));
   }
 
   @Test
@@ -59,7 +60,7 @@ class VerdictTest {
         4,
         "unavailable: no leader, and 1 of 2 members are running; 127.0.0.1:1002 is down",
         node(1, -1, "has no quorum"),
-        silent(2, "down", false));
+        silent(2, "down", Answer.DOWN));
     check(
         4,
         "unavailable: no leader, and 2 of 2 members are running",
@@ -68,7 +69,7 @@ class VerdictTest {
     check(
         4,
         "unavailable: no leader, and 0 of 1 members are running; 127.0.0.1:1001 is down",
-        silent(1, "down", false));
+        silent(1, "down", Answer.DOWN));
   }
 
   @Test
@@ -78,7 +79,7 @@ class VerdictTest {
           4,
           "unavailable: no leader, and 1 of 2 members are running; 127.0.0.1:1002 is down",
           node(1, leader, "is blocked", "server", true),
-          silent(2, "down", false));
+          silent(2, "down", Answer.DOWN));
     }
   }
 
@@ -87,8 +88,8 @@ class VerdictTest {
     check(
         1,
         "unknown: 127.0.0.1:1002: wrong token",
-        silent(1, "down", false),
-        silent(2, "wrong token", true));
+        silent(1, "down", Answer.DOWN),
+        silent(2, "wrong token", Answer.REFUSED));
   }
 
   @Test
@@ -139,12 +140,11 @@ class VerdictTest {
         List.of(),
         reason,
         isStale,
-        false);
+        Answer.RECEIVED);
   }
 
-  private static NodeStatus silent(final int id, final String problem, final boolean isRefusal) {
-    return new NodeStatus(
-        endpoint(id), problem, "", Map.of(), Map.of(), List.of(), "", false, isRefusal);
+  private static NodeStatus silent(final int id, final String problem, final Answer answer) {
+    return new NodeStatus(endpoint(id), problem, "", Map.of(), Map.of(), List.of(), "", false, answer);
   }
 
   private static Endpoint endpoint(final int id) {
