@@ -6,7 +6,7 @@ import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.PercentilePlot;
 import io.synod.bench.report.Report;
 import io.synod.bench.report.Spread;
-import io.synod.bench.report.Table;
+import io.synod.cli.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.synod.bench.compare;
 
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.Spread;
-import io.synod.bench.report.Table;
 import io.synod.cli.Durations;
+import io.synod.cli.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.synod.bench.jmh;
 
 import io.synod.bench.jmh.JmhResults.Score;
-import io.synod.bench.report.Table;
+import io.synod.cli.Table;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;

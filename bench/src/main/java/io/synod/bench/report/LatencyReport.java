@@ -1,6 +1,7 @@
 package io.synod.bench.report;
 
 import io.synod.cli.Durations;
+import io.synod.cli.Table;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

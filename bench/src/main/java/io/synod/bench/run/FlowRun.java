@@ -9,7 +9,7 @@ import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SynodConnection;
 import io.synod.bench.report.HostInfo;
 import io.synod.bench.report.LatencyReport;
-import io.synod.bench.report.Table;
+import io.synod.cli.Table;
 import io.synod.cli.Terminal;
 import io.synod.cli.UserException;
 import io.synod.client.ClientContext;

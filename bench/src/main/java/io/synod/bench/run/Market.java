@@ -2,7 +2,7 @@ package io.synod.bench.run;
 
 import io.synod.api.ReadConsistency;
 import io.synod.bench.flow.OrderFlow;
-import io.synod.bench.report.Table;
+import io.synod.cli.Table;
 import io.synod.cli.UserException;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;

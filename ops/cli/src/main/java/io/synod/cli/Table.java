@@ -1,4 +1,4 @@
-package io.synod.bench.report;
+package io.synod.cli;
 
 import java.util.ArrayList;
 import java.util.Collections;
