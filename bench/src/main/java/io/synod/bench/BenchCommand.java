@@ -8,14 +8,17 @@ import io.synod.bench.jmh.JmhSuite;
 import io.synod.cli.Arguments;
 import io.synod.cli.Choice;
 import io.synod.cli.FileProblem;
+import io.synod.cli.Table;
 import io.synod.cli.Termination;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -76,18 +79,18 @@ public final class BenchCommand implements Callable<Integer> {
 
   private void list() {
     final PrintWriter out = spec.commandLine().getOut();
-    final String line = "  %-14s %s%n";
+    final Table table = Table.labelled(15);
     if (JmhCommand.isAvailable()) {
       out.println("JMH suites:");
       for (final JmhSuite suite : JmhSuite.values()) {
-        out.printf(line, Choice.word(suite), suite.description());
+        out.println(table.line("  " + Choice.word(suite), suite.description()));
       }
     }
     out.println("Commands:");
-    spec.subcommands()
-        .forEach(
-            (name, command) ->
-                out.printf(line, name, command.getCommandSpec().usageMessage().description()[0]));
+    for (final CommandLine command : spec.subcommands().values()) {
+      final UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+      out.println(table.line("  " + command.getCommandName(), usage.description()[0]));
+    }
   }
 
   private JmhSuite suite(final String name) {

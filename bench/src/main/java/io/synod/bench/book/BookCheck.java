@@ -1,7 +1,11 @@
 package io.synod.bench.book;
 
+import static io.synod.cli.Table.left;
+import static io.synod.cli.Table.right;
+
 import io.synod.bench.flow.LobsterMessages;
 import io.synod.bench.flow.PriceBand;
+import io.synod.cli.Table;
 import io.synod.cli.UserException;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
@@ -26,6 +30,7 @@ final class BookCheck {
    * @param comparison compares the depth with every row but the first.
    */
   record Report(int levels, BookReplay replay, Picks picks, DepthComparison comparison) {
+    private static final Table COLUMNS = new Table(left("", 49), right("", 12), left("", 0));
 
     /**
      * Returns true if the replayed book matches the recorded one at every known price, in both
@@ -67,7 +72,7 @@ final class BookCheck {
     }
 
     private static void line(final PrintWriter out, final String what, final long count) {
-      out.printf(Locale.ROOT, "%-50s %,12d%n", what, count);
+      share(out, what, count, 0);
     }
 
     private static void share(
@@ -75,8 +80,8 @@ final class BookCheck {
       final String percent =
           whole == 0
               ? ""
-              : String.format(Locale.ROOT, "  %.3f %% of %,d", percent(count, whole), whole);
-      out.printf(Locale.ROOT, "%-50s %,12d%s%n", what, count, percent);
+              : String.format(Locale.ROOT, "%.3f %% of %,d", percent(count, whole), whole);
+      out.println(COLUMNS.line(what, String.format(Locale.ROOT, "%,d", count), percent));
     }
 
     /** Rounds down, so that only a complete match is shown as 100%. */

@@ -1,7 +1,11 @@
 package io.synod.bench.compare;
 
+import static io.synod.cli.Table.left;
+import static io.synod.cli.Table.right;
+
 import io.synod.bench.report.Report;
 import io.synod.cli.Durations;
+import io.synod.cli.Table;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
 import java.io.IOException;
@@ -9,6 +13,17 @@ import java.util.List;
 
 /** Runs the trials of a plan. The systems are interleaved, so that host noise affects them all. */
 final class Comparison {
+  private static final Table PROGRESS =
+      new Table(
+          left("", 18),
+          right("", 12),
+          left("", 18),
+          right("", 12),
+          left("", 13),
+          left("", 13),
+          left("", 12),
+          left("", 0));
+
   private final Plan plan;
   private final Report report;
   private final Results results = new Results();
@@ -96,16 +111,15 @@ final class Comparison {
     }
     for (final LoadResult result : outcome.loads) {
       report.progress(
-          "  %-18s%,6d bytes, %-20s%,10.0f/s   p50 %9s   p99 %9s   CPU %5.1f µs   pauses: %s"
-              .formatted(
-                  result.system(),
-                  result.setup().length(),
-                  Trial.describeLoad(result.load()),
-                  result.perSecond(),
-                  Durations.format(result.percentileUs(50)),
-                  Durations.format(result.percentileUs(99)),
-                  result.cpuUs(),
-                  result.pauses()));
+          PROGRESS.line(
+              "  " + result.system(),
+              "%,d bytes,".formatted(result.setup().length()),
+              Trial.describeLoad(result.load()),
+              "%,.0f/s".formatted(result.perSecond()),
+              "p50 " + Durations.format(result.percentileUs(50)),
+              "p99 " + Durations.format(result.percentileUs(99)),
+              "CPU %.1f µs".formatted(result.cpuUs()),
+              "pauses: " + result.pauses()));
     }
   }
 }

@@ -20,8 +20,8 @@ public final class PriceBand {
     low = Math.min(low, price);
     high = Math.max(high, price);
     if (price % tickSize != 0) {
-tickSize = 1;
-}
+      tickSize = 1;
+    }
     if (high > InstrumentSpec.MAX_PRICE || (high - low) / tickSize >= InstrumentSpec.MAX_TICKS) {
       throw message.error(
           "price=%d does not fit into a price band, which has at most %d ticks and ends at %d"

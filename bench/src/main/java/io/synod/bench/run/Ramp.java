@@ -57,8 +57,8 @@ final class Ramp {
       final boolean isSustained = measure(source, share);
       if (failed == 0) {
         if (isSustained) {
-sustained = share;
-}
+          sustained = share;
+        }
         failed = isSustained ? 0 : share;
       }
     }

@@ -1,6 +1,9 @@
 package io.synod.acceptance.chaos;
 
+import static io.synod.cli.Table.left;
+
 import io.synod.cli.Json;
+import io.synod.cli.Table;
 import io.synod.cli.UserException;
 import io.synod.server.common.Membership;
 import io.synod.server.common.Membership.Role;
@@ -30,6 +33,8 @@ import picocli.CommandLine.Spec;
  */
 @Command(name = "chaos-round", hidden = true)
 public final class RoundCommand implements Callable<Integer> {
+  private static final Table EPISODES =
+      new Table(left("", 12), left("", 17), left("", 57), left("", 0));
   private static final Duration CALM = Duration.ofSeconds(1);
   private static final Duration DISK_FULL_TIMEOUT = Duration.ofSeconds(30);
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
@@ -132,10 +137,7 @@ public final class RoundCommand implements Callable<Integer> {
       awaitRecovery();
     } finally {
       final long endNs = System.nanoTime();
-      judge(
-          new Episode(step.toString(), beginNs, endNs),
-          maxGap(),
-          time + "  " + pad(step, 19) + pad(description, 58));
+      judge(new Episode(step.toString(), beginNs, endNs), maxGap(), time, description);
     }
   }
 
@@ -187,7 +189,7 @@ public final class RoundCommand implements Callable<Integer> {
       final long endNs = System.nanoTime();
       final Episode episode = new Episode(fault.toString(), Math.min(quorumNs, endNs), endNs);
 
-      judge(episode, last.maxGap(maxGap()), time + "  " + pad(fault, 19) + pad(targets, 58));
+      judge(episode, last.maxGap(maxGap()), time, targets);
     }
   }
 
@@ -344,12 +346,15 @@ public final class RoundCommand implements Callable<Integer> {
     }
   }
 
-  private void judge(final Episode episode, final Duration maxGap, final String line)
+  private void judge(
+      final Episode episode, final Duration maxGap, final String time, final Object details)
       throws IOException {
     clients.poll();
     final long gapMs = TimeUnit.NANOSECONDS.toMillis(episode.longestGapNs(clients.commitTimesNs()));
     gaps.add(new RoundResult.Gap(episode.name(), gapMs));
-    print(String.format(Locale.ROOT, "%s gap %,6d ms", line, gapMs));
+    print(
+        EPISODES.line(
+            time, episode.name(), details, String.format(Locale.ROOT, "gap %,6d ms", gapMs)));
     if (gapMs > maxGap.toMillis()) {
       fail(activity + ": no commit for " + gapMs + " ms while a quorum was connected");
     }
@@ -395,9 +400,5 @@ public final class RoundCommand implements Callable<Integer> {
 
   private void print(final String line) {
     spec.commandLine().getOut().println(line);
-  }
-
-  private static String pad(final Object value, final int width) {
-    return String.format(Locale.ROOT, "%-" + width + "s", value);
   }
 }

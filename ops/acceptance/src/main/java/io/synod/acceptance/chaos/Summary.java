@@ -1,5 +1,9 @@
 package io.synod.acceptance.chaos;
 
+import static io.synod.cli.Table.left;
+import static io.synod.cli.Table.right;
+
+import io.synod.cli.Table;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,9 +17,15 @@ final class Summary {
 
   /** One row for each selected fault or step, then the totals. */
   static List<String> lines(final List<String> faults, final List<RoundResult> rounds) {
-    final List<String> lines = new ArrayList<>();
-    lines.add(row("fault", "count", "topologies", "longest gap", "in"));
-    faults.forEach(fault -> lines.add(faultRow(fault, rounds)));
+    final Table table =
+        new Table(
+            left("fault", 17),
+            right("count", 5),
+            right("topologies", 10),
+            right("longest gap", 11),
+            left("in", 0));
+    faults.forEach(fault -> addRow(table, fault, rounds));
+    final List<String> lines = new ArrayList<>(table.toString().lines().toList());
     lines.add("");
     lines.add(
         String.format(
@@ -31,27 +41,24 @@ final class Summary {
     return lines;
   }
 
-  private static String faultRow(final String fault, final List<RoundResult> rounds) {
+  private static void addRow(
+      final Table table, final String fault, final List<RoundResult> rounds) {
     final List<Injection> injections = new ArrayList<>();
     for (final RoundResult round : rounds) {
       round.gaps().stream()
           .filter(gap -> gap.name().equals(fault))
           .forEach(gap -> injections.add(new Injection(round, gap.millis())));
     }
-    return injections.stream()
+    injections.stream()
         .max(Comparator.comparingLong(Injection::gapMs))
-        .map(
+        .ifPresentOrElse(
             worst ->
-                row(
+                table.row(
                     fault,
                     injections.size(),
                     injections.stream().map(each -> each.round.topology()).distinct().count(),
                     String.format(Locale.ROOT, "%,d ms", worst.gapMs),
-                    worst.round.topology() + ", seed " + worst.round.seed()))
-        .orElse(row(fault, 0, 0, "-", ""));
-  }
-
-  private static String row(final Object... cells) {
-    return String.format(Locale.ROOT, "%-18s %5s %11s %12s  %s", cells).stripTrailing();
+                    worst.round.topology() + ", seed " + worst.round.seed()),
+            () -> table.row(fault, 0, 0, "-"));
   }
 }

@@ -1,7 +1,11 @@
 package io.synod.acceptance.conformance;
 
+import static io.synod.cli.Table.left;
+import static io.synod.cli.Table.right;
+
 import io.synod.cli.Arguments;
 import io.synod.cli.LoggingOptions;
+import io.synod.cli.Table;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -40,6 +44,8 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {"0:all cases passed", "1:a case failed", "2:wrong arguments"})
 public final class ConformanceCommand implements Callable<Integer> {
+  private static final Table RESULTS = new Table(left("", 3), left("", 31), right("", 9));
+
   /** Scripted cases mostly wait. */
   private static final int CONCURRENT_CASES = 4;
 
@@ -136,9 +142,10 @@ public final class ConformanceCommand implements Callable<Integer> {
     final String report =
         new CaseRun(adapter == null ? Adapter.javaCommand() : adapter, directory, seed).run(script);
     final String line =
-        "%-4s %-32s %6d ms"
-            .formatted(
-                report.isEmpty() ? "ok" : "FAIL", name, (System.nanoTime() - startNs) / 1_000_000);
+        RESULTS.line(
+            report.isEmpty() ? "ok" : "FAIL",
+            name,
+            (System.nanoTime() - startNs) / 1_000_000 + " ms");
     print((line + "\n" + report.indent(5)).stripTrailing());
     return report.isEmpty();
   }

@@ -179,8 +179,8 @@ final class ScriptedConnection {
       final boolean hangs = node.hangs;
       final boolean isDown = node.isDown;
       if (hello.nodeId() != 0) {
-node = cluster.node(hello.nodeId());
-}
+        node = cluster.node(hello.nodeId());
+      }
       name += " of node " + node.id;
       final String refusal = cluster.welcome.apply(this);
       if (isDown || node.isDown) {

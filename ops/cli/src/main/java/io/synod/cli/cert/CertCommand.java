@@ -1,7 +1,10 @@
 package io.synod.cli.cert;
 
+import static io.synod.cli.Table.left;
+
 import io.synod.cli.Arguments;
 import io.synod.cli.FileProblem;
+import io.synod.cli.Table;
 import io.synod.cli.UserException;
 import io.synod.cli.members.SeedOptions;
 import io.synod.net.protocol.Endpoint;
@@ -21,7 +24,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -280,7 +282,6 @@ public final class CertCommand {
         "If a cluster is given, it also shows which of them are revoked."
       })
   static final class ListCertificates extends Subcommand {
-    private static final String FORMAT = "%-18s%-12s%-10s%-18s %s%n";
 
     @Mixin private SeedOptions seeds;
 
@@ -301,20 +302,26 @@ public final class CertCommand {
               ? new ClusterDirectory(directory)
               : null;
       final Map<String, List<X509Certificate>> all = cluster == null ? Map.of() : cluster.issued();
-      out.printf(Locale.ROOT, FORMAT, "id", "expires", "state", "party", "identity");
+      final Table table =
+          new Table(
+              left("id", 16),
+              left("expires", 10),
+              left("state", 8),
+              left("party", 17),
+              left("identity", 0));
       for (final String party : selection.isEmpty() ? all.keySet() : selection) {
         final List<X509Certificate> certificates =
             selection.isEmpty() ? all.get(party) : select(party);
         for (final X509Certificate each : certificates) {
           final boolean isLatest = each.equals(certificates.get(certificates.size() - 1));
           final String state = revoked.remove(idOf(each)) ? "revoked" : state(each, isLatest);
-          out.printf(
-              Locale.ROOT, FORMAT, idOf(each), expiryOf(each), state, party, Identity.of(each));
+          table.row(idOf(each), expiryOf(each), state, party, Identity.of(each));
         }
       }
       if (selection.isEmpty()) {
-        revoked.forEach(id -> out.printf(Locale.ROOT, FORMAT, id, "-", "revoked", "-", "-"));
+        revoked.forEach(id -> table.row(id, "-", "revoked", "-", "-"));
       }
+      out.print(table);
       if (cluster != null) {
         out.println(
             "The authority expires on "

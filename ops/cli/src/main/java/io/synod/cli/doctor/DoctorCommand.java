@@ -1,9 +1,12 @@
 package io.synod.cli.doctor;
 
+import static io.synod.cli.Table.left;
+
 import io.synod.api.Durability;
 import io.synod.cli.FileProblem;
 import io.synod.cli.Json;
 import io.synod.cli.SettingsSources;
+import io.synod.cli.Table;
 import io.synod.cli.UserException;
 import io.synod.net.tls.OpenSsl;
 import io.synod.server.common.IdleStrategyType;
@@ -17,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +45,6 @@ public final class DoctorCommand implements Callable<Integer> {
   private static final long SPIN_NS = TimeUnit.SECONDS.toNanos(1);
   private static final Path ROOT = Path.of("/");
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-  private static final String FORMAT = "%-8s%-25s %s%n";
 
   @Spec private CommandSpec spec;
 
@@ -133,12 +134,14 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   static void print(final List<Finding> findings, final PrintWriter out) {
+    final Table table = new Table(left("", 6), left("", 24), left("", 0));
     for (final Finding finding : findings) {
-      out.printf(Locale.ROOT, FORMAT, finding.verdict(), finding.subject(), finding.found());
+      table.row(finding.verdict(), finding.subject(), finding.found());
       if (!finding.advice().isEmpty()) {
-        out.printf(Locale.ROOT, FORMAT, "", "", "-> " + finding.advice());
+        table.row("", "", "-> " + finding.advice());
       }
     }
+    out.print(table);
     if (!isAnyToChange(findings)) {
       out.println("nothing to change");
     }

@@ -2,6 +2,7 @@ package io.synod.cli.init;
 
 import io.synod.cli.Arguments;
 import io.synod.cli.FileProblem;
+import io.synod.cli.Table;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
 import io.synod.cli.cert.CertCommand;
@@ -251,18 +252,17 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private void printNextSteps(final long clusterId, final PrintWriter out) {
-    final String row = "  %-16s  %s%n";
+    final Table table = Table.labelled(16);
     out.printf(Locale.ROOT, "Created cluster %d in %s:%n", clusterId, directory);
     for (final ClusterMember member : members) {
-      out.printf(
-          row,
-          nameOf(member),
-          "for " + member.endpoint() + ", with data in " + dataDirectoryOf(member));
+      table.row(
+          nameOf(member), "for " + member.endpoint() + ", with data in " + dataDirectoryOf(member));
     }
-    out.printf(row, OPERATOR, "for admin commands, the console and Prometheus");
-    out.printf(row, ARCHIVER, "for synod archive run");
-    clients.forEach(name -> out.printf(row, "client-" + name, "for a client"));
-    out.printf(row, "ca", "for synod cert; keep it off the nodes");
+    table.row(OPERATOR, "for admin commands, the console and Prometheus");
+    table.row(ARCHIVER, "for synod archive run");
+    clients.forEach(name -> table.row("client-" + name, "for a client"));
+    table.row("ca", "for synod cert; keep it off the nodes");
+    out.print(table.toString().indent(2));
     out.println(
         "The certificates expire on "
             + LocalDate.now(ZoneOffset.UTC).plusDays(certificateDays)

@@ -227,8 +227,8 @@ public final class DirectoryHistory implements ClusterHistory {
           firstLoss = corruption;
         }
         if (kind != JournalCorruption.Kind.TORN) {
-finalLoss = corruption;
-}
+          finalLoss = corruption;
+        }
       }
       if (kind == JournalCorruption.Kind.LOST) {
         dropVotes();

@@ -1,5 +1,7 @@
 package io.synod.cli.journal;
 
+import static io.synod.cli.Table.left;
+
 import io.synod.api.ApplicationFormatter;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
@@ -7,6 +9,7 @@ import io.synod.cli.Arguments;
 import io.synod.cli.Choice;
 import io.synod.cli.Json;
 import io.synod.cli.MessageText;
+import io.synod.cli.Table;
 import io.synod.codec.log.EntryKind;
 import io.synod.codec.log.RecordedHashDecoder;
 import io.synod.paxos.Ballot;
@@ -48,6 +51,8 @@ import picocli.CommandLine.Spec;
       "2:invalid arguments"
     })
 final class DumpCommand implements Callable<Integer>, JournalVisitor {
+  private static final Table COLUMNS = new Table(left("", 8), left("", 7), left("", 0));
+
   private static final int CHECK_MASK = (1 << 10) - 1;
 
   @Spec private CommandSpec spec;
@@ -162,8 +167,6 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
 
   private void print(final JournalRecord record, final String problem) {
     final StringBuilder line = new StringBuilder();
-    line.append(
-        String.format(Locale.ROOT, "%-9d %-8s", record.number(), Choice.word(record.kind())));
     if (record.instance() > 0) {
       line.append(" instance=").append(record.instance());
     }
@@ -180,13 +183,14 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
     }
     line.append(" at ").append(files.name(record.file())).append(':').append(record.fileOffset());
     line.append(record.isIntact() ? "" : " CORRUPT");
-    line.append(problem == null ? "\n" : " MALFORMED: " + problem + "\n");
+    line.append(problem == null ? "" : " MALFORMED: " + problem);
+    final StringBuilder lines = new StringBuilder();
+    lines.append(COLUMNS.line(record.number(), Choice.word(record.kind()), line.substring(1)));
     for (final Map<String, Object> command : commands) {
-      line.append("         ");
-      command.forEach((name, value) -> line.append(' ').append(text(name, value)));
-      line.append('\n');
+      lines.append("\n         ");
+      command.forEach((name, value) -> lines.append(' ').append(text(name, value)));
     }
-    out.print(line);
+    out.print(lines.append('\n'));
   }
 
   private void onChange(final Configuration change) {

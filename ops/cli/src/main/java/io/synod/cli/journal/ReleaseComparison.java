@@ -127,8 +127,8 @@ final class ReleaseComparison {
       }
       calls = one.number;
       if (one.state != null) {
-equalThrough = one.number;
-}
+        equalThrough = one.number;
+      }
     }
     if (ones.size() != others.size()) {
       difference = "the numbers of calls differ after call " + calls;

@@ -7,6 +7,7 @@ import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
 import io.synod.cli.Json;
+import io.synod.cli.Table;
 import io.synod.cli.UserException;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
@@ -164,19 +165,19 @@ final class ReplayCommand implements Callable<Integer> {
       fields.put("state", state);
       out.print(Json.text(fields));
     } else {
-      out.println("application   " + head.application());
-      out.println("version       " + head.applicationVersion());
-      out.println("instance      " + head.instance());
-      out.println(
-          "from          "
-              + (start.head() == null
-                  ? "instance 1"
-                  : "the snapshot of instance " + start.instance()));
-      out.println("commands      " + replay.applier().commands());
-      out.println("evidence      " + replay.evidence());
-      out.println("failures      " + replay.failures());
-      hashes.forEach((name, hash) -> out.printf("%-14s%s%n", name + " hash", hash));
-      out.println("cluster time  " + Moment.time(head.clusterTimeNs()));
+      final Table table = Table.labelled(12);
+      table.row("application", head.application());
+      table.row("version", head.applicationVersion());
+      table.row("instance", head.instance());
+      table.row(
+          "from",
+          start.head() == null ? "instance 1" : "the snapshot of instance " + start.instance());
+      table.row("commands", replay.applier().commands());
+      table.row("evidence", replay.evidence());
+      table.row("failures", replay.failures());
+      hashes.forEach((name, hash) -> table.row(name + " hash", hash));
+      table.row("cluster time", Moment.time(head.clusterTimeNs()));
+      out.print(table);
       if (state != null) {
         state.lines().forEach(out::println);
       }

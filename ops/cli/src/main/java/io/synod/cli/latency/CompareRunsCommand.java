@@ -1,8 +1,12 @@
 package io.synod.cli.latency;
 
+import static io.synod.cli.Table.left;
+import static io.synod.cli.Table.right;
+
 import io.synod.cli.Arguments;
 import io.synod.cli.Durations;
 import io.synod.cli.Json;
+import io.synod.cli.Table;
 import io.synod.cli.UserException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -102,39 +106,34 @@ final class CompareRunsCommand implements Callable<Integer> {
   }
 
   static String table(final RecordedRun a, final RecordedRun b) {
-    final StringBuilder text = new StringBuilder();
-    text.append(String.format("A  %s%nB  %s%n%n%-20s", a.name(), b.name(), ""));
+    final List<Table.Column> columns = new ArrayList<>(List.of(left("", 20)));
     for (final String label : LABELS) {
-      text.append(String.format("%11s%11s%9s", label + " A", "B", "B/A"));
+      columns.addAll(List.of(right(label + " A", 9), right("B", 9), right("B/A", 7)));
     }
-    text.append(System.lineSeparator());
+    final Table table = new Table(columns.toArray(Table.Column[]::new));
     final Set<String> names = new LinkedHashSet<>(a.stages().keySet());
     names.addAll(b.stages().keySet());
     for (final String name : names) {
       final Histogram ofA = a.stages().get(name);
       final Histogram ofB = b.stages().get(name);
-      text.append(
-              ofA == null || ofB == null
-                  ? String.format("%-20sonly in %s", name, ofB == null ? "A" : "B")
-                  : row(name, ofA, ofB))
-          .append(System.lineSeparator());
+      if (ofA == null || ofB == null) {
+        table.note(name, "only in " + (ofB == null ? "A" : "B"));
+      } else {
+        table.row(row(name, ofA, ofB));
+      }
     }
-    return text.toString();
+    return String.format("A  %s%nB  %s%n%n%s", a.name(), b.name(), table);
   }
 
-  private static String row(final String name, final Histogram a, final Histogram b) {
-    final StringBuilder row = new StringBuilder(String.format("%-20s", name));
+  private static List<String> row(final String name, final Histogram a, final Histogram b) {
+    final List<String> row = new ArrayList<>(List.of(name));
     for (final double percentile : PERCENTILES) {
       final long ofA = a.getValueAtPercentile(percentile);
       final long ofB = b.getValueAtPercentile(percentile);
-      row.append(
-          String.format(
-              Locale.ROOT,
-              "%11s%11s%9s",
-              Durations.format(ofA / 1e3),
-              Durations.format(ofB / 1e3),
-              ofA == 0 ? "-" : String.format(Locale.ROOT, "%.2f", (double) ofB / ofA)));
+      row.add(Durations.format(ofA / 1e3));
+      row.add(Durations.format(ofB / 1e3));
+      row.add(ofA == 0 ? "-" : String.format(Locale.ROOT, "%.2f", (double) ofB / ofA));
     }
-    return row.toString();
+    return row;
   }
 }

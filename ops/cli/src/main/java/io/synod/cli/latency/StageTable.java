@@ -1,6 +1,10 @@
 package io.synod.cli.latency;
 
+import static io.synod.cli.Table.left;
+import static io.synod.cli.Table.right;
+
 import io.synod.cli.Durations;
+import io.synod.cli.Table;
 import io.synod.server.internal.latency.LatencyEvent;
 import io.synod.server.internal.latency.Stage;
 import java.time.Instant;
@@ -21,7 +25,17 @@ final class StageTable {
   private static final int MAX_OF_A_KIND = 4;
   private static final double MIN_CORE_SHARE = 0.002;
   private static final String FULL = "█";
-  private static final String FORMAT = "  %-20s%11s%11s%11s%11s%11s  %s%n";
+  private static final Table STAGES =
+      new Table(
+          left("", 22),
+          right("mean", 9),
+          right("p50", 9),
+          right("p99", 9),
+          right("p99.9", 9),
+          right("max", 9),
+          left("share of the total", 0));
+  private static final Table EVENTS =
+      new Table(left("", 12), left("", 6), left("", 20), right("", 9), left("", 0));
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -52,29 +66,24 @@ final class StageTable {
     final List<TailCauses.Row> rows = run.causes();
     final long total = rows.stream().mapToLong(TailCauses.Row::commits).sum();
     long explained = 0;
-    final StringBuilder text = new StringBuilder();
+    final Table table = new Table(right("commits", 11), right("max", 9), left("", 24), left("", 0));
     for (final TailCauses.Row row : rows) {
       explained += row.cause().startsWith(TailCauses.UNEXPLAINED) ? 0 : row.commits();
-      text.append(
-          String.format(
-              Locale.ROOT,
-              "  %,9d%11s  %-26s%s%n",
-              row.commits(),
-              row.maxUs() == 0 ? "" : Durations.format(row.maxUs()),
-              bar((double) row.commits() / total),
-              row.cause()));
+      table.row(
+          String.format(Locale.ROOT, "%,d", row.commits()),
+          row.maxUs() == 0 ? "" : Durations.format(row.maxUs()),
+          bar((double) row.commits() / total),
+          row.cause());
     }
     return total == 0
         ? ""
         : String.format(
             Locale.ROOT,
-            "events explain %d%% of the %,d commits beyond the p99 of %s:%n  %9s%11s%n%s",
+            "events explain %d%% of the %,d commits beyond the p99 of %s:%n%s",
             100 * explained / total,
             total,
             percentile(run.cluster().get(Stage.COMMIT), 99),
-            "commits",
-            "max",
-            text);
+            table);
   }
 
   /** A machine pause is often the turn of one of these threads. */
@@ -102,20 +111,14 @@ final class StageTable {
             : String.format(Locale.ROOT, ", %,d not timed", run.missed(node));
     return String.format(
         Locale.ROOT,
-        "node %d %s: %,d instances in %.1f s, %,.0f/s%s%n" + FORMAT,
+        "node %d %s: %,d instances in %.1f s, %,.0f/s%s%n%s%n",
         node,
         side == Stage.Side.LEADER ? "leads" : "follows",
         count,
         run.seconds(node, side),
         count / Math.max(1e-3, run.seconds(node, side)),
         missed,
-        "",
-        "mean",
-        "p50",
-        "p99",
-        "p99.9",
-        "max",
-        "share of the total");
+        STAGES.header());
   }
 
   private static String rows(final Stage.Side side, final Map<Stage, Histogram> stages) {
@@ -125,10 +128,8 @@ final class StageTable {
       final Histogram histogram = stages.get(stage);
       if (histogram != null) {
         rows.append(
-            String.format(
-                Locale.ROOT,
-                FORMAT,
-                (stage.kind() == Stage.Kind.WHOLE ? "" : "  ") + stage.label(),
+            STAGES.line(
+                (stage.kind() == Stage.Kind.WHOLE ? "  " : "    ") + stage.label(),
                 Durations.format(histogram.getMean() / 1e3),
                 percentile(histogram, 50),
                 percentile(histogram, 99),
@@ -137,6 +138,7 @@ final class StageTable {
                 stage.kind() == Stage.Kind.BESIDE
                     ? "concurrent"
                     : bar(histogram.getMean() / whole)));
+        rows.append(System.lineSeparator());
       }
     }
     return rows.toString();
@@ -181,14 +183,11 @@ final class StageTable {
 
   static String describe(final LatencyRun.NodeEvent nodeEvent) {
     final LatencyEvent event = nodeEvent.event();
-    return String.format(
-            Locale.ROOT,
-            "%s  node %d  %-20s%11s  %s",
-            TIME.format(Instant.ofEpochMilli(event.startUs() / 1000)),
-            nodeEvent.node(),
-            event.kind().label(),
-            event.durationUs() == 0 ? "" : Durations.format((double) event.durationUs()),
-            event.description())
-        .stripTrailing();
+    return EVENTS.line(
+        TIME.format(Instant.ofEpochMilli(event.startUs() / 1000)),
+        "node " + nodeEvent.node(),
+        event.kind().label(),
+        event.durationUs() == 0 ? "" : Durations.format((double) event.durationUs()),
+        event.description());
   }
 }

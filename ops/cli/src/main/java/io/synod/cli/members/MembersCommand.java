@@ -1,7 +1,11 @@
 package io.synod.cli.members;
 
+import static io.synod.cli.Table.left;
+import static io.synod.cli.Table.right;
+
 import io.synod.cli.Arguments;
 import io.synod.cli.Choice;
+import io.synod.cli.Table;
 import io.synod.cli.UserException;
 import io.synod.cli.status.ClusterView;
 import io.synod.server.common.Membership;
@@ -39,7 +43,6 @@ import picocli.CommandLine.Parameters;
 public final class MembersCommand {
   @Command(name = "list", description = "Lists the members with their roles and their progress.")
   static final class ListMembers extends ListCommand {
-    private static final String FORMAT = "%-6s%-23s %-20s%14s%12s  %s%n";
 
     @Override
     void print(final Membership membership, final PrintWriter out) {
@@ -49,19 +52,25 @@ public final class MembersCommand {
           membership.number(),
           membership.phase1Quorum(),
           membership.phase2Quorum());
-      out.printf(Locale.ROOT, FORMAT, "id", "address", "role", "stored", "lag", "state");
+      final Table table =
+          new Table(
+              left("id", 4),
+              left("address", 22),
+              left("role", 20),
+              right("stored", 12),
+              right("lag", 10),
+              left("state", 0));
       for (final Membership.Member member : membership.members()) {
         final Membership.Status status = membership.statuses().get(member.id());
-        out.printf(
-            Locale.ROOT,
-            FORMAT,
+        table.row(
             member.id(),
-            member.address() + " ",
+            member.address(),
             Choice.word(member.role()),
             status == null ? "-" : status.storedThrough(),
             status == null ? "-" : status.lag(),
             state(status, member.id() == membership.leaderId()));
       }
+      out.print(table);
     }
 
     private static String state(final Membership.Status status, final boolean isLeader) {

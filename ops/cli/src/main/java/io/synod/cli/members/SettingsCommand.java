@@ -1,12 +1,14 @@
 package io.synod.cli.members;
 
+import static io.synod.cli.Table.left;
+
 import io.synod.cli.Arguments;
 import io.synod.cli.Choice;
+import io.synod.cli.Table;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.replica.membership.Edit;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -23,22 +25,25 @@ public final class SettingsCommand {
       name = "list",
       description = "Shows the agreed settings, and the values that each member can support.")
   static final class ListSettings extends ListCommand {
-    private static final String FORMAT = "%-6s%-23s %-18s%s%n";
 
     @Override
     void print(final Membership membership, final PrintWriter out) {
       membership.settings().forEach((name, value) -> out.println(name + "=" + value));
-      out.printf(Locale.ROOT, FORMAT, "id", "address", "durability", "max.command.length");
+      final Table table =
+          new Table(
+              left("id", 4),
+              left("address", 22),
+              left("durability", 16),
+              left("max.command.length", 0));
       for (final Membership.Member member : membership.members()) {
         final Membership.Status status = membership.statuses().get(member.id());
-        out.printf(
-            Locale.ROOT,
-            FORMAT,
+        table.row(
             member.id(),
-            member.address() + " ",
+            member.address(),
             status == null ? NO_ANSWER : Choice.word(status.durability()),
             status == null ? "-" : status.maxCommandLength());
       }
+      out.print(table);
     }
   }
 

@@ -1,5 +1,8 @@
 package io.synod.cli.members;
 
+import static io.synod.cli.Table.left;
+
+import io.synod.cli.Table;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.replica.membership.Edit;
 import java.io.PrintWriter;
@@ -20,7 +23,6 @@ public final class VersionCommand {
       name = "list",
       description = "Shows the active versions, and the versions that each member supports.")
   static final class ListVersions extends ListCommand {
-    private static final String FORMAT = "%-6s%-23s %-18s%s%n";
 
     @Override
     void print(final Membership membership, final PrintWriter out) {
@@ -29,17 +31,17 @@ public final class VersionCommand {
           "active: application version %d, format version %d%n",
           membership.applicationVersion(),
           membership.formatVersion());
-      out.printf(Locale.ROOT, FORMAT, "id", "address", "application", "format");
+      final Table table =
+          new Table(left("id", 4), left("address", 22), left("application", 16), left("format", 0));
       for (final Membership.Member member : membership.members()) {
         final Membership.Status status = membership.statuses().get(member.id());
-        out.printf(
-            Locale.ROOT,
-            FORMAT,
+        table.row(
             member.id(),
-            member.address() + " ",
+            member.address(),
             status == null ? NO_ANSWER : range(status),
             status == null ? "-" : "up to " + status.maxFormatVersion());
       }
+      out.print(table);
     }
 
     private static String range(final Membership.Status status) {

@@ -1,5 +1,6 @@
 package io.synod.cli.migration;
 
+import io.synod.cli.Table;
 import io.synod.cli.migration.Findings.Peak;
 import io.synod.codec.frame.ClientFrame;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
@@ -19,6 +20,7 @@ import org.agrona.BitUtil;
 /** Prints the findings of a trial, and derives the settings that the service needs. */
 final class TrialReport {
   private static final int SLOWEST_CALLBACKS = 3;
+  private static final Table COLUMNS = Table.labelled(17);
 
   /** A limit should leave room for this multiple of what the log has needed. */
   private static final int HEADROOM = 2;
@@ -37,7 +39,10 @@ final class TrialReport {
 
   /** Prints a text of one or more lines beside a label. */
   void row(final String label, final String text) {
-    out.printf("%-19s%s%n", label, text.replace("\n", "\n" + " ".repeat(19)));
+    final String[] lines = text.split("\n", -1);
+    for (int i = 0; i < lines.length; i++) {
+      out.println(COLUMNS.line(i == 0 ? label : "", lines[i]));
+    }
   }
 
   /** Prints a row that makes the trial fail. */

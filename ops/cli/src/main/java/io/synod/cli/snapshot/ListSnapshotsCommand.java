@@ -1,7 +1,11 @@
 package io.synod.cli.snapshot;
 
+import static io.synod.cli.Table.left;
+import static io.synod.cli.Table.right;
+
 import io.synod.cli.Json;
 import io.synod.cli.SettingsSources;
+import io.synod.cli.Table;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
@@ -74,34 +78,31 @@ final class ListSnapshotsCommand implements Callable<Integer> {
 
   private int print(final PrintWriter out) throws IOException {
     final List<Path> files = SnapshotFiles.of(place);
-    out.printf(
-        Locale.ROOT,
-        "%14s%14s%9s  %-28s%-21s%s%n",
-        "instance",
-        "bytes",
-        "version",
-        "cluster time",
-        "state hash/version",
-        "file");
+    final Table table =
+        new Table(
+            right("instance", 14),
+            right("bytes", 12),
+            right("version", 7),
+            left("cluster time", 26),
+            left("state hash/version", 19),
+            left("file", 0));
     int exitCode = 0;
     for (final Path file : files) {
       try {
         final SnapshotMetadata head = SnapshotReader.head(file);
-        out.printf(
-            Locale.ROOT,
-            "%14d%14d%9d  %-28s%016x/%-3d %s%n",
+        table.row(
             head.instance(),
             Files.size(file),
             head.applicationVersion(),
             Instant.ofEpochMilli(TimeUnit.NANOSECONDS.toMillis(head.clusterTimeNs())),
-            head.stateHash(),
-            head.hashVersion(),
+            String.format(Locale.ROOT, "%016x/%d", head.stateHash(), head.hashVersion()),
             file.getFileName());
       } catch (final SnapshotException e) {
-        out.println(e.getMessage());
+        table.note(e.getMessage());
         exitCode = SOME_CORRUPT;
       }
     }
+    out.print(table);
     return exitCode;
   }
 }

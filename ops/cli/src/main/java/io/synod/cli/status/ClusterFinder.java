@@ -206,7 +206,9 @@ public final class ClusterFinder {
           first = views.get(0);
         }
       } catch (final ExecutionException e) {
-        isRefused |= e.getCause() instanceof IOException cause && NodeStatus.Answer.of(cause) == NodeStatus.Answer.REFUSED;
+        isRefused |=
+            e.getCause() instanceof IOException cause
+                && NodeStatus.Answer.of(cause) == NodeStatus.Answer.REFUSED;
         problems.put(
             request.getKey(),
             e.getCause() instanceof IOException cause

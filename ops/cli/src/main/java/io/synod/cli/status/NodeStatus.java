@@ -59,7 +59,9 @@ public record NodeStatus(
      */
     REFUSED;
 
-    /** These requests do not need the node's thread, so they are unavailable only without a node. */
+    /**
+     * These requests do not need the node's thread, so they are unavailable only without a node.
+     */
     static Answer of(final IOException error) {
       if (error instanceof AdminClient.UnavailableException) {
         return WAITING;

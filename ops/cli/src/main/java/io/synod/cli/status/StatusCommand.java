@@ -1,9 +1,13 @@
 package io.synod.cli.status;
 
+import static io.synod.cli.Table.left;
+import static io.synod.cli.Table.right;
+
 import io.synod.cli.AdminClient;
 import io.synod.cli.AdminOptions;
 import io.synod.cli.ClusterOptions;
 import io.synod.cli.Json;
+import io.synod.cli.Table;
 import io.synod.cli.Terminal;
 import io.synod.codec.frame.DropReason;
 import io.synod.net.protocol.Endpoint;
@@ -59,8 +63,6 @@ public final class StatusCommand implements Callable<Integer> {
   private static final long ELECTION_POLL_MS = 200;
   private static final long ELECTION_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
   private static final String CLEAR_SCREEN = "\033[H\033[J";
-  private static final int MIN_NODE_WIDTH = 22;
-  private static final String COLUMNS = "%-6s%-21s%-9s%14s%14s%11s%11s%10s%14s%10s%13s%n";
 
   /**
    * The setting that differs between two nodes if one drops the other's messages for this reason.
@@ -176,35 +178,26 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   static void print(final List<NodeStatus> nodes, final PrintWriter out) {
-    final String nodeColumn = nodeColumn(nodes);
-    out.printf(
-        Locale.ROOT,
-        nodeColumn + COLUMNS,
-        "node",
-        "id",
-        "role",
-        "ballot",
-        "chosen",
-        "applied",
-        "in flight",
-        "elections",
-        "sent MiB",
-        "snapshot",
-        "retained",
-        "journal MiB");
+    final Table table =
+        new Table(
+            left("node", 20),
+            left("id", 4),
+            left("role", 19),
+            left("ballot", 9),
+            right("chosen", 12),
+            right("applied", 12),
+            right("in flight", 9),
+            right("elections", 9),
+            right("sent MiB", 8),
+            right("snapshot", 12),
+            right("retained", 8),
+            right("journal MiB", 11));
     for (final NodeStatus node : nodes) {
       if (!node.isUp()) {
-        out.printf(
-            Locale.ROOT,
-            nodeColumn + "%-6s%s%n",
-            node.endpoint(),
-            node.settings().getOrDefault("node.id", "-"),
-            node.problem());
+        table.note(node.endpoint(), node.settings().getOrDefault("node.id", "-"), node.problem());
         continue;
       }
-      out.printf(
-          Locale.ROOT,
-          nodeColumn + COLUMNS,
+      table.row(
           node.endpoint(),
           node.settings().getOrDefault("node.id", "?"),
           role(node),
@@ -219,27 +212,25 @@ public final class StatusCommand implements Callable<Integer> {
           node.metric(Metric.JOURNAL_SIZE_BYTES) >> 20);
     }
     for (final NodeStatus node : nodes) {
-      printLag(nodeColumn, node, out);
+      noteLag(table, node);
       if (node.isUp() && !node.isReady() && !node.warnings().contains(node.notReadyReason())) {
-        out.printf(Locale.ROOT, nodeColumn + "%s%n", node.endpoint(), node.notReadyReason());
+        table.note(node.endpoint(), node.notReadyReason());
       }
-      node.warnings()
-          .forEach(w -> out.printf(Locale.ROOT, nodeColumn + "%s%n", node.endpoint(), w));
+      node.warnings().forEach(w -> table.note(node.endpoint(), w));
       if (node.metric(Metric.LEADER_ID) < 0) {
-        MISMATCHES.forEach(
-            (reason, setting) -> printMismatch(nodeColumn, node, reason, setting, out));
-        printMismatch(nodeColumn, node, DropReason.FOREIGN_CONFIGURATION, differing(nodes), out);
+        MISMATCHES.forEach((reason, setting) -> noteMismatch(table, node, reason, setting));
+        noteMismatch(table, node, DropReason.FOREIGN_CONFIGURATION, differing(nodes));
       }
       final long differed = node.metric(Metric.PEER_DIVERGED_INSTANCE);
       if (differed > 0 && !haveAgreedSince(nodes, differed)) {
-        out.printf(
-            Locale.ROOT,
-            nodeColumn
-                + "found that another node had diverged at instance %d: its log names that node %n",
+        table.note(
             node.endpoint(),
-            differed);
+            "found that another node had diverged at instance "
+                + differed
+                + ": its log names that node");
       }
     }
+    out.print(table);
   }
 
   /** A node that has diverged stops, so a repair is complete only when every node is up. */
@@ -250,23 +241,16 @@ public final class StatusCommand implements Callable<Integer> {
             .allMatch(node -> node.metric(Metric.STATE_AGREED_INSTANCE) >= instance);
   }
 
-  /** Returns the format of the first column, which must fit long names such as those of pods. */
-  private static String nodeColumn(final List<NodeStatus> nodes) {
-    final int longest =
-        nodes.stream().mapToInt(node -> node.endpoint().toString().length()).max().orElse(0);
-    return "%-" + Math.max(MIN_NODE_WIDTH, longest + 2) + "s";
-  }
-
   /** An observer does not vote, so nothing else shows that it is lagging or partitioned. */
-  private static void printLag(
-      final String nodeColumn, final NodeStatus node, final PrintWriter out) {
+  private static void noteLag(final Table table, final NodeStatus node) {
     if (node.isUp() && node.kind().equals("observer")) {
-      out.printf(
-          Locale.ROOT,
-          nodeColumn + "lags by %,d instances and last heard the leader %,d ms ago%n",
+      table.note(
           node.endpoint(),
-          node.metric(Metric.LAG_INSTANCES),
-          TimeUnit.NANOSECONDS.toMillis(node.metric(Metric.LEADER_SILENCE_NANOSECONDS)));
+          String.format(
+              Locale.ROOT,
+              "lags by %,d instances and last heard the leader %,d ms ago",
+              node.metric(Metric.LAG_INSTANCES),
+              TimeUnit.NANOSECONDS.toMillis(node.metric(Metric.LEADER_SILENCE_NANOSECONDS))));
     }
   }
 
@@ -286,22 +270,17 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /** Explains why a node may have no leader although the other nodes are running. */
-  private static void printMismatch(
-      final String nodeColumn,
-      final NodeStatus node,
-      final DropReason reason,
-      final String setting,
-      final PrintWriter out) {
+  private static void noteMismatch(
+      final Table table, final NodeStatus node, final DropReason reason, final String setting) {
     final long dropped = node.metrics().getOrDefault(Metric.PEER_MESSAGES_DROPPED.key(reason), 0L);
     if (dropped > 0) {
-      out.printf(
-          Locale.ROOT,
-          nodeColumn
-              + "has dropped %,d messages from nodes with a different %s: its log names"
-              + " them%n",
+      table.note(
           node.endpoint(),
-          dropped,
-          setting);
+          String.format(
+              Locale.ROOT,
+              "has dropped %,d messages from nodes with a different %s: its log names them",
+              dropped,
+              setting));
     }
   }
 

@@ -112,6 +112,8 @@ record Verdict(State state, String reason) {
     if (!node.kind().isEmpty()) {
       return "node " + node.settings().getOrDefault("node.id", "?") + " " + node.notReadyReason();
     }
-    return node.endpoint() + (node.answer() == NodeStatus.Answer.DOWN ? " is " : ": ") + node.problem();
+    return node.endpoint()
+        + (node.answer() == NodeStatus.Answer.DOWN ? " is " : ": ")
+        + node.problem();
   }
 }
