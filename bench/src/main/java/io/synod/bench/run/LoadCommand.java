@@ -12,7 +12,6 @@ import io.synod.cli.Termination;
 import io.synod.cli.UserException;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
-import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.TlsContext;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,7 +44,7 @@ public final class LoadCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private ClusterOptions cluster;
+  @Mixin private ClusterOptions.Positional cluster;
   @Mixin private IdentityOption identity;
 
   @Mixin private LoadOptions options;
@@ -110,12 +109,7 @@ public final class LoadCommand implements Callable<Integer> {
   }
 
   private ClientContext client() {
-    final ClientContext client =
-        new ClientContext()
-            .clusterId(cluster.clusterId(clusterId))
-            .ingressEndpoints(
-                cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new));
-    return identity.secure(client, cluster.config());
+    return cluster.client(clusterId, identity);
   }
 
   private int run(final CommandSupplier source) throws InterruptedException, IOException {

@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.client.ClientContext;
 import io.synod.net.protocol.Endpoint;
 import io.synod.server.internal.config.ClusterMember;
 import io.synod.server.internal.config.NodeConfig;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Spec;
  * of one node. Without either, the {@code SYNOD_} environment variables, the {@link IdentityOption}
  * or the installed node identify it, in that order.
  */
-public final class ClusterOptions {
+public sealed class ClusterOptions {
   /** The cluster id that is assumed without a configuration file. The demo uses it. */
   public static final int DEFAULT_CLUSTER_ID = 1;
 
@@ -36,7 +37,10 @@ public final class ClusterOptions {
   private CommandSpec spec;
 
   @ArgGroup(multiplicity = "0..1")
-  private Source source;
+  private Source options;
+
+  /** The same as {@link #options}, from positional arguments. */
+  private Source arguments;
 
   /** The two mutually exclusive alternatives. */
   private static final class Source {
@@ -47,49 +51,83 @@ public final class ClusterOptions {
         description = "The nodes' addresses, separated by commas.")
     private List<String> nodes;
 
-    @Parameters(
-        paramLabel = "CONFIG",
-        arity = "0..1",
+    @Option(
+        names = "--config",
+        paramLabel = "FILE",
         description = "The settings file of one node, instead of --nodes.")
     private Path config;
   }
 
+  /** The options of a command that has no other positional argument, so it may omit --config. */
+  public static final class Positional extends ClusterOptions {
+    @Parameters(paramLabel = "CONFIG", arity = "0..1", description = "The same as --config.")
+    void setConfig(final Path config) {
+      setArguments(null, config);
+    }
+  }
+
   /** Returns the options as if the user had given this settings file, or none if it is null. */
   public static ClusterOptions of(final Path config) {
-    final ClusterOptions options = new ClusterOptions();
-    if (config != null) {
-      options.source = new Source();
-      options.source.config = config;
-    }
-    return options;
+    final ClusterOptions cluster = new ClusterOptions();
+    cluster.setArguments(null, config);
+    return cluster;
   }
 
-  /** Returns the options as if a command had been given one of these. Both may be null. */
-  public static ClusterOptions of(
-      final CommandSpec command, final List<String> nodes, final Path config) {
-    final ClusterOptions options = of(config);
-    options.spec = command;
-    if (nodes != null) {
-      options.source = new Source();
-      options.source.nodes = nodes;
+  /**
+   * Takes the nodes or the settings file from a command's positional arguments. Both may be null.
+   */
+  public final void setArguments(final List<String> nodes, final Path config) {
+    if (nodes != null || config != null) {
+      arguments = new Source();
+      arguments.nodes = nodes;
+      arguments.config = config;
     }
-    return options;
   }
 
-  /** Returns the nodes' addresses, of which there is at least one. */
-  public List<Endpoint> endpoints() {
-    if (source == null && !hasSettings()) {
+  /** Returns the addresses as the user has given them, or none if settings name the cluster. */
+  public List<String> nodes() {
+    return source() == null || source().nodes == null ? List.of() : source().nodes;
+  }
+
+  /** Throws a usage error unless something names the cluster, even if only the installed node. */
+  public void checkKnown() {
+    if (!hasSettings()) {
+      checkGiven();
+    }
+  }
+
+  /** Throws a usage error unless {@link #isGiven()}. */
+  public void checkGiven() {
+    if (!isGiven()) {
       throw new ParameterException(
           spec.commandLine(),
           "specify the cluster with --nodes=HOST:PORT[,HOST:PORT...], with an --identity that has a "
               + IdentityOption.SETTINGS_FILE
-              + ", or with CONFIG, the settings file of one of its nodes");
+              + ", or with --config=FILE, the settings file of one of its nodes");
     }
+  }
+
+  /**
+   * Returns a new context for a client of this cluster.
+   *
+   * @param clusterId the override for {@link #clusterId}.
+   */
+  public ClientContext client(final Long clusterId, final IdentityOption identity) {
+    final ClientContext client =
+        new ClientContext()
+            .clusterId(clusterId(clusterId))
+            .ingressEndpoints(endpoints().stream().map(Endpoint::toString).toArray(String[]::new));
+    return identity.secure(client, config());
+  }
+
+  /** Returns the nodes' addresses, of which there is at least one. */
+  public List<Endpoint> endpoints() {
+    checkKnown();
     if (hasSettings()) {
       return configuredEndpoints();
     }
     try {
-      final List<Endpoint> endpoints = source.nodes.stream().map(Endpoint::parse).toList();
+      final List<Endpoint> endpoints = nodes().stream().map(Endpoint::parse).toList();
       final Set<Endpoint> seen = new HashSet<>();
       for (final Endpoint endpoint : endpoints) {
         Arguments.check(spec, seen.add(endpoint), "--nodes names " + endpoint + " twice");
@@ -157,7 +195,7 @@ public final class ClusterOptions {
 
   /** Returns true if an option or the environment names a cluster, and not just the host. */
   public boolean isGiven() {
-    return source != null
+    return source() != null
         || SettingsSources.isClusterInEnvironment()
         || IdentityOption.settingsOf(spec) != null;
   }
@@ -172,6 +210,10 @@ public final class ClusterOptions {
    * replaced node has a new id.
    */
   public int nodeId() {
+    if (source() == null ? IdentityOption.settingsOf(spec) != null : !nodes().isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "specify the ID, or the node's --config=FILE");
+    }
     final int id = stored().orElseGet(() -> read(NodeConfig.Builder::build)).nodeId();
     if (id <= 0) {
       throw new UserException(
@@ -211,7 +253,7 @@ public final class ClusterOptions {
   }
 
   private boolean hasSettings() {
-    return config() != null || (source == null && SettingsSources.isClusterInEnvironment());
+    return config() != null || (source() == null && SettingsSources.isClusterInEnvironment());
   }
 
   private String origin() {
@@ -220,7 +262,16 @@ public final class ClusterOptions {
 
   /** Returns the settings file that was given or is implied, or null. */
   public Path config() {
-    return source == null ? IdentityOption.impliedSettings(spec) : source.config;
+    return source() == null ? IdentityOption.impliedSettings(spec) : source().config;
+  }
+
+  private Source source() {
+    if (arguments != null && options != null) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "the cluster is named twice: omit the argument, or --nodes and --config");
+    }
+    return arguments == null ? options : arguments;
   }
 
   private <T> T setting(final Setting<T> setting) {

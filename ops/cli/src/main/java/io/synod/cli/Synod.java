@@ -176,12 +176,7 @@ public final class Synod implements Runnable {
       return null;
     }
     final ClusterOptions cluster = ClusterOptions.of(SettingsSources.installed());
-    final ClientContext client =
-        new ClientContext()
-            .clusterId(cluster.clusterId(null))
-            .ingressEndpoints(
-                cluster.endpoints().stream().map(Object::toString).toArray(String[]::new));
-    return type.cast(new IdentityOption().secure(client, cluster.config()));
+    return type.cast(cluster.client(null, new IdentityOption()));
   }
 
   private static int onWrongArguments(final ParameterException error, final String[] arguments) {

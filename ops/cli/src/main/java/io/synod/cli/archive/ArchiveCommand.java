@@ -64,7 +64,7 @@ public final class ArchiveCommand {
   static final class RunCommand implements Callable<Integer> {
     private static final Duration MERGE_INTERVAL = Duration.ofMinutes(1);
 
-    @Mixin private ClusterOptions cluster;
+    @Mixin private ClusterOptions.Positional cluster;
     @Mixin private IdentityOption identity;
     @Mixin private ExportOptions source;
     @Mixin private LoggingOptions logs;

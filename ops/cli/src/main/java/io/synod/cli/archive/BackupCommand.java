@@ -3,8 +3,10 @@ package io.synod.cli.archive;
 import io.synod.archive.Archive;
 import io.synod.archive.Backup;
 import io.synod.archive.LogWriter;
+import io.synod.cli.AdminOptions;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
+import io.synod.cli.ClusterOptions;
 import io.synod.cli.FileProblem;
 import io.synod.cli.Json;
 import io.synod.cli.StoreArguments;
@@ -14,7 +16,6 @@ import io.synod.cli.UserException;
 import io.synod.cli.journal.ClusterHistory;
 import io.synod.cli.journal.Rehearsal;
 import io.synod.cli.journal.ReplayStart;
-import io.synod.cli.members.SeedOptions;
 import io.synod.server.internal.node.export.ExportClient;
 import io.synod.server.internal.node.export.LogCompactedException;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
@@ -58,8 +59,9 @@ public final class BackupCommand implements Callable<Integer> {
       description = "A new or empty directory, s3://BUCKET/PREFIX, or - for standard output.")
   private String location;
 
-  @Mixin private SeedOptions seeds;
-  @Mixin private ExportOptions cluster;
+  @Mixin private ClusterOptions cluster;
+  @Mixin private AdminOptions admin;
+  @Mixin private ExportOptions export;
   @Mixin private StoreArguments store;
 
   @Mixin private ApplicationOptions applications;
@@ -70,12 +72,11 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     final PrintWriter err = spec.commandLine().getErr();
-    final Path workDirectory = cluster.workDirectory();
+    final Path workDirectory = export.workDirectory();
     return Termination.guard(
         () -> {
           final Path file = Files.createTempFile(workDirectory, "synod-snapshot-", "");
-          try (ExportClient log =
-                  cluster.subscribe(seeds.cluster(), seeds.identity(), err::println);
+          try (ExportClient log = export.subscribe(cluster, admin.identity(), err::println);
               Backup backup = new Backup(location, store.options(), workDirectory)) {
             write(log, backup, file);
             return 0;

@@ -2,11 +2,13 @@ package io.synod.cli.cert;
 
 import static io.synod.cli.Table.left;
 
+import io.synod.cli.AdminOptions;
 import io.synod.cli.Arguments;
+import io.synod.cli.ClusterOptions;
 import io.synod.cli.FileProblem;
 import io.synod.cli.Table;
 import io.synod.cli.UserException;
-import io.synod.cli.members.SeedOptions;
+import io.synod.cli.status.ClusterFinder;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.Identity.Role;
@@ -283,7 +285,8 @@ public final class CertCommand {
       })
   static final class ListCertificates extends Subcommand {
 
-    @Mixin private SeedOptions seeds;
+    @Mixin private ClusterOptions seeds;
+    @Mixin private AdminOptions admin;
 
     @Parameters(
         paramLabel = "PARTY|FILE",
@@ -295,7 +298,9 @@ public final class CertCommand {
     int run(final PrintWriter out) throws IOException, InterruptedException {
       final List<String> revoked =
           new ArrayList<>(
-              seeds.isGiven() ? seeds.finder().find().membership().revoked() : List.of());
+              seeds.isGiven()
+                  ? ClusterFinder.of(seeds, admin).find().membership().revoked()
+                  : List.of());
       final boolean hasAuthority = ClusterDirectory.exists(directory);
       final ClusterDirectory cluster =
           hasAuthority || (selection.isEmpty() && !seeds.isGiven())

@@ -1,9 +1,10 @@
 package io.synod.cli.cert;
 
 import io.synod.cli.AdminClient;
+import io.synod.cli.AdminOptions;
+import io.synod.cli.ClusterOptions;
 import io.synod.cli.UserException;
 import io.synod.cli.members.ChangeRun;
-import io.synod.cli.members.SeedOptions;
 import io.synod.cli.status.ClusterFinder;
 import io.synod.cli.status.ClusterView;
 import io.synod.net.protocol.Endpoint;
@@ -47,7 +48,8 @@ final class RevokeCommand extends CertCommand.Subcommand {
   /** By this time after its expiry, every node's clock agrees that a certificate has expired. */
   private static final Duration GRACE = Duration.ofDays(1);
 
-  @Mixin private SeedOptions seeds;
+  @Mixin private ClusterOptions seeds;
+  @Mixin private AdminOptions admin;
 
   @Parameters(
       paramLabel = "PARTY|ID|FILE",
@@ -78,7 +80,7 @@ final class RevokeCommand extends CertCommand.Subcommand {
       // The node that is installed on this host may belong to another authority.
       seeds.checkGiven();
     }
-    final ClusterFinder finder = seeds.finder();
+    final ClusterFinder finder = ClusterFinder.of(seeds, admin);
     final ClusterView view = finder.find();
     if (!undo) {
       checkOwn(finder.client().identity(), ids);

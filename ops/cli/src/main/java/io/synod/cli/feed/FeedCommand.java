@@ -40,7 +40,7 @@ public final class FeedCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private ClusterOptions cluster;
+  @Mixin private ClusterOptions.Positional cluster;
   @Mixin private AdminOptions admin;
 
   @Mixin private ApplicationOptions applications;
@@ -70,13 +70,7 @@ public final class FeedCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Arguments.checkPositive(spec, "--limit", limit);
     Arguments.checkPositive(spec, "--from", from);
-    final ClientContext context =
-        admin
-            .identity()
-            .secure(new ClientContext(), cluster.config())
-            .ingressEndpoints(
-                cluster.endpoints().stream().map(Endpoint::toString).toArray(String[]::new))
-            .clusterId(cluster.clusterId(clusterId));
+    final ClientContext context = cluster.client(clusterId, admin.identity());
     try (ApplicationLoader loader = applications.open()) {
       return Termination.guard(() -> follow(context, loader));
     }

@@ -47,7 +47,7 @@ public final class LatencyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private ClusterOptions cluster;
+  @Mixin private ClusterOptions.Positional cluster;
   @Mixin private AdminOptions admin;
 
   @Option(

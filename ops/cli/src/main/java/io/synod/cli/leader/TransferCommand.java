@@ -2,14 +2,10 @@ package io.synod.cli.leader;
 
 import io.synod.cli.AdminClient;
 import io.synod.cli.AdminOptions;
-import io.synod.cli.Arguments;
 import io.synod.cli.ClusterOptions;
-import io.synod.cli.IdentityOption;
-import io.synod.cli.SettingsSources;
 import io.synod.cli.UserException;
 import io.synod.cli.status.ClusterFinder;
 import io.synod.cli.status.NodeStatus;
-import io.synod.net.protocol.Endpoint;
 import io.synod.server.internal.node.admin.AdminSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +29,7 @@ import picocli.CommandLine.Spec;
 final class TransferCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
+  @Mixin private ClusterOptions cluster;
   @Mixin private AdminOptions admin;
 
   @Parameters(
@@ -43,13 +40,6 @@ final class TransferCommand implements Callable<Integer> {
   private List<String> nodes = new ArrayList<>();
 
   @Option(
-      names = "--nodes",
-      paramLabel = "HOST:PORT",
-      split = ",",
-      description = "The same addresses, separated by commas.")
-  private List<String> named = new ArrayList<>();
-
-  @Option(
       names = "--to",
       paramLabel = "ID",
       description = "The new leader (default: the leader chooses one that is up to date).")
@@ -57,18 +47,14 @@ final class TransferCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    final boolean isFile = nodes.size() == 1 && Files.isRegularFile(Path.of(nodes.get(0)));
-    final boolean isUnnamed = nodes.isEmpty() && named.isEmpty();
-    final Path implied = isUnnamed ? IdentityOption.impliedSettings(spec) : null;
-    final Path config = isFile ? Path.of(nodes.remove(0)) : implied;
-    nodes.addAll(named);
-    final List<Endpoint> seeds = new ArrayList<>(admin.adminApis(nodes));
-    if (config != null || (isUnnamed && SettingsSources.isClusterInEnvironment())) {
-      seeds.addAll(ClusterOptions.of(config).adminEndpoints());
+    if (nodes.size() == 1 && Files.isRegularFile(Path.of(nodes.get(0)))) {
+      cluster.setArguments(null, Path.of(nodes.get(0)));
+    } else if (!nodes.isEmpty()) {
+      cluster.setArguments(nodes, null);
     }
-    Arguments.check(spec, !seeds.isEmpty(), "specify the nodes as HOST:PORT, or a settings file");
-    final AdminClient client = admin.client(config);
-    final NodeStatus leader = leader(NodeStatus.of(client, ClusterFinder.adminApis(client, seeds)));
+    final ClusterFinder finder = ClusterFinder.of(cluster, admin);
+    final AdminClient client = finder.client();
+    final NodeStatus leader = leader(NodeStatus.of(client, finder.adminApis()));
     if (leader.settings().get("node.id").equals(Integer.toString(transferee))) {
       spec.commandLine().getOut().println("node " + transferee + " leads already");
       return 0;

@@ -1,8 +1,11 @@
 package io.synod.cli.members;
 
+import io.synod.cli.AdminOptions;
 import io.synod.cli.Arguments;
+import io.synod.cli.ClusterOptions;
 import io.synod.cli.DurationConverter;
 import io.synod.cli.Json;
+import io.synod.cli.status.ClusterFinder;
 import io.synod.cli.status.ClusterView;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.replica.membership.ChangeRequest;
@@ -30,7 +33,8 @@ abstract class ChangeCommand implements Callable<Integer> {
   private static final int UNKNOWN = 3;
 
   @Spec CommandSpec spec;
-  @Mixin private SeedOptions seeds;
+  @Mixin private ClusterOptions cluster;
+  @Mixin private AdminOptions admin;
 
   @Option(
       names = "--expect",
@@ -75,7 +79,8 @@ abstract class ChangeCommand implements Callable<Integer> {
     final Duration usual = waitsForMembers() ? Duration.ofHours(12) : Duration.ofMinutes(1);
     final PrintWriter out = spec.commandLine().getOut();
     final PrintWriter err = spec.commandLine().getErr();
-    try (ChangeRun run = new ChangeRun(seeds.finder(), waitsForMembers(), json ? err : out, err)) {
+    try (ChangeRun run =
+        new ChangeRun(ClusterFinder.of(cluster, admin), waitsForMembers(), json ? err : out, err)) {
       final ClusterView result = run.apply(request, timeout == null ? usual : timeout);
       if (result == null) {
         return UNKNOWN;

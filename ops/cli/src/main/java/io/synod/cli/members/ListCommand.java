@@ -1,6 +1,8 @@
 package io.synod.cli.members;
 
 import io.synod.cli.AdminClient;
+import io.synod.cli.AdminOptions;
+import io.synod.cli.ClusterOptions;
 import io.synod.cli.Json;
 import io.synod.cli.UserException;
 import io.synod.cli.status.ClusterFinder;
@@ -20,7 +22,8 @@ abstract class ListCommand implements Callable<Integer> {
   static final String NO_ANSWER = "does not answer";
 
   @Spec private CommandSpec spec;
-  @Mixin private SeedOptions seeds;
+  @Mixin private ClusterOptions cluster;
+  @Mixin private AdminOptions admin;
 
   @Option(names = "--json", description = "Print the response of GET /v1/members.")
   private boolean json;
@@ -29,7 +32,7 @@ abstract class ListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    final ClusterFinder finder = seeds.finder();
+    final ClusterFinder finder = ClusterFinder.of(cluster, admin);
     final Endpoint endpoint = finder.find().endpoint();
     final PrintWriter out = spec.commandLine().getOut();
     try {

@@ -1,5 +1,7 @@
 package io.synod.cli.members;
 
+import io.synod.cli.AdminOptions;
+import io.synod.cli.ClusterOptions;
 import io.synod.cli.DurationConverter;
 import io.synod.cli.UserException;
 import io.synod.cli.status.ClusterFinder;
@@ -21,7 +23,8 @@ import picocli.CommandLine.Spec;
             + " Run it before you stop or restart a node.")
 final class OkToStopCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private SeedOptions seeds;
+  @Mixin private ClusterOptions cluster;
+  @Mixin private AdminOptions admin;
 
   @Parameters(
       paramLabel = "ID",
@@ -39,9 +42,9 @@ final class OkToStopCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    final ClusterFinder finder = seeds.finder();
+    final ClusterFinder finder = ClusterFinder.of(cluster, admin);
     if (id == null) {
-      id = seeds.nodeId();
+      id = cluster.nodeId();
     }
     final String obstacle =
         Waiting.until(finder, this::obstacle, timeout, spec.commandLine().getErr());

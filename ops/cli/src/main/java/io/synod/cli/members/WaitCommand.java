@@ -1,7 +1,10 @@
 package io.synod.cli.members;
 
+import io.synod.cli.AdminOptions;
+import io.synod.cli.ClusterOptions;
 import io.synod.cli.DurationConverter;
 import io.synod.cli.UserException;
+import io.synod.cli.status.ClusterFinder;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,7 +21,8 @@ import picocli.CommandLine.Spec;
             + " between the restarts of a rolling upgrade.")
 final class WaitCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
-  @Mixin private SeedOptions seeds;
+  @Mixin private ClusterOptions cluster;
+  @Mixin private AdminOptions admin;
 
   @Option(
       names = "--timeout",
@@ -32,7 +36,7 @@ final class WaitCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     final String obstacle =
         Waiting.until(
-            seeds.finder(),
+            ClusterFinder.of(cluster, admin),
             health -> String.join(", ", health.problems()),
             timeout,
             spec.commandLine().getErr());

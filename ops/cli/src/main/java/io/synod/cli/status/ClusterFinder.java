@@ -1,6 +1,8 @@
 package io.synod.cli.status;
 
 import io.synod.cli.AdminClient;
+import io.synod.cli.AdminOptions;
+import io.synod.cli.ClusterOptions;
 import io.synod.cli.UserException;
 import io.synod.net.protocol.Endpoint;
 import io.synod.server.internal.replica.membership.ClusterHealth;
@@ -40,6 +42,14 @@ public final class ClusterFinder {
     this.client = client;
     this.seeds = seeds;
     known = new LinkedHashSet<>(seeds);
+  }
+
+  /** Creates a finder for the cluster that a command's options name. */
+  public static ClusterFinder of(final ClusterOptions cluster, final AdminOptions admin) {
+    cluster.checkKnown();
+    return new ClusterFinder(
+        admin.client(cluster.config()),
+        cluster.nodes().isEmpty() ? cluster.adminEndpoints() : admin.adminApis(cluster.nodes()));
   }
 
   public AdminClient client() {

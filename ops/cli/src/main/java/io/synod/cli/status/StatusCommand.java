@@ -89,7 +89,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private ClusterOptions cluster;
+  @Mixin private ClusterOptions.Positional cluster;
   @Mixin private AdminOptions admin;
 
   @Option(names = "--json", description = "Print the verdict and every setting and metric as JSON.")
