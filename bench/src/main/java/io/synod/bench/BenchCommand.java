@@ -1,7 +1,7 @@
 package io.synod.bench;
 
-import io.synod.bench.compare.AgentCommand;
 import io.synod.bench.compare.CompareCommand;
+import io.synod.bench.compare.HostCommand;
 import io.synod.bench.jmh.DiffCommand;
 import io.synod.bench.jmh.JmhCommand;
 import io.synod.bench.jmh.JmhSuite;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /** Runs {@code synod bench}, which lists the benchmarks or runs the named JMH suites. */
 @Command(
     name = "bench",
-    subcommands = {CompareCommand.class, AgentCommand.class, JmhCommand.class, DiffCommand.class},
+    subcommands = {CompareCommand.class, HostCommand.class, JmhCommand.class, DiffCommand.class},
     description = "Lists the benchmarks, or runs the named JMH suites.")
 public final class BenchCommand implements Callable<Integer> {
   private static final String ALL = "all";
@@ -89,7 +89,9 @@ public final class BenchCommand implements Callable<Integer> {
     out.println("Commands:");
     for (final CommandLine command : spec.subcommands().values()) {
       final UsageMessageSpec usage = command.getCommandSpec().usageMessage();
-      out.println(table.line("  " + command.getCommandName(), usage.description()[0]));
+      if (!usage.hidden()) {
+        out.println(table.line("  " + command.getCommandName(), usage.description()[0]));
+      }
     }
   }
 

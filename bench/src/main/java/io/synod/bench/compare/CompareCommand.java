@@ -108,18 +108,27 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--hosts",
-      paramLabel = "HOST[:PORT]",
+      paramLabel = "[USER@]HOST",
       split = ",",
       description =
-          "Three hosts that run synod bench agent. The leader runs on the first, and the"
+          "Three hosts for the nodes, which are started with ssh. The leader runs on the first, and the"
               + " client on this host (default: everything runs on loopback).")
   private List<String> hosts;
 
   @Option(
-      names = "--token",
-      paramLabel = "FILE",
-      description = "With --hosts: file with the secret that all four hosts share.")
-  private Path tokenFile;
+      names = "--rsh",
+      paramLabel = "COMMAND",
+      defaultValue = "ssh -T -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=10",
+      description =
+          "The remote shell for --hosts. Its two further arguments are a host and a command line (default: ${DEFAULT-VALUE}).")
+  private String rsh;
+
+  @Option(
+      names = "--remote-synod",
+      paramLabel = "COMMAND",
+      defaultValue = "synod",
+      description = "The command that runs Synod on --hosts (default: ${DEFAULT-VALUE}).")
+  private String remoteSynod;
 
   @Option(
       names = "--systems",
@@ -219,11 +228,10 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Directory on the disk to measure (default: the temporary directory). With --hosts, give"
-              + " it to the agents instead.")
-  private Path data = Path.of(System.getProperty("java.io.tmpdir"));
+          "Directory on the disk to measure, on the nodes' hosts (default: the temporary directory).")
+  private Path data;
 
-  private Agents agents = Agents.NONE;
+  private RemoteHosts remote = RemoteHosts.NONE;
   private Plan plan;
   private Results results;
 
@@ -267,7 +275,7 @@ public final class CompareCommand implements Callable<Integer> {
             new Tuning(
                 clusterIdle, clusterIdle, clusterIdle, threads, idleStrategy, mtu, collector));
     checkSystems();
-    Arguments.createDirectory("--data", data);
+    Arguments.createDirectory("--data", localData());
     final int exitCode =
         options.run("comparison", "Synod, Aeron Cluster and plain Aeron", this::run);
     if (results != null) {
@@ -327,8 +335,7 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   private void checkHosts() {
-    Arguments.check(
-        spec, (hosts == null) == (tokenFile == null), "--hosts and --token must be given together");
+
     if (hosts != null) {
       Arguments.check(
           spec,
@@ -341,6 +348,11 @@ public final class CompareCommand implements Callable<Integer> {
     }
   }
 
+  /** Returns the directory of the trials on this host. */
+  private Path localData() {
+    return hosts == null && data != null ? data : Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
   private Idle defaultIdle() {
     return hosts == null ? Idle.YIELD : Idle.AUTO;
   }
@@ -351,13 +363,13 @@ public final class CompareCommand implements Callable<Integer> {
       LossyLoopback.launcher();
     }
     if (hosts != null) {
-      agents = Agents.contact(hosts, tokenFile, report);
+      remote = RemoteHosts.contact(hosts, rsh, remoteSynod, data, report);
       plan = plan(plan.tuning());
     } else {
-      report.condition("disk", HostInfo.disk(data));
-      if (HostInfo.isMemory(HostInfo.disk(data))) {
+      report.condition("disk", HostInfo.disk(localData()));
+      if (HostInfo.isMemory(HostInfo.disk(localData()))) {
         report.progress(
-            data + " is in memory, where fsync does nothing; choose a disk with --data");
+            localData() + " is in memory, where fsync does nothing; choose a disk with --data");
       }
     }
     report.condition("Aeron", Aeron.class.getPackage().getImplementationVersion());
@@ -413,8 +425,8 @@ public final class CompareCommand implements Callable<Integer> {
             statesMb()),
         port,
         tuning,
-        data,
-        agents);
+        localData(),
+        remote);
   }
 
   private List<Long> rates() {

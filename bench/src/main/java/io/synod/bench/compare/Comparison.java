@@ -96,7 +96,7 @@ final class Comparison {
     } catch (final UserException e) {
       results.fail(trial, e.getMessage());
       report.progress("  " + trial.system() + " failed: " + e.getMessage());
-      if (!plan.agents().isEmpty() && results.all().isEmpty()) {
+      if (!plan.remote().isEmpty() && results.all().isEmpty()) {
         report.progress(
             "  check that all UDP ports are open between the four hosts, and that the network carries --mtu");
       }

@@ -14,8 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * Everything that the nodes and the client of a system under test must agree on.
@@ -41,30 +39,6 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
 
   List<Integer> nodeIds() {
     return system == SystemUnderTest.ROUND_TRIP ? List.of(1) : List.of(1, 2, 3);
-  }
-
-  /** Checks a deployment that came from the network, and throws if an agent cannot run the node. */
-  void checkRemoteNode(final int id) {
-    if (Stream.of(
-            system, hosts, tuning.idle(), tuning.otherIdle(), tuning.threads(), tuning.collector())
-        .anyMatch(Objects::isNull)) {
-      throw new IllegalArgumentException("a value is missing or unknown");
-    }
-    if (system == SystemUnderTest.SYNOD_TLS) {
-      throw new IllegalArgumentException("TLS is measured only on loopback");
-    }
-    checkRange("id", id, 1, nodeIds().size());
-    checkRange("length", setup.length(), MIN_PAYLOAD, MAX_PAYLOAD);
-    checkRange("stateMb", setup.stateMb(), 0, 0);
-    checkRange("mtu", tuning.mtu(), MIN_MTU, MAX_MTU);
-    checkRange("port", port, MIN_PORT, MAX_PORT);
-  }
-
-  private static void checkRange(final String name, final int value, final int min, final int max) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          name + "=" + value + " must be from " + min + " to " + max);
-    }
   }
 
   /** Returns a new context for a client of Synod's nodes, whose files are in a directory. */

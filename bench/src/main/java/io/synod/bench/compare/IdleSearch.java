@@ -44,7 +44,7 @@ final class IdleSearch {
     final List<Pacing> rates = plan.loads().stream().filter(Pacing::isOpen).toList();
     final Pacing open = rates.isEmpty() ? Pacing.open(RATE) : rates.get(rates.size() / 4);
     for (final Idle idle : EnumSet.complementOf(EnumSet.of(Idle.AUTO))) {
-      if (idle == Idle.BUSY_SPIN && !canSpin(plan.agents())) {
+      if (idle == Idle.BUSY_SPIN && !canSpin(plan.remote())) {
         continue;
       }
       final Trial trial =
@@ -58,7 +58,7 @@ final class IdleSearch {
               plan.workload(),
               plan.port(),
               plan.tuning().withIdle(idle),
-              plan.agents());
+              plan.remote());
       try {
         final List<LoadResult> loads =
             TrialCommand.fork(trial, plan.data(), report::progress).loads;
@@ -92,10 +92,10 @@ final class IdleSearch {
   }
 
   /** Spinning needs a core for each polling thread. On loopback, the client is one more. */
-  private static boolean canSpin(final Agents agents) {
-    return agents.isEmpty()
+  private static boolean canSpin(final RemoteHosts remote) {
+    return remote.isEmpty()
         ? Runtime.getRuntime().availableProcessors() > LoopbackCluster.NODES * THREADS_PER_NODE
-        : agents.minCores() >= THREADS_PER_NODE;
+        : remote.minCores() >= THREADS_PER_NODE;
   }
 
   private static Idle best(

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
 
 /**
- * The nodes of a deployment that run on this host: all of them on loopback, or the one node of an
- * agent. Ids start at 1.
+ * The nodes of a deployment that run on this host: all of them on loopback, or the one node of a
+ * {@link HostCommand}. Ids start at 1.
  */
 final class LocalNodes implements Nodes {
   private final Deployment deployment;

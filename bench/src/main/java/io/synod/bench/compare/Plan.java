@@ -24,7 +24,7 @@ record Plan(
     int port,
     Tuning tuning,
     Path data,
-    Agents agents) {
+    RemoteHosts remote) {
   private static final long START_AND_STOP_MS = 4_000;
   private static final long TYPICAL_WARM_UP_MS = 30_000;
   private static final long TYPICAL_RESTARTS_MS = 40_000;
@@ -76,7 +76,7 @@ record Plan(
     final Setup setup = shared.get(0);
     final List<Integer> lengths = shared.stream().map(Setup::length).toList();
     final Tuning chosen = tuning.withIdle(tuning.idleFor(run.get(0)));
-    return new Trial(round, situation, system, setup, lengths, run, workload, port, chosen, agents);
+    return new Trial(round, situation, system, setup, lengths, run, workload, port, chosen, remote);
   }
 
   /**
@@ -110,7 +110,7 @@ record Plan(
 
   private boolean takesPart(
       final SystemUnderTest system, final Situation situation, final Setup setup) {
-    if (system == SystemUnderTest.SYNOD_TLS && !agents.isEmpty()) {
+    if (system == SystemUnderTest.SYNOD_TLS && !remote.isEmpty()) {
       return false;
     }
     if (situation != Situation.STEADY) {

@@ -1,40 +1,32 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.compare.HostCommand.Reading;
 import io.synod.cli.UserException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 
-/** The nodes of a deployment that agents run on other hosts. */
+/** The nodes of a deployment that run on other hosts. */
 final class RemoteNodes implements Nodes {
-  private static final long RENEW_INTERVAL_MS = AgentApi.LEASE_MS / 3;
-
-  private final List<AgentClient> agents = new CopyOnWriteArrayList<>();
-  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final ScheduledFuture<?> renewal;
+  private final List<RemoteShell> shells = new ArrayList<>();
 
   /**
-   * Starts the nodes, and does not wait for them.
+   * Starts the nodes, and waits until their processes exist.
    *
-   * @param clients the agents in the order of the deployment's hosts.
-   * @throws UserException if an agent cannot start its node.
+   * @param logins in the order of the deployment's hosts.
+   * @param directory an existing directory for the logs of the remote shells.
+   * @throws UserException if a node cannot be started.
    */
-  RemoteNodes(final Deployment deployment, final List<AgentClient> clients) {
-    renewal =
-        timer.scheduleWithFixedDelay(
-            () -> callEach(AgentApi.COMPILING),
-            RENEW_INTERVAL_MS,
-            RENEW_INTERVAL_MS,
-            TimeUnit.MILLISECONDS);
+  RemoteNodes(
+      final Deployment deployment, final List<RemoteShell.Login> logins, final Path directory) {
     try {
+      // A login can take seconds, so no node starts before all have succeeded.
       for (final int id : deployment.nodeIds()) {
-        final AgentClient agent = clients.get(id - 1);
-        agents.add(agent);
-        agent.call(AgentApi.START, new AgentApi.Start(deployment, id), String.class);
+        shells.add(new RemoteShell(logins.get(id - 1), directory.resolve("host-" + id + ".log")));
       }
+      deployment.nodeIds().forEach(id -> shells.get(id - 1).start(deployment, id));
+      checkAlive();
     } catch (final RuntimeException e) {
       close();
       throw e;
@@ -43,42 +35,30 @@ final class RemoteNodes implements Nodes {
 
   @Override
   public Usage usage() {
-    return agents.stream()
-        .map(agent -> agent.call(AgentApi.USAGE, Usage.class))
+    return shells.stream()
+        .map(shell -> shell.read(Reading.USAGE, Usage.class))
         .reduce(Usage::plus)
         .orElseThrow();
   }
 
   @Override
   public long remoteCompilingNs() {
-    return agents.stream().mapToLong(agent -> agent.call(AgentApi.COMPILING, Long.class)).sum();
+    return shells.stream().mapToLong(shell -> shell.read(Reading.COMPILING, Long.class)).sum();
   }
 
   @Override
   public String settings() {
-    return agents.get(0).call(AgentApi.SETTINGS, String.class);
+    return shells.get(0).read(Reading.SETTINGS, String.class);
   }
 
-  /** An agent refuses every reading of a node that has exited. */
+  /** Every reading of a node that has exited fails. */
   @Override
   public void checkAlive() {
-    agents.forEach(agent -> agent.call(AgentApi.COMPILING, Long.class));
+    shells.forEach(shell -> shell.read(Reading.COMPILING, Long.class));
   }
 
   @Override
   public void close() {
-    renewal.cancel(false);
-    timer.shutdown();
-    callEach(AgentApi.STOP);
-  }
-
-  private void callEach(final String path) {
-    for (final AgentClient agent : agents) {
-      try {
-        agent.call(path, Object.class);
-      } catch (final UserException ignored) {
-        // The next reading reports the failure, and the agent stops its node if the lease expires.
-      }
-    }
+    CloseHelper.closeAll(shells);
   }
 }

@@ -63,9 +63,9 @@ abstract class SituationTrial {
     final Map<String, String> overrides = prepare();
     final Deployment deployment = trial.deployment();
     final Nodes nodes =
-        trial.agents().isEmpty()
+        trial.remote().isEmpty()
             ? new LocalNodes(deployment, deployment.nodeIds(), directory, overrides)
-            : new RemoteNodes(deployment, trial.agents().clients());
+            : new RemoteNodes(deployment, trial.remote().logins(), directory);
     try {
       awaitLaunch(nodes);
     } catch (final IOException | InterruptedException | RuntimeException e) {

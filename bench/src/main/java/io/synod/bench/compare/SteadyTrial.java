@@ -25,7 +25,7 @@ final class SteadyTrial extends SituationTrial {
 
   @Override
   void measure() throws IOException, InterruptedException {
-    if (trial.system().isSynod() && !trial.agents().isEmpty()) {
+    if (trial.system().isSynod() && !trial.remote().isEmpty()) {
       // The other systems start their leader on the first host.
       system.pollForLeader("a leader on the first host", id -> id == 1);
     }
@@ -46,7 +46,7 @@ final class SteadyTrial extends SituationTrial {
     boolean hasRunOpenLoop = false;
     for (final Pacing load : trial.loads()) {
       final boolean showsHeap =
-          trial.system().isSynod() && trial.agents().isEmpty() && !load.isOpen();
+          trial.system().isSynod() && trial.remote().isEmpty() && !load.isOpen();
       final int leader = showsHeap ? system.pollForLeader() : 0;
       final Heap before = showsHeap ? heap(leader) : null;
       final long settleMs = load.isOpen() && !hasRunOpenLoop ? OPEN_LOOP_SETTLE_MS : SETTLE_MS;

@@ -24,12 +24,12 @@ record Trial(
     TrialSizes workload,
     int port,
     Tuning tuning,
-    Agents agents) {
+    RemoteHosts remote) {
   /** The load with one command in flight. */
   static final Pacing SINGLE = Pacing.closed(1);
 
   Deployment deployment() {
-    return new Deployment(system, setup, tuning, port, agents.hosts());
+    return new Deployment(system, setup, tuning, port, remote.addresses());
   }
 
   /** Returns a new source of commands for the system. */

@@ -30,7 +30,7 @@ import org.agrona.CloseHelper;
 
 /**
  * Three {@code synod node} processes on loopback, with the JVM flags that the launcher scripts give
- * a node. An agent of a comparison on several hosts starts only its own node.
+ * a node. In a comparison on several hosts, each host starts only its own node.
  *
  * <p>Each node keeps its data, its settings file and its log in one shared directory. A node
  * bootstraps if it has no data, and recovers otherwise.

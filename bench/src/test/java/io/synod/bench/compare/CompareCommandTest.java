@@ -5,21 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.synod.bench.process.Hosts;
 import io.synod.cli.CommandRun;
 import io.synod.cli.Json;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,29 +58,16 @@ class CompareCommandTest {
   }
 
   @Test
-  void shouldRunTheNodesThroughAgentsAndGiveLatencyInRoundTrips() throws IOException {
-    final String token = "0123456789abcdef";
-    final Path tokenFile = Files.writeString(directory.resolve("token"), token);
-    Files.setPosixFilePermissions(tokenFile, PosixFilePermissions.fromString("rw-------"));
-    final List<AgentServer> agents = new ArrayList<>();
-    final List<String> hosts = new ArrayList<>();
-    try {
-      for (byte id = 1; id <= 3; id++) {
-        final InetAddress address = InetAddress.getByAddress(new byte[] {127, 0, 1, id});
-        agents.add(
-            new AgentServer(new InetSocketAddress(address, 0), token, directory, line -> {}));
-        hosts.add(Hosts.format(address) + ":" + agents.get(id - 1).port());
-      }
-      assertEquals(
-          List.of("SYNOD", "ROUND_TRIP"),
-          compare(
-              "--hosts=" + String.join(",", hosts),
-              "--token=" + tokenFile,
-              "--loads=1",
-              "--systems=synod,round-trip"));
-    } finally {
-      CloseHelper.closeAll(agents);
-    }
+  void shouldRunTheNodesThroughARemoteShellAndGiveLatencyInRoundTrips() throws IOException {
+    assertEquals(
+        List.of("SYNOD", "ROUND_TRIP"),
+        compare(
+            "--hosts=127.0.1.1,127.0.1.2,127.0.1.3",
+            "--rsh=" + RemoteShellTest.RSH,
+            "--remote-synod=" + RemoteShellTest.SYNOD,
+            "--data=" + directory,
+            "--loads=1",
+            "--systems=synod,round-trip"));
     final String page = Files.readString(directory.resolve("comparison.md"));
     for (final String part :
         List.of(

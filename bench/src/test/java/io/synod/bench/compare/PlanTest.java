@@ -89,7 +89,7 @@ class PlanTest {
             9000,
             tuning,
             Path.of("."),
-            Agents.NONE)
+            RemoteHosts.NONE)
         .trials(round).stream().map(property).toList();
   }
 }

@@ -33,6 +33,6 @@ final class Trials {
         WORKLOAD,
         9000,
         TUNING,
-        Agents.NONE);
+        RemoteHosts.NONE);
   }
 }

@@ -5,7 +5,6 @@ import com.google.gson.GsonBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 
 /** Reads and writes the JSON output of commands. */
 public final class Json {
@@ -23,8 +22,8 @@ public final class Json {
     return GSON.toJson(value) + System.lineSeparator();
   }
 
-  /** Formats a map as one line of JSON without a line separator. */
-  public static String line(final Map<String, Object> value) {
+  /** Formats a value as one line of JSON without a line separator. */
+  public static String line(final Object value) {
     return COMPACT.toJson(value);
   }
 

@@ -103,7 +103,7 @@ class ArchiveTest {
     final String synod = "'" + HOME + "/bin/synod' ";
 
     assertFalse(shell.run("ls '" + HOME + "/lib'").matches("(?s).*(bench|xchart|commonmark).*"));
-    assertTrue(shell.run(synod + "bench").contains("  agent "));
+    assertTrue(shell.run(synod + "bench").contains("  compare "));
     assertTrue(shell.run(2, synod + "bench codec").contains("in a source checkout"));
   }
 
@@ -169,7 +169,7 @@ class ArchiveTest {
         "21 | SYNOD_JAVA_OPTS=-XX:+UseSerialGC synod node | <-Xmn8m> | ZG",
         "17 | SYNOD_JAVA_OPTS=-XX:+UseShenandoahGC synod node | Shenandoah | -Xmn",
         "17 | SYNOD_JAVA_OPTS=-XX:+UseG1GC synod node small | HeapSizeLimit | -Xmn",
-        "17 | synod bench agent | /bench/*: | HeapSizeLimit",
+        "17 | synod bench host | /bench/*: | HeapSizeLimit",
         "17 | synod node bench | /lib/*> | /bench/",
         "17 | synod status small | ParallelGC | HeapSizeLimit"
       })

@@ -60,7 +60,7 @@ class ArgumentsTest {
         "bench nothing|unknown benchmark 'nothing'",
         "bench compare --payloads 4|--payloads=4 must be from 8 to 2048",
         "bench compare --situations failover --systems baseline|needs one of these --systems: synod",
-        "bench compare --situations loss --hosts a,b,c --token t|only --situations=steady can run",
+        "bench compare --situations loss --hosts a,b,c|only --situations=steady can run",
         "bench compare --loss 0|--loss must be above 0",
         "bench compare --systems raft|'raft' is not one of aeron-cluster, synod",
         "bench compare --loads all|'all' is neither open nor a number",
