@@ -163,7 +163,7 @@
 
   <profiles>
     <profile>
-      <!-- Mutation testing with the simulator as the only test: "mvn -B verify -Ppit -DskipTests". -->
+      <!-- Mutation testing with the simulator as the default test: "mvn -B verify -Ppit -DskipTests". -->
       <id>pit</id>
       <build>
         <plugins>
@@ -182,7 +182,7 @@
               <crossModule>true</crossModule>
               <skipTests>false</skipTests>
               <targetClasses>${pit.classes}</targetClasses>
-              <targetTests>io.synod.verification.mutation.PitSeeds</targetTests>
+              <targetTests>${pit.tests}</targetTests>
               <excludedMethods>toString,describe,format</excludedMethods>
               <parseSurefireConfig>false</parseSurefireConfig>
               <argLine>${jvm.flags.base} ${jvm.flags.newer} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
@@ -202,7 +202,8 @@
         </plugins>
       </build>
       <properties>
-        <pit.classes>io.synod.paxos.*,io.synod.server.internal.statemachine.*Session*,io.synod.server.internal.statemachine.CommandApplier*,io.synod.server.internal.statemachine.ReplyCache,io.synod.server.internal.clients.frontend.SessionAdmission*</pit.classes>
+        <pit.classes>io.synod.paxos.*,io.synod.codec.loss.*,io.synod.client.internal.core.*,io.synod.server.internal.statemachine.*,io.synod.server.internal.replica.*,io.synod.server.internal.clients.frontend.*,io.synod.server.internal.peers.wire.*,io.synod.server.internal.storage.snapshot.*,io.synod.server.internal.storage.journal.*</pit.classes>
+        <pit.tests>io.synod.verification.mutation.PitSeeds</pit.tests>
       </properties>
     </profile>
   </profiles>

@@ -16,12 +16,6 @@ final class CallbackMutants {
           mutant("no keep-alive from a leader", "a slow callback causes no election")
               .edit("Replica", "state.leader.keepAlive();", "")
               .caughtBy("caused an election"),
-          mutant("no keep-alive from a follower", "a slow callback causes no election")
-              .edit("Replica", "state.follower.keepAlive();", "")
-              .caughtBy("caused an election"),
-          mutant("no keep-alive for clients", "clients wait for a slow callback")
-              .edit("CallbackWatchdog", "frontend.keepAlive(nowNs);", "")
-              .caughtBy("a slow callback"),
           mutant("keep-alive with a sequence number", "a keep-alive extends no lease")
               .edit(
                   "Leader",
@@ -36,37 +30,13 @@ final class CallbackMutants {
               .caughtBy("may extend a lease"),
           mutant("callback never times out", "a leader that hangs is replaced")
               .edit("CallbackWatchdog", "if (ageNs < timeoutNs) {", "if (true) {")
-              .caughtBy("was not replaced"),
-          mutant("callback timed from an earlier one", "the timeout applies to a single callback")
-              .edit("CallbackWatchdog", "call != gate.calls()", "call == 0")
-              .caughtBy("a slow callback"),
-          mutant("applying without a time slice", "a duty cycle is bounded by time")
-              .edit("TimeShare", "!isSliceOver()", "true")
-              .caughtBy("time slice"));
+              .caughtBy("was not replaced"));
 
   static final List<Mutant> SERIES =
       List.of(
           mutant("no rest after slow queries", "the cluster recovers during slow queries")
               .edit("TimeShare", "Math.max(0, debtNs + elapsedNs)", "0")
               .caughtBy("series of slow queries"),
-          mutant("short rests in an election", "the rests of a quorum overlap")
-              .edit("TimeShare", "ELECTION_REST_FACTOR = 4", "ELECTION_REST_FACTOR = 1")
-              .failsTest(SERVICE_TEST, "shouldFailOverDuringSlowQueriesOnBothFollowers"),
-          mutant("no rest after slow instances", "a node with a backlog takes part in elections")
-              .edit("TimeShare", "logDebtNs <= 0 &&", "")
-              .failsTest(SERVICE_TEST, "shouldFailOverWhileAFollowerHasABacklogOfSlowCommands"),
-          mutant("new clients need no rest", "slow calls rest whoever asks for them")
-              .edit("TimeShare", "kinds.add(party.kind);", "")
-              .failsTest(REQUESTS_TEST, "shouldRestAlthoughEachSlowQueryHasANewClient"),
-          mutant("slow query not announced", "a runaway query stops only one node")
-              .edit("CallbackWatchdog", "isRunaway || ageNs >= SLOW_QUERY_NS", "isRunaway")
-              .failsTest(SERVICE_TEST, "shouldConfineAHangingQueryToOneNode"),
-          mutant("full heap not foreseen", "a runaway query stops only one node")
-              .edit("CallbackWatchdog", ">= RUNAWAY_HEAP_SHARE", ">= 1")
-              .failsTest(SERVICE_TEST, "shouldConfineAQueryThatFillsTheHeapToOneNode"),
-          mutant("quarantine of a dead voter ends", "a runaway query stops only one node")
-              .edit("QueryQuarantine", "&& isVoterDown.test(suspect.nodeId)", "&& false")
-              .failsTest(SERVICE_TEST, "shouldKeepARunawayInQuarantineUntilItsNodeIsBack"),
           mutant("applying ignores a full feed", "no event is dropped because the feed is behind")
               .edit("ReplicaGroup", "if (events.hasRoom())", "if (events != null)")
               .failsTest(SERVICE_TEST, "shouldTransferFromEachNodeWithAStuckFeedInTurn"),
@@ -75,38 +45,9 @@ final class CallbackMutants {
                   "an unconfirmed state is not served")
               .edit("ReplayGuard", " || !applier.events().hasRoom()", "")
               .failsTest(SERVICE_TEST, "shouldNotCountTheWaitForTheFeedAsAStalledReplay"),
-          mutant("a stuck feed is no fault", "a leader that serves nobody is soon replaced")
-              .edit("NodeHealth", "waitedNs >= Readiness.MAX_STALL_NS", "false")
-              .failsTest(SERVICE_TEST, "shouldTransferFromEachNodeWithAStuckFeedInTurn"),
-          mutant("window ignores the cost", "a light client waits for no backlog")
-              .edit("CommandWindow", "MAX_PROPOSED_NS / costNs", "MAX_PROPOSED_NS")
-              .failsTest(REQUESTS_TEST, "shouldCommitForALightClientAfterAFewSlowCommands"),
           mutant("paced commands dropped", "a client may leave right after its commands")
               .edit("ClientFrontend", "&& !connection.isPaced", "")
               .failsTest(REQUESTS_TEST, "shouldApplyTheLastCommandsOfAClientThatLeavesAtOnce"),
-          mutant("pause restarts the timeouts", "a dead session expires despite pauses")
-              .edit("SessionExpiry", "Math.min(nowNs, timeoutStartNs + lengthNs)", "nowNs")
-              .failsTest(REQUESTS_TEST, "shouldExpireOnlyADeadSessionDuringRepeatedPauses"),
-          mutant("pause expires sessions", "a client can reconnect after a pause")
-              .edit("SessionExpiry", "- stalledNsWithin(inactiveNs)", "")
-              .failsTest(REQUESTS_TEST, "shouldLetAClientReconnectAfterLongPauses"),
-          mutant("slow leader stays", "a leader whose host alone is slow steps down")
-              .edit("TransferRule", "SLOW_PERCENT = 40", "SLOW_PERCENT = 101")
-              .failsTest(SERVICE_TEST, "shouldTransferFromEachSlowHostInTurn"),
-          mutant("successor as slow as the leader", "a successor must be clearly better")
-              .edit("TransferRule", "SLOWNESS_RATIO = 4", "SLOWNESS_RATIO = 0")
-              .failsTest(SERVICE_TEST, "shouldKeepTheLeaderIfAllNodesAreSlow"),
-          mutant("transfer without a backoff", "the leadership does not go round")
-              .edit("TransferRule", "+ Math.min(cause.maxBackoff, clusterBackoff)", "")
-              .failsTest(SERVICE_TEST, "shouldBackOffIfTheSlownessFollowsTheLeadership"),
-          mutant("transfer for a brief fault", "a fault must last")
-              .edit("TransferRule", "cause.seconds +", "1 +")
-              .failsTest(SERVICE_TEST, "shouldKeepTheLeaderIfItsFaultComesAndGoes"),
-          mutant("cut-off member blames the leader", "a report needs working datagrams")
-              .edit("PortCheck", "&& !isDown.test(id)", "")
-              .failsTest(
-                  "server.internal.replica.group.PortCheckTest",
-                  "shouldNotBlameAMemberFromWhichItIsCutOff"),
           mutant("throttle runs during a snapshot", "one thread at a time reads the state")
               .edit("RequestChecks", "!isSnapshotInProgress.getAsBoolean()", "true")
               .failsTest(
@@ -115,10 +56,6 @@ final class CallbackMutants {
 
   static final List<Mutant> THROWING =
       List.of(
-          mutant("exception stops the node", "the cluster continues after an exception")
-              .edit("UserCode", "isFatal(thrown)", "true"),
-          mutant("every error stops the node", "the cluster continues after a failed assertion")
-              .edit("LocalFaults", "instanceof IOError", "instanceof Error"),
           mutant("local fault fails the command", "a replay repeats every outcome")
               .edit("UserCode", "LocalFaults.isLocal(each)", "false")
               .failsTest(TEST, "shouldStopOnALocalFaultOrIfTheStateMachineChoosesTo"),

@@ -2,18 +2,12 @@ package io.synod.verification.mutation;
 
 import static io.synod.verification.mutation.Mutant.mutant;
 
-import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 
 /** Breaks the rules of the client core. */
 final class ClientCoreMutants {
   static final List<Mutant> ALL =
       List.of(
-          mutant("commands not resent", "every new connection resends the in-flight commands")
-              .edit(
-                  "CommandStream",
-                  "inFlight.window(response.window()); restart(inFlight);",
-                  "inFlight.window(response.window());"),
           mutant("replies delivered out of order", "a reply after a missed one is discarded")
               .edit("CommandStream", "return sequence == inFlight.first() &&", "return")
               .failsTest(
@@ -23,23 +17,6 @@ final class ClientCoreMutants {
               .edit("CommandStream", "|| sequence < firstUnsent", ""),
           mutant("unreceived replies confirmed", "a client confirms only the replies it has")
               .edit("CommandStream", "first, inFlight.first() - 1,", "first, first - 1,"),
-          mutant("window of the session ignored", "the leader limits the commands in flight")
-              .edit("CommandStream", "inFlight.window(response.window());", ""),
-          mutant("queries not resent", "every new connection resends the in-flight queries")
-              .edit("QueryStream", "if (inFlight != null) { restart(inFlight); }", ""),
-          mutant("query without a deadline", "every query times out")
-              .edit("QueryStream", "Math.min(timeoutNs, MAX_TIMEOUT_NS)", "MAX_TIMEOUT_NS")
-              .failsTest(
-                  "client.internal.core.ClientCoreTest", "shouldTimeOutAQueryWhileDisconnected"),
-          mutant("query resent for ever", "a query has three attempts")
-              .edit("QueryStream", "--query.attemptsLeft", "query.attemptsLeft")
-              .failsTest(
-                  "client.internal.core.ClientCoreTest", "shouldSendAQueryToAtMostThreeLeaders"),
-          mutant("rejection costs an attempt", "a node that rejects a client does not hang")
-              .edit("ClientCore", "queries.rewind();", "")
-              .failsTest(
-                  "client.internal.core.ClientCoreTest",
-                  "shouldNotCountAnAttemptThatEndsInARejection"),
           mutant("query sent as stale", "a query keeps its consistency")
               .edit(
                   "QueryStream",
@@ -61,8 +38,6 @@ final class ClientCoreMutants {
               .edit("ClientSessionState", "commands.firstUnsent())", "commands.first())"),
           mutant("generation ignored in epochs", "a newer token has higher epochs than an older")
               .edit("SessionToken", "Math.min(generation, MAX_GENERATION)", "0"),
-          mutant("resuming client gives up the session", "a client that resumes a session gets it")
-              .edit("ClientCore", "if (connection.connectionCount() > 0) {", "if (true) {"),
           mutant("fenced client takes the session back", "a replaced client stays replaced")
               .edit("ClientCore", "if (connection.connectionCount() > 0) {", "if (false) {"),
           mutant("push delivered twice", "a pushed message is delivered at most once")
@@ -70,19 +45,6 @@ final class ClientCoreMutants {
               .failsTest(
                   "client.internal.core.PushSequencerTest",
                   "shouldDeliverEachMessageOnceAndReportGapsInOrder"),
-          mutant("client waits for TCP's timers", "a silent connection is replaced")
-              .edit("LeaderConnection", "result < 0 || isLost", "result < 0")
-              .needs(Fault.CLIENT_CUT),
-          mutant("hung handshake awaited", "a client uses a relay if its handshake hangs")
-              .edit("NodeLink", "failures > 0 || hangs(nowNs)", "failures > 0")
-              .failsTest(
-                  "client.internal.core.ClientCoreTest",
-                  "shouldUseARelayIfTheHandshakeWithTheLeaderHangs"),
-          mutant("stale handshake kept", "a client without a leader repeats a hung handshake")
-              .edit("LeaderConnection", "|| isStale(link)", "")
-              .failsTest(
-                  "client.internal.core.ClientCoreTest",
-                  "shouldRepeatAHungHandshakeAfterItHasLostTheLeader"),
           mutant(
                   "lost commands ignored",
                   "a session ends if the cluster has lost answered commands")
@@ -90,12 +52,6 @@ final class ClientCoreMutants {
               .failsTest(
                   "client.internal.core.ClientCoreTest",
                   "shouldEndTheSessionIfALaterLeaderLacksAnAnsweredCommand"),
-          mutant("deposed leader followed", "a client leaves its leader only for a later one")
-              .edit("LeaderConnection", "link.ballot < leader.ballot", "false")
-              .edit("LeaderConnection", "(leader == null ? 0 : leader.ballot)", "0")
-              .failsTest(
-                  "client.internal.core.ClientCoreTest",
-                  "shouldFailOverOnAStandbyConnectionWithoutATimeout"),
           mutant("missed pushes not reported", "a gap in the pushed messages is reported")
               .edit("PushSequencer", "listener.onMissed(missed);", ""));
 

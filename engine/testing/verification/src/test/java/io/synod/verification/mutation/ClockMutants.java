@@ -14,24 +14,9 @@ final class ClockMutants {
           mutant("clock ahead is trusted", "one clock cannot move cluster time ahead")
               .edit("ClusterClock", "ownNs <= minNs + maxSkewNs", "true")
               .caughtBy(LEFT),
-          mutant("clock behind is trusted", "one clock cannot hold cluster time back")
-              .edit("ClusterClock", "ownNs >= maxNs - maxSkewNs", "true")
-              .needs(Fault.WRONG_CLOCK),
           mutant("fastest clock sets the time", "a majority must have reached cluster time")
               .edit("PeerClocks", "isNearer ? rank : earliest", "sampledAcceptors - 1")
               .caughtBy(LEFT),
-          mutant(
-                  "time does not catch up after an outage",
-                  "cluster time follows the majority ahead")
-              .edit(
-                  "ClusterClock",
-                  "Math.max(minNs, Math.min(offsetNs, maxNs))",
-                  "Math.min(offsetNs, maxNs)")
-              .needs(Fault.WRONG_CLOCK)
-              .caughtBy(LEFT),
-          mutant("reset clock holds a bare majority back", "a clock behind the log is ignored")
-              .edit("PeerClocks", "isNearer ? rank : earliest", "earliest")
-              .needs(Fault.WRONG_CLOCK),
           mutant("time drifts between disputed clocks", "a monotonic clock only bridges samples")
               .edit(
                   "ClusterClock",
@@ -53,10 +38,7 @@ final class ClockMutants {
               .edit("ClusterClock", "isConfirmed && clocks.hasMajority()", "clocks.hasMajority()")
               .failsTest(
                   "server.internal.statemachine.ClusterClockTest",
-                  "shouldNotFollowTheClocksOfAConfigurationThatIsOnlyClaimed"),
-          mutant("wrong clock is not reported", "a node reports its wrong clock")
-              .edit("ClusterClock", "    warnings.update(nowNs, logOffsetNs);\n", "")
-              .needs(Fault.WRONG_CLOCK));
+                  "shouldNotFollowTheClocksOfAConfigurationThatIsOnlyClaimed"));
 
   private ClockMutants() {}
 }

@@ -33,10 +33,6 @@ final class EventMutants {
           mutant("repeating timer drifts", "a repeating timer keeps to its intervals")
               .edit(
                   "Timers", "deadlinesNs[slot] + (passed + 1) * intervalNs", "nowNs + intervalNs"),
-          mutant("no time entry for a due timer", "a timer fires though nothing else is written")
-              .edit("TimerService", "deadlineNs != Timers.NEVER", "false"),
-          mutant("time stops after a fast clock", "cluster time advances")
-              .edit("ClusterClock", "lastNs + passedNs / 2", "lastNs"),
           mutant("timer fires late", "a timer fires at the first value that is late enough")
               .edit(
                   "StateMachineInvoker",

@@ -83,12 +83,7 @@ final class LearningMutants {
               .edit(
                   "Log", "if (instance == chosenThrough + 1) {", "if (instance > chosenThrough) {"),
           mutant("unanswered fetch never repeated", "a fetch is retried until it succeeds")
-              .edit("FetchWindow", "if (nowNs - activeNs >= timeoutNs) {", "if (false) {"),
-          mutant("heartbeat without the watermark", "an idle follower learns the chosen prefix")
-              .edit(
-                  "Leader",
-                  "!peers.heartbeat(ballot, firstInstanceOfBallot, chosenThrough,",
-                  "!peers.heartbeat(ballot, firstInstanceOfBallot, firstInstanceOfBallot - 1,"));
+              .edit("FetchWindow", "if (nowNs - activeNs >= timeoutNs) {", "if (false) {"));
 
   private LearningMutants() {}
 }

@@ -4,7 +4,10 @@ import io.synod.simulator.internal.plan.Fault;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The list of all mutants. */
+/**
+ * The list of all mutants. They break rules of safety, except for a few that prove that the
+ * checkers of progress can fail. Other rules are left to the Maven profile {@code pit}.
+ */
 final class MutantCatalogue {
   /** The unchanged code, in which the simulator must find no violation. */
   static final Mutant NO_BUG = Mutant.mutant("no bug", "every rule is kept");
@@ -20,7 +23,6 @@ final class MutantCatalogue {
             SessionMutants.ALL,
             EventMutants.ALL,
             ClockMutants.ALL,
-            PartitionMutants.ALL,
             VoteRecoveryMutants.ALL,
             SnapshotMutants.ALL,
             DivergenceMutants.ALL,

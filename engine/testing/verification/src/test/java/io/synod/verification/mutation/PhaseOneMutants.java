@@ -183,20 +183,6 @@ final class PhaseOneMutants {
                   "Log",
                   "records.record(instance, ballot, state); highestRecorded",
                   "if (state == VoteRanges.VOTE) records.record(instance, ballot, state); highestRecorded"),
-          mutant("new leader never gives up", "a leader that cannot repropose steps down")
-              .needs(Fault.CORRUPT_VOTE)
-              .edit(
-                  "Leader",
-                  "\n        || nowNs - progressNs > settings.electionTimeoutNs() + syncAllowanceNs",
-                  ""),
-          mutant(
-                  "pre-vote granted although a leader is heard",
-                  "a node with a leader refuses pre-votes")
-              .edit("Election", "!leads && !hearsLeader(nowNs) && !fresher", "true"),
-          mutant(
-                  "live leader ignored by the election timer",
-                  "a node with a leader does not campaign")
-              .edit("ReplicaInbox", "state.election.onLeaderHeard(state.nowNs);", ""),
           mutant("votes forgotten at a restart", "a vote is durable")
               .edit(
                   "Log",

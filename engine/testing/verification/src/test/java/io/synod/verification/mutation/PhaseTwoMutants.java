@@ -155,15 +155,7 @@ final class PhaseTwoMutants {
               .edit(
                   "Leader",
                   "(open == 0 || length <= settings.windowBytes() - inFlightBytes)",
-                  "open >= 0"),
-          mutant("no step-down without a quorum", "a leader that hears no quorum steps down")
-              .edit(
-                  "Leader", "!progress.quorumHeard(nowNs, settings.electionTimeoutNs())", "false"),
-          mutant("lost Accept never asked for again", "a lost Accept is requested until it arrives")
-              .edit(
-                  "Follower",
-                  "if (nowNs - missingSinceNs < settings.retryIntervalNs()) {",
-                  "if (missingSinceNs > 0) {"));
+                  "open >= 0"));
 
   private PhaseTwoMutants() {}
 }

@@ -115,9 +115,6 @@ final class ReconfigurationMutants {
                   "Log",
                   "chosen(instance); } noteIfChange(instance, value, offset, length);",
                   "chosen(instance); }"),
-          mutant("successor of a change waits for a timeout", "the successor campaigns at once")
-              .edit("ReplicaState", "successorAfter == configuration().instance() &&", "false &&")
-              .caughtBy("did not campaign"),
           mutant(
                   "lease settings of the old configuration kept",
                   "a grant lasts as long as its configuration says")
@@ -146,8 +143,6 @@ final class ReconfigurationMutants {
                   "SnapshotSaver",
                   "replay.onSaving();",
                   "replay.onSaving(); applier.restore(status.configuration());"),
-          mutant("links not changed", "the network follows the latest configuration")
-              .edit("PeerSelection", "!latest.equals(connected)", "connected == null"),
           mutant(
                   "removed node exits before the change is settled",
                   "a removed node serves the log until then")
@@ -161,14 +156,6 @@ final class ReconfigurationMutants {
                   "(isConfirmedSettled() || Configuration",
                   "(true || Configuration")
               .caughtBy("still needs it"),
-          mutant("caller is not asked in turn", "members find a node that has missed a change")
-              .edit("MembershipWatch", "callers.put(name, from);", "")
-              .needs(Fault.ABSENT_MEMBER)
-              .caughtBy("no progress"),
-          mutant("new address not introduced", "a node that missed a change trusts its members")
-              .edit("Introductions", "if (signer != null", "if (false")
-              .needs(Fault.ABSENT_MEMBER)
-              .caughtBy("no progress"),
           mutant("signed with a former address", "only a listed address introduces another")
               .edit("Introductions", "own.isPresent() &&", "false &&")
               .failsTest(
@@ -184,11 +171,7 @@ final class ReconfigurationMutants {
               .edit("Founding", "return !isFounder ||", "return true ||")
               .failsTest(
                   "server.internal.node.startup.FoundingTest",
-                  "shouldEnterOnlyAHistoryThatNamesItsOwnDisk"),
-          mutant("only leaderless nodes ask", "members with a leader look for a silent member")
-              .edit("MembershipWatch", "intervals == 0 && latest.number() > 1", "false")
-              .needs(Fault.ABSENT_MEMBER)
-              .caughtBy("no progress"));
+                  "shouldEnterOnlyAHistoryThatNamesItsOwnDisk"));
 
   private static final List<Mutant> COORDINATOR =
       List.of(

@@ -10,13 +10,7 @@ final class RelayMutants {
       List.of(
           mutant("client never relayed", "a client that reaches a follower makes progress")
               .edit("NodeLinks", "isUnreachable && config.relay()", "false")
-              .caughtBy("no progress"),
-          mutant("client relayed too late", "a client that reaches a follower keeps its session")
-              .edit("NodeLink", "nowNs - downNs >= config", "nowNs - downNs >= 9 * config")
-              .caughtBy("lost its session"),
-          mutant("client stays relayed", "a client returns to the direct path")
-              .edit("NodeLink", "!isRelay && other.isRelay", "false")
-              .caughtBy("still relayed"));
+              .caughtBy("no progress"));
 
   private RelayMutants() {}
 }

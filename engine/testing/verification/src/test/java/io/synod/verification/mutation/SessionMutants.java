@@ -7,7 +7,6 @@ import java.util.List;
 
 /** Breaks the rules of batches, cluster time and replies. */
 final class SessionMutants {
-  private static final String TURNS = "server.internal.clients.frontend.TurnsTest";
 
   static final List<Mutant> ALL =
       List.of(
@@ -16,26 +15,6 @@ final class SessionMutants {
                   "CommandApplier",
                   "clusterTimeNs = Math.max(clusterTimeNs, batchTimeNs);",
                   "clusterTimeNs = batchTimeNs;"),
-          mutant("scan of sessions not resumed", "a full window starves no session")
-              .edit(
-                  "SessionExpiry",
-                  "(isDead(session) ? expiring : deferred).addLong(session.id());",
-                  "")
-              .failsTest(
-                  "server.internal.statemachine.SessionExpiryTest",
-                  "shouldReachEverySessionIfTheWindowHoldsOnlySome"),
-          mutant("scan resumed only by a sweep", "commands cannot keep a dead session open")
-              .edit("ClientFrontend", "expiry.isBackPressured()", "false")
-              .failsTest(TURNS, "shouldExpireASessionWhileCommandsFillEveryBatch"),
-          mutant("disconnect waits behind commands", "commands cannot keep a closed session open")
-              .edit("IngressAdapter", "connections.abandoned.add(connection);", "return false;")
-              .failsTest(TURNS, "shouldOpenAndCloseASessionWhileCommandsFillEveryBatch"),
-          mutant("expiry overtakes a reconnect", "a client that waits for room keeps its session")
-              .edit(
-                  "SessionAdmission",
-                  "if (claimant.",
-                  "if (claimant.state == State.PROPOSED && claimant.")
-              .failsTest(TURNS, "shouldNotExpireTheSessionOfAClientThatWaitsForRoom"),
           mutant("wall clock read while applying", "the same log gives the same state")
               .edit(
                   "StateMachineInvoker",
@@ -140,11 +119,6 @@ final class SessionMutants {
               .edit("CommandApplier", "sessions.size() >= limit", "sessions.size() < 0"),
           mutant("ended session stays open", "nothing of an ended session is applied")
               .edit("StateMachineInvoker", "sessions.remove(session);\n", ""),
-          mutant("silence about an ended session", "a client of an ended session is rejected")
-              .edit(
-                  "SessionAdmission",
-                  "control.reject(connection, RejectCode.SESSION_ENDED, SESSION_ENDED); return false;",
-                  "return false;"),
           mutant(
                   "expiry not checked when applied",
                   "a session ends only by its silence in log time")

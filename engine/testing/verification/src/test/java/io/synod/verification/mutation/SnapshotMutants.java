@@ -23,9 +23,6 @@ final class SnapshotMutants {
           mutant("archive's position ignored", "compaction waits for the archive")
               .edit("LogRetention", "archivedThrough = forArchive;", "")
               .caughtBy("compacted the log that a reader needs"),
-          mutant("archive fills the disk", "unarchived log is dropped before the disk is full")
-              .edit("LogCompactor", "store.spareBytes() - margin", "store.spareBytes()")
-              .failsTest(COMPACTION_TEST, "shouldKeepTheLogForTheArchiveUntilTheDiskIsNearlyFull"),
           mutant(
                   "used service loads a snapshot",
                   "an Aeron Cluster service loads only at its start")
@@ -55,10 +52,6 @@ final class SnapshotMutants {
                   "    applied = through == 0 ? 0 : through + 1;\n"),
           mutant("applied while it was saved", "the state does not change while it is saved")
               .edit("Learner", "while (!isPaused && applied", "while (applied"),
-          mutant(
-                  "fetch of compacted instances ignored",
-                  "a fetch of compacted instances gets a snapshot")
-              .edit("CatchUpServer", "listener.onSnapshotNeeded(to);", ""),
           mutant(
                   "leader truncates its own proposals",
                   "a leader keeps its unacknowledged proposals")
@@ -132,16 +125,6 @@ final class SnapshotMutants {
                   "state.transitions.abandonLeadership(TransitionCause.SNAPSHOT, state.nowNs); if (restored != null) {",
                   "if (restored != null) {")
               .edit("SnapshotLoader", "replica.stepDown();", ""),
-          mutant("failed deletion forgotten", "the deletion of compacted segments is retried")
-              .edit(
-                  "LogCompactor", "if (!hasFailed) {", "pendingDeletion = null; if (!hasFailed) {")
-              .needs(Fault.SNAPSHOT_ERROR),
-          mutant("failed fetch never ends", "a fetch starts again after an error")
-              .edit(
-                  "SnapshotFetcher",
-                  "if (transferId == transfer && state != State.IDLE) {",
-                  "if (false) {")
-              .needs(Fault.SNAPSHOT_ERROR),
           mutant("snapshot without the sessions' times", "a session ends only by its silence")
               .edit("SessionTable", ".lastActiveNs(session.lastActiveNs())", ".lastActiveNs(0)"),
           mutant("lost state used again", "a node whose load has failed stops")
@@ -163,20 +146,7 @@ final class SnapshotMutants {
                   "first offer replaces a live state",
                   "a running node prefers the log to a snapshot")
               .edit("SnapshotManager", "loader.acceptsOffer(nowNs)", "true")
-              .failsTest(COMPACTION_TEST, "shouldDeclineASnapshotWhileAnotherPeerSuppliesTheLog"),
-          mutant("leader saves if no copy arrives", "a leader with space lets its log grow")
-              .needs(Fault.SLOW_SNAPSHOT)
-              .edit("SnapshotSaver", "State.OVERDUE && store.isShortOfSpace()", "State.OVERDUE")
-              .caughtBy("a leader saved"),
-          mutant("saves back to back", "a node spends at most half of its time on saves")
-              .failsTest(
-                  "server.internal.storage.snapshot.SnapshotManagerTest",
-                  "shouldApplyTheLogForAsLongAsTheLastSaveTook")
-              .edit("SnapshotSaver", "2 * lastSaveNs", "lastSaveNs"),
-          mutant("abandoned save forgotten", "an abandoned save is retried")
-              .needs(Fault.SLOW_SNAPSHOT, Fault.CRASH)
-              .edit("SnapshotSaver", "isAbandoned ? State.DUE : State.IDLE", "State.IDLE")
-              .caughtBy("not retried"));
+              .failsTest(COMPACTION_TEST, "shouldDeclineASnapshotWhileAnotherPeerSuppliesTheLog"));
 
   private SnapshotMutants() {}
 }

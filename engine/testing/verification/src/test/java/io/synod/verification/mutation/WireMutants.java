@@ -30,11 +30,6 @@ final class WireMutants {
                   "message of another node accepted",
                   "a stream carries messages of its own node only")
               .edit("PeerDecoder", "sender.nodeId() != nodeIds[slot]", "false"),
-          mutant("long value dropped", "an intact message is accepted")
-              .edit(
-                  "PeerDecoder",
-                  "valueLength <= maxValueBytes",
-                  "valueLength <= maxValueBytes / 600"),
           mutant("ranges of a promise left out", "phase 1 reports every vote")
               .edit(
                   "PeerDecoder",
