@@ -41,47 +41,54 @@
     <synod.unpublished>false</synod.unpublished>
     <maven.deploy.skip>${synod.unpublished}</maven.deploy.skip>
 
+    <!-- A version that is not the latest has its reason beside it, and an entry in .github/dependabot.yml. -->
+    <!-- The node reads private fields of Aeron's media driver, and has been tested only with this release. -->
     <aeron.version>1.51.0</aeron.version>
+    <!-- Chronicle's libraries are released together, and Chronicle Queue depends on this version. -->
     <affinity.version>2026.2</affinity.version>
     <!-- aeron-all bundles Agrona, so this must be the version that Aeron uses. -->
     <agrona.version>2.4.1</agrona.version>
-    <archunit.version>1.5.0</archunit.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <batik.version>1.19</batik.version>
+    <archunit.version>1.5.1</archunit.version>
+    <aws-sdk.version>2.61.7</aws-sdk.version>
+    <batik.version>1.20</batik.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <commonmark.version>0.33.0</commonmark.version>
+    <!-- Later versions of Error Prone and of the formatter do not run on Java 17. -->
     <error-prone.version>2.42.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <jetty.version>12.1.15</jetty.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <jetty.version>12.1.16</jetty.version>
     <jmh.version>1.37</jmh.version>
-    <jna.version>5.5.0</jna.version>
-    <jnr-ffi.version>2.2.15</jnr-ffi.version>
-    <json-schema-validator.version>1.5.8</json-schema-validator.version>
+    <jna.version>5.19.1</jna.version>
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
+    <!-- Later major versions have another API. Only one test uses this library. -->
+    <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <juncture.version>1.0.0</juncture.version>
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
+    <logback.version>1.6.10</logback.version>
     <nassau.version>1.0.0</nassau.version>
     <picocli.version>4.7.7</picocli.version>
-    <sbe.interfaces>false</sbe.interfaces>
-    <sbe.version>1.38.1</sbe.version>
     <progressbar.version>0.10.2</progressbar.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <!-- The FIX 4.4 messages of version 3 were not obtainable when this was last reviewed. -->
     <quickfixj.version>2.3.2</quickfixj.version>
-    <logback.version>1.5.32</logback.version>
-    <selenium.version>4.53.0</selenium.version>
+    <sbe.version>1.38.1</sbe.version>
+    <selenium.version>4.55.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <swagger-parser.version>2.1.31</swagger-parser.version>
+    <spotbugs.version>4.10.5</spotbugs.version>
+    <swagger-parser.version>2.1.49</swagger-parser.version>
     <tlatools.version>1.1.0</tlatools.version>
-    <spotbugs.version>4.0.2</spotbugs.version>
     <uplot.version>1.6.30</uplot.version>
     <xchart.version>4.0.3</xchart.version>
-    <zstd-jni.version>1.5.7-9</zstd-jni.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
+
+    <sbe.interfaces>false</sbe.interfaces>
 
     <!-- The JVM flags that Aeron, Agrona and Chronicle need. ops/synod and the tests read them from here. -->
     <jvm.flags.base>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED</jvm.flags.base>
@@ -202,6 +209,11 @@
         <version>${aeron.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-cluster</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.github.jnr</groupId>
         <artifactId>jnr-ffi</artifactId>
         <version>${jnr-ffi.version}</version>
@@ -236,6 +248,12 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Gson and Selenium's Guava ask for different versions, and this is the later one. -->
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>2.52.0</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.jetty</groupId>
@@ -386,6 +404,11 @@
         <version>${jna.version}</version>
       </dependency>
       <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna-platform</artifactId>
+        <version>${jna.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.knowm.xchart</groupId>
         <artifactId>xchart</artifactId>
         <version>${xchart.version}</version>
@@ -488,7 +511,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>copy-license</id>
@@ -512,15 +535,15 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <executions>
             <execution>
               <id>default-jar</id>
@@ -549,12 +572,22 @@
           </executions>
         </plugin>
         <plugin>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.8.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-enforcer-plugin</artifactId>
+          <!-- Later versions need Maven 3.9. -->
+          <version>3.7.0</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
+          <!-- Later versions need Maven 3.9. -->
           <version>3.6.4</version>
           <executions>
             <execution>
@@ -605,7 +638,8 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <!-- Later versions need Maven 3.9. -->
+          <version>3.6.2</version>
           <executions>
             <execution>
               <phase>generate-sources</phase>
@@ -622,7 +656,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
             <fork>false</fork>
@@ -635,6 +669,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
+          <!-- Later versions need Maven 3.9. -->
           <version>3.6.1</version>
           <configuration>
             <argLine>${test.jvm.flags} -Dsynod.test.fork=${surefire.forkNumber}</argLine>
@@ -654,7 +689,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -666,6 +701,31 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The rules for dependencies take longer, so they are in the profile "lint". -->
+            <id>check-tools</id>
+            <inherited>false</inherited>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>3.8</version>
+                </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
@@ -706,7 +766,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Error Prone and the format check. Run "mvn clean verify -Plint"; "mvn spotless:apply" fixes the format. -->
+      <!-- Error Prone, the format check and the rules for dependencies. Run "mvn clean verify -Plint"; "mvn spotless:apply" fixes the format. -->
       <id>lint</id>
       <build>
         <plugins>
@@ -739,6 +799,54 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>extra-enforcer-rules</artifactId>
+                <version>1.12.1</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <!-- No library may get an older version of a dependency than it asks for. -->
+                <id>check-versions</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireUpperBoundDeps/>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <id>check-classes</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                      <dependencies>
+                        <dependency>
+                          <!-- QuickFIX/J 2 ships the same field classes in its core and in each jar of messages. -->
+                          <groupId>org.quickfixj</groupId>
+                          <artifactId>*</artifactId>
+                          <ignoreClasses>
+                            <ignoreClass>quickfix.field.*</ignoreClass>
+                          </ignoreClasses>
+                        </dependency>
+                      </dependencies>
+                    </banDuplicateClasses>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>
@@ -749,7 +857,8 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <!-- Later versions need Maven 3.9. -->
+            <version>3.4.0</version>
             <executions>
               <execution>
                 <goals>
@@ -763,7 +872,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.3</version>
+            <version>3.12.0</version>
             <executions>
               <execution>
                 <goals>
@@ -783,7 +892,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <goals>

@@ -16,6 +16,7 @@
     <synod.unpublished>true</synod.unpublished>
   </properties>
 
+  <!-- The synod command runs on aeron-all, which contains the media driver and Agrona. Their own jars are therefore excluded. -->
   <dependencies>
     <dependency>
       <groupId>io.synod</groupId>
@@ -24,10 +25,30 @@
     <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-examples</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.aeron</groupId>
+          <artifactId>aeron-driver</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-testkit</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.aeron</groupId>
+          <artifactId>aeron-driver</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.commonmark</groupId>
@@ -58,6 +79,12 @@
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
@@ -65,6 +92,12 @@
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

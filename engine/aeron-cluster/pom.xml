@@ -20,9 +20,9 @@
       <artifactId>synod-client</artifactId>
     </dependency>
     <dependency>
-      <!-- An application already has Aeron Cluster, either as this artifact or as aeron-cluster. -->
+      <!-- An application already has Aeron Cluster, either as this artifact or in aeron-all. -->
       <groupId>io.aeron</groupId>
-      <artifactId>aeron-all</artifactId>
+      <artifactId>aeron-cluster</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

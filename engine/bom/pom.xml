@@ -87,7 +87,8 @@
         <!-- Publishes the BOM without its parent, which would impose Synod's library versions on users. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.3</version>
+        <!-- Later versions need Maven 3.9. -->
+        <version>1.8.0</version>
         <executions>
           <execution>
             <phase>package</phase>

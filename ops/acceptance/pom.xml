@@ -16,6 +16,7 @@
     <synod.unpublished>true</synod.unpublished>
   </properties>
 
+  <!-- The synod command runs on aeron-all, which contains the media driver and Agrona. Their own jars are therefore excluded. -->
   <dependencies>
     <dependency>
       <groupId>io.synod</groupId>
@@ -29,6 +30,10 @@
           <groupId>io.aeron</groupId>
           <artifactId>aeron-driver</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -39,6 +44,10 @@
           <groupId>io.aeron</groupId>
           <artifactId>aeron-driver</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -48,6 +57,10 @@
         <exclusion>
           <groupId>io.aeron</groupId>
           <artifactId>aeron-driver</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -60,6 +73,10 @@
           <groupId>io.aeron</groupId>
           <artifactId>aeron-driver</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -70,6 +87,10 @@
         <exclusion>
           <groupId>io.aeron</groupId>
           <artifactId>aeron-driver</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

@@ -15,6 +15,7 @@
     <forkCount>${test.forks}</forkCount>
   </properties>
 
+  <!-- The synod command runs on aeron-all, which contains the media driver and Agrona. Their own jars are therefore excluded. -->
   <dependencies>
     <dependency>
       <groupId>io.synod</groupId>
@@ -23,6 +24,10 @@
         <exclusion>
           <groupId>io.aeron</groupId>
           <artifactId>aeron-driver</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -34,6 +39,10 @@
           <groupId>io.aeron</groupId>
           <artifactId>aeron-driver</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -44,15 +53,31 @@
           <groupId>io.aeron</groupId>
           <artifactId>aeron-driver</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-pki</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-aeron-cluster</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.aeron</groupId>
@@ -84,6 +109,12 @@
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
@@ -91,6 +122,12 @@
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>

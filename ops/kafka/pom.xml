@@ -32,8 +32,20 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <!-- The plug-in needs Agrona's own jar, so the tests get Aeron as separate jars too. -->
       <groupId>io.synod</groupId>
       <artifactId>synod-cli</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.aeron</groupId>
+          <artifactId>aeron-all</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-cluster</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -53,17 +65,17 @@
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-testkit</artifactId>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.aeron</groupId>
-          <artifactId>aeron-driver</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -75,7 +87,6 @@
     <plugins>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
-        <version>3.7.1</version>
         <executions>
           <execution>
             <phase>package</phase>

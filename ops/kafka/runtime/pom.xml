@@ -29,6 +29,7 @@
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-slf4j-impl</artifactId>
+      <!-- This must be the version of the Log4j that Kafka depends on. -->
       <version>2.25.5</version>
     </dependency>
   </dependencies>
