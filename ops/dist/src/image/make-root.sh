@@ -1,6 +1,7 @@
 #!/bin/sh
 # Assembles the root file system of the container image: the release archive, a Java runtime, and
-# this host's /bin/sh, C library and OpenSSL. The Maven profile "image" runs this script and then Jib.
+# this host's /bin/sh, C library and OpenSSL, with their licences. The Maven profile "image" runs this
+# script and then Jib.
 #
 #   sh make-root.sh JDK UNPACKED_ARCHIVE OUTPUT
 set -eu
@@ -39,6 +40,37 @@ for library in $libraries; do
   mkdir -p "$root${library%/*}"
   cp -L "$library" "$root$library"
 done
+
+# Prints the Debian package that owns a file. dpkg may know the file by its path without /usr.
+debian_package() {
+  dpkg-query -S "$1" "${1#/usr}" 2>/dev/null | sed -n '/^diversion /d; s/[:,].*//p' | head -n 1
+}
+
+# The files that come from this host need its licence texts, which keep their paths. The list of
+# packages tells a reader where to find the sources.
+mkdir -p "$root/usr/share/doc"
+packages=$root/usr/share/doc/packages.txt
+for file in "$jdk/lib/modules" /bin/sh $libraries; do
+  file=$(readlink -f "$file")
+  package=$(debian_package "$file")
+  texts=
+  if [ -n "$package" ]; then
+    dpkg-query -W -f '${Package} ${Version}\n' "$package" >>"$packages"
+    # A copyright file refers to the common licences instead of quoting them.
+    [ ! -f "/usr/share/doc/$package/copyright" ] ||
+      texts="/usr/share/doc/$package/copyright $(find /usr/share/common-licenses ! -type d)"
+  elif package=$(rpm -qf "$file" 2>/dev/null); then
+    echo "$package" >>"$packages"
+    texts=$(rpm -qf --licensefiles "$file" | grep '^/') || :
+  fi
+  for text in $texts; do
+    [ ! -f "$text" ] || cp -L --parents "$text" "$root"
+  done
+  # Unless a distribution has removed it, jlink copies the licence of the JDK.
+  case $file in */lib/modules) [ ! -f "$root/opt/java/legal/java.base/LICENSE" ] || continue ;; esac
+  [ -n "$texts" ] || echo "warning: add the licence of $file before you publish the image" >&2
+done
+[ ! -f "$packages" ] || LC_ALL=C sort -u -o "$packages" "$packages"
 
 printf 'root:x:0:0::/:/bin/sh\nsynod:x:10001:10001::/var/lib/synod:/bin/sh\n' >"$root/etc/passwd"
 printf 'root:x:0:\nsynod:x:10001:\n' >"$root/etc/group"
