@@ -73,9 +73,9 @@ class CompactionTest {
   @TempDir private Path temp;
 
   private final UnsafeBuffer value = new UnsafeBuffer(new byte[VALUE_LENGTH]);
-  private final SnapshotManagerTest.Counter machine = new SnapshotManagerTest.Counter();
-  private SnapshotManagerTest.Tasks ofState;
-  private SnapshotManagerTest.Tasks ofFiles;
+  private final SnapshotFixtures.Counter machine = new SnapshotFixtures.Counter();
+  private SnapshotFixtures.Tasks ofState;
+  private SnapshotFixtures.Tasks ofFiles;
   private final List<String> errors = new ArrayList<>();
   private final Map<Integer, Long> retained = new HashMap<>();
   private final List<Long> newestAtSyncs = new ArrayList<>();
@@ -556,8 +556,8 @@ class CompactionTest {
       final long intervalBytes,
       final int kept,
       final int maxSegments) {
-    ofState = new SnapshotManagerTest.Tasks();
-    ofFiles = new SnapshotManagerTest.Tasks();
+    ofState = new SnapshotFixtures.Tasks();
+    ofFiles = new SnapshotFixtures.Tasks();
     journal =
         new Journal(
             new TestSettings(temp.resolve("journal"), CLUSTER, 1)
@@ -567,7 +567,7 @@ class CompactionTest {
                 .withQuota(new DiskQuota(0, (long) maxSegments * SEGMENT_LENGTH, 0, historyBytes))
                 .build());
     truncations = journal::truncate;
-    replica = SnapshotManagerTest.replica(configuration, journal);
+    replica = SnapshotFixtures.replica(configuration, journal);
     directory = new SnapshotDirectory(temp.resolve("own"), CLUSTER, kept);
     directory.findNewest(errors::add);
     snapshots =
@@ -588,7 +588,7 @@ class CompactionTest {
             directory,
             machine,
             new CommandApplier(
-                machine, new SnapshotManagerTest.NoReplies(), PushSink.NONE, new Feed()),
+                machine, new SnapshotFixtures.NoReplies(), PushSink.NONE, new Feed()),
             replica,
             new Space(),
             replay,
@@ -655,7 +655,7 @@ class CompactionTest {
   private void give(final long instance) throws IOException {
     isAsked = false;
     final SnapshotDirectory other = new SnapshotDirectory(temp.resolve("other"), CLUSTER, 1);
-    SnapshotManagerTest.save(other, instance);
+    SnapshotFixtures.save(other, instance);
     final UnsafeBuffer bytes = new UnsafeBuffer(Files.readAllBytes(other.file(instance)));
     replay.offer(snapshots, instance, bytes);
     work(ofFiles);
@@ -663,7 +663,7 @@ class CompactionTest {
     work(ofFiles);
   }
 
-  private void work(final SnapshotManagerTest.Tasks tasks) {
+  private void work(final SnapshotFixtures.Tasks tasks) {
     tasks.runAll();
     do {
       snapshots.doWork(nowNs);

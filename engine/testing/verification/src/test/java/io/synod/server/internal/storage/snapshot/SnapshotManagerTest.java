@@ -1,5 +1,10 @@
 package io.synod.server.internal.storage.snapshot;
 
+import io.synod.server.internal.storage.snapshot.SnapshotFixtures.NoReplies;
+import io.synod.server.internal.storage.snapshot.SnapshotFixtures.Counter;
+import io.synod.server.internal.storage.snapshot.SnapshotFixtures.Tasks;
+import static io.synod.server.internal.storage.snapshot.SnapshotFixtures.save;
+import static io.synod.server.internal.storage.snapshot.SnapshotFixtures.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,8 +40,6 @@ import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.ReplySink;
 import io.synod.server.internal.statemachine.SystemState;
 import io.synod.server.internal.storage.journal.LogSpace;
-import io.synod.simulator.internal.cluster.Message;
-import io.synod.simulator.internal.cluster.MessageOutput;
 import io.synod.simulator.internal.cluster.SimulatedStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +62,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests one node's snapshots. The test runs the workers' tasks and plays the other nodes. */
 class SnapshotManagerTest {
-  private static final long CLUSTER = 7;
   private static final Configuration CONFIGURATION = Configuration.servers(1, 2, 3);
   private static final SnapshotSettings SETTINGS =
       new SnapshotSettings(CLUSTER, CONFIGURATION, 1, 0, 0, 1 << 20, 1 << 20, 100, 0, 0, "", false);
@@ -128,7 +130,7 @@ class SnapshotManagerTest {
     save(other, 20, third);
     final UnsafeBuffer file = new UnsafeBuffer(Files.readAllBytes(other.file(20)));
     final CommandApplier applier = new CommandApplier(machine, new NoReplies());
-    final Replica replica = replica(origin, new SimulatedStore(false));
+    final Replica replica = SnapshotFixtures.replica(origin, new SimulatedStore(false));
     try (SnapshotManager snapshots = started(origin, 0, applier, replica)) {
       replay.offer(snapshots, 20, file);
       work(snapshots, ofFiles);
@@ -140,7 +142,7 @@ class SnapshotManagerTest {
       assertEquals(isWitness ? origin : third, applier.configuration());
     }
 
-    final Replica restarted = replica(origin, new SimulatedStore(false));
+    final Replica restarted = SnapshotFixtures.replica(origin, new SimulatedStore(false));
     started(origin, 0, new CommandApplier(machine, new NoReplies()), restarted).close();
     assertEquals(third, restarted.status().configuration());
   }
@@ -170,7 +172,7 @@ class SnapshotManagerTest {
             return !isFull[0];
           }
         };
-    final Replica replica = replica(origin, store);
+    final Replica replica = SnapshotFixtures.replica(origin, store);
     final long ballot = Ballot.of(1, 2);
     kept = 2;
     try (SnapshotManager snapshots =
@@ -214,7 +216,7 @@ class SnapshotManagerTest {
         origin.next(2, CONFIGURATION.members(), Quorums.majority(3), origin.agreed(), 0);
     final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
     final CommandApplier applier = new CommandApplier(machine, new NoReplies());
-    final Replica replica = replica(origin, new SimulatedStore(false));
+    final Replica replica = SnapshotFixtures.replica(origin, new SimulatedStore(false));
     try (SnapshotManager snapshots = started(origin, 1, applier, replica)) {
       replica.campaign();
       for (int i = 0; i < 10; i++) {
@@ -516,150 +518,15 @@ class SnapshotManagerTest {
     return new SnapshotDirectory(temp.resolve(name), CLUSTER, kept);
   }
 
-  /** Saves a state machine whose value is the instance. */
-  static void save(final SnapshotDirectory directory, final long instance) {
-    save(directory, instance, null);
-  }
 
-  private static void save(
-      final SnapshotDirectory directory, final long instance, final Configuration change) {
-    final Counter state = new Counter();
-    state.value = instance;
-    final SystemState systemState = new SystemState();
-    directory.save(
-        new SnapshotMetadata(
-            CLUSTER,
-            change,
-            instance,
-            instance,
-            instance,
-            CommandApplier.stateHash(state.stateHash(), systemState.hash(true)),
-            1,
-            "",
-            1,
-            1),
-        state::saveSnapshot,
-        systemState::save);
-  }
 
   private static Replica replica() {
-    return replica(CONFIGURATION, new SimulatedStore(false));
+    return SnapshotFixtures.replica(CONFIGURATION, new SimulatedStore(false));
   }
 
-  static Replica replica(final Configuration configuration, final VoteStore store) {
-    return new Replica(
-        ReplicaSettings.defaults(1, configuration),
-        new PeerEncoder(
-            new WireConfig(CLUSTER, configuration, 1, Durability.REPLICATED, Integer.MAX_VALUE),
-            1,
-            new MessageOutput() {
-              @Override
-              protected boolean send(
-                  final int to,
-                  final PeerStream stream,
-                  final Message message,
-                  final byte[] bytes) {
-                return true;
-              }
-            }),
-        store,
-        new ReplicaListener() {
-          @Override
-          public void onChosen(final long instance, final long ballot, final ValueView value) {}
 
-          @Override
-          public void onLeading(final long ballot) {}
 
-          @Override
-          public void onFollowing(final int leader, final long ballot) {}
-        },
-        new Random(1),
-        ReplicaTracer.IGNORED);
-  }
 
-  /** Runs its tasks on the test's thread, when the test says so. */
-  static final class Tasks extends Worker {
-    /** Runs all queued tasks, and returns whether there were any. */
-    boolean runAll() {
-      boolean hasRun = false;
-      while (runNextTask()) {
-        hasRun = true;
-      }
-      return hasRun;
-    }
-
-    @Override
-    public void start(final Runnable loop) {}
-
-    @Override
-    public void wake() {}
-
-    @Override
-    public void await() {}
-
-    @Override
-    public void join() {}
-
-    @Override
-    public void idle() {}
-
-    @Override
-    protected Runnable repeatable(final Runnable step) {
-      return NodeThread.repeatable(step);
-    }
-  }
-
-  static final class Counter implements StateMachine {
-    long value;
-    SnapshotPolicy policy = SnapshotPolicy.AUTOMATIC;
-
-    @Override
-    public Declaration declaration() {
-      return Declaration.DEFAULT.withSnapshotPolicy(policy);
-    }
-
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      throw new AssertionError("no command was sent");
-    }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {
-      final UnsafeBuffer bytes = new UnsafeBuffer(new byte[Long.BYTES]);
-      bytes.putLong(0, value);
-      output.write(bytes, 0, Long.BYTES);
-    }
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {
-      final UnsafeBuffer bytes = new UnsafeBuffer(new byte[Long.BYTES]);
-      input.read(bytes, 0, Long.BYTES);
-      value = bytes.getLong(0);
-    }
-
-    @Override
-    public long stateHash() {
-      return value;
-    }
-  }
-
-  static final class NoReplies implements ReplySink {
-    @Override
-    public void onReply(
-        final long sessionId,
-        final long sequence,
-        final long instance,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void onBatchApplied() {}
-  }
 
   private static final class Warnings extends Failing {
     private int count;
