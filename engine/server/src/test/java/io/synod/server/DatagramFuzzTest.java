@@ -110,7 +110,6 @@ class DatagramFuzzTest {
     context
         .driverMode(MODE)
         .idleStrategy(IdleStrategyType.BACK_OFF)
-        .set("http.port", "auto")
         .feedMaxBytes(64 << 20)
         .set("disk.reserve.bytes", 1 << 20)
         .sessionTimeoutMs(TimeUnit.MINUTES.toMillis(30));

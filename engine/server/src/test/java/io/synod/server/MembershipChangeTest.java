@@ -28,7 +28,6 @@ class MembershipChangeTest {
         new TestCluster(
             directory,
             BASE_PORT,
-            context -> context.set("http.port", "auto"),
             "server",
             "proposer")) {
       final SynodNode leader = cluster.start(1, true, new EchoMachine());

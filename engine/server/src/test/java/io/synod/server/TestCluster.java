@@ -167,7 +167,7 @@ public final class TestCluster extends InProcessCluster {
 
   /**
    * Starts or restarts a node that joins at {@link #endpoint} of its id. The cluster must have
-   * added that address, and the seed must run with {@code http.port=auto}.
+   * added that address.
    */
   public SynodNode join(final int id, final int seed, final StateMachine machine) {
     return start(id, tuned(new NodeContext().nodeId(id), joinSettings(id, id, seed)), machine);

@@ -28,7 +28,7 @@ import java.util.zip.ZipInputStream;
  *     directories, a snapshot, and the facts that the tests expect.
  */
 record Fixtures(Path directory) {
-  static final Path ROOT = Path.of("../../engine/server/src/test/formats");
+  static final Path ROOT = Path.of("src/test/formats");
   static final String FACTS = "facts.properties";
   static final String SNAPSHOT = "snapshot.synod";
 
@@ -72,7 +72,6 @@ record Fixtures(Path directory) {
         .sessionTimeoutMs(TimeUnit.HOURS.toMillis(1))
         .feedMaxBytes(16 << 20)
         .set("durability", "durable")
-        .set("http.port", "auto")
         .set("segment.length", 64 << 10)
         .set("history.max.bytes", 0);
   }
