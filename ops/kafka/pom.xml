@@ -55,13 +55,26 @@
       <exclusions>
         <exclusion>
           <groupId>io.aeron</groupId>
-          <artifactId>aeron-driver</artifactId>
+          <artifactId>aeron-all</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
     <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-cli</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.synod</groupId>
+      <artifactId>synod-net</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -1,5 +1,6 @@
 package io.synod.bench.demo;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,7 +58,7 @@ class TerminalTest {
 
   private Process start(final Path screen) throws IOException {
     final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ChildJvm.executable());
     command.addAll(JvmFlags.current());
     command.add("-Djava.io.tmpdir=" + directory);
     command.add("-Dsynod.terminal=true");

@@ -1,5 +1,6 @@
 package io.synod.bench.jmh;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,7 +42,7 @@ class JmhMainTest {
     final Path log = directory.resolve("jmh.log");
     final Path result = directory.resolve("result.json");
     final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ChildJvm.executable());
     // JMH's lock file is in the temporary directory.
     command.add("-Djava.io.tmpdir=" + directory);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));

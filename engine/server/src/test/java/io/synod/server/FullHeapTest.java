@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
@@ -102,7 +103,7 @@ class FullHeapTest {
     final String[] arguments = {folder.toString(), Integer.toString(BASE_PORT), driverMode};
 
     final String output =
-        ChildJvm.run(ChildJvm.command(null, options, Service.class, arguments), folder);
+        ChildJvm.run(ChildJvm.command(options, Service.class, arguments), folder);
 
     assertTrue(output.contains("survived"), output);
   }

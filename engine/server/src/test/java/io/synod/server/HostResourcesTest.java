@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -208,13 +209,7 @@ class HostResourcesTest {
   private String runChild(final List<String> prefix, final String setUp, final String scenario)
       throws IOException, InterruptedException {
     final List<String> command = new ArrayList<>(prefix);
-    command.addAll(List.of("sh", "-c", setUp + " && exec \"$@\"", "sh"));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.startsWith("--") || argument.startsWith("-XX:Tiered"))
-        .forEach(command::add);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), getClass().getName()));
-    command.addAll(List.of(scenario, directory.toString()));
+    command.addAll(ChildJvm.after(setUp, ChildJvm.command(List.of(), getClass(), scenario, directory.toString())));
     final boolean hasSucceeded = succeeds(command);
     final String output = Files.readString(directory.resolve("output"));
     assertTrue(hasSucceeded, output);

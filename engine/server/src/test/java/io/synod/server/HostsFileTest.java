@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,7 +28,7 @@ class HostsFileTest {
     final String mount = "mount --bind " + hosts + " /etc/hosts";
     final String output =
         ChildJvm.run(
-            ChildJvm.command(mount, List.of(), HostsFileTest.class, hosts.toString()), directory);
+            ChildJvm.withMounts(mount, ChildJvm.command(List.of(), HostsFileTest.class, hosts.toString())), directory);
 
     assertTrue(output.contains("done"), output);
   }

@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -55,10 +56,8 @@ class CliReferenceTest {
   @Timeout(120)
   void shouldGenerateTheSamePageOnAnotherHost(@TempDir final Path directory) throws Exception {
     final Path file = directory.resolve("cli.md");
-    final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(JvmFlags.current());
-    command.addAll(
+    final List<String> options = new ArrayList<>(JvmFlags.current());
+ options.addAll(
         List.of(
             "-XX:ActiveProcessorCount=" + (Runtime.getRuntime().availableProcessors() + 5),
             "-Xmx300m",
@@ -66,11 +65,8 @@ class CliReferenceTest {
             "-Duser.home=" + directory,
             "-Djava.io.tmpdir=" + directory,
             "-Dpicocli.ansi=true",
-            "-Dpicocli.usage.width=60",
-            "-cp",
-            System.getProperty("java.class.path"),
-            CliReferenceTest.class.getName(),
-            file.toString()));
+            "-Dpicocli.usage.width=60"));
+ final List<String> command = ChildJvm.bareCommand(options, CliReferenceTest.class, file.toString());
     final ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectErrorStream(true)

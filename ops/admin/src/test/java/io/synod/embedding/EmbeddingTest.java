@@ -1,5 +1,6 @@
 package io.synod.embedding;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,7 +15,6 @@ import io.synod.codec.frame.DropReason;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity.Role;
 import io.synod.paxos.Replica;
-import io.synod.server.ChildJvm;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.TestPorts;

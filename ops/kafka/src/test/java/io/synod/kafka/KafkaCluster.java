@@ -1,5 +1,6 @@
 package io.synod.kafka;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,11 +43,8 @@ final class KafkaCluster implements AutoCloseable {
 
   /** Returns a small JVM without the flags that Synod needs. */
   static ProcessBuilder java(final String classPath, final String... arguments) {
-    final String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    final List<String> command =
-        new ArrayList<>(
-            List.of(
-                java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m", "-cp", classPath));
+    final List<String> command = ChildJvm.java();
+ command.addAll(List.of("-XX:+UseSerialGC", "-Xmx512m", "-cp", classPath));
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command).redirectErrorStream(true);
   }

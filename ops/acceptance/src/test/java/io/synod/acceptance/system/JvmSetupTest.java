@@ -1,11 +1,11 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.JvmSetup;
 import io.synod.cli.Synod;
-import io.synod.server.ChildJvm;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class JvmSetupTest {
 
   private String dnsCache(final String... options) throws Exception {
     final String output =
-        ChildJvm.run(ChildJvm.command(null, List.of(options), DnsCache.class), directory);
+        ChildJvm.run(ChildJvm.command(List.of(options), DnsCache.class), directory);
     return output.substring(output.lastIndexOf('\n') + 1);
   }
 
@@ -62,13 +62,12 @@ class JvmSetupTest {
                 "bootstrap=true",
                 "data.dir=" + directory.resolve("data")));
     final List<String> command =
-        ChildJvm.command(
-            mounts,
+        ChildJvm.withMounts(mounts, ChildJvm.command(
             List.of(options),
             Synod.class,
             "node",
             "--application=echo",
-            settings.toString());
+            settings.toString()));
     final Process node =
         new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
     try (BufferedReader reader = node.inputReader(StandardCharsets.UTF_8)) {

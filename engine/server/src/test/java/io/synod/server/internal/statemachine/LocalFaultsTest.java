@@ -1,8 +1,8 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.ChildJvm;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ class LocalFaultsTest {
       throws Exception {
     final List<String> options = List.of("-Xmx256m", "-XX:+Use" + collector + "GC");
 
-    final String output = ChildJvm.run(ChildJvm.command(null, options, Service.class), folder);
+    final String output = ChildJvm.run(ChildJvm.command(options, Service.class), folder);
 
     assertTrue(output.endsWith("[false, false, true, true]"), output);
   }

@@ -1,5 +1,6 @@
 package io.synod.verification.fuzz;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -96,17 +97,13 @@ class JazzerTest {
 
   private List<String> command(final String targets, final Path results) throws IOException {
     final Path corpus = Files.createDirectories(results.resolve("corpus"));
-    final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.matches("--(add|enable|sun).*"))
-        .forEach(command::add);
+    final List<String> command = ChildJvm.java();
+ command.addAll(ChildJvm.flags());
     command.addAll(
         List.of(
             "-ea",
             "-Xmx512m",
             "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
             "-XX:-OmitStackTraceInFastThrow",
             "-Djdk.attach.allowAttachSelf=true",
             "-cp",

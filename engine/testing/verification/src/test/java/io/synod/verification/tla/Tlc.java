@@ -1,5 +1,6 @@
 package io.synod.verification.tla;
 
+import io.synod.test.ChildJvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -96,7 +97,7 @@ final class Tlc {
     final Path output = directory.resolve(name + ".out");
     final Path scratch = Files.createDirectory(directory.resolve(name + ".scratch"));
     final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ChildJvm.executable());
     command.addAll(
         List.of(
             "-XX:+UseParallelGC",

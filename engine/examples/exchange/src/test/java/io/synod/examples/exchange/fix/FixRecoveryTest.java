@@ -1,5 +1,6 @@
 package io.synod.examples.exchange.fix;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -306,13 +307,7 @@ class FixRecoveryTest {
   private static Process spawn(final String name, final int port, final Path log) throws Exception {
     final StringBuilder sessions = new StringBuilder("[session]\nTargetCompID=" + name + "\n");
     venue.session(name).forEach((key, value) -> sessions.append(key + "=" + value + "\n"));
-    final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(flag -> flag.startsWith("--"))
-        .forEach(command::add);
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xmx256m"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Child.class.getName()));
+    final List<String> command = ChildJvm.command(List.of("-Xmx256m"), Child.class);
     command.addAll(List.of("gateway", "--port=" + port, "--set=FileStoreSync=N"));
     command.add("--sessions=" + venue.privateFile("sessions", sessions.toString()));
     command.add("--store=" + directory.resolve("store-" + name));

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -90,18 +91,7 @@ class EventQueueTest {
     try (EventQueue queue = open()) {
       append(queue, 1, 10, 10);
     }
-    final List<String> command =
-        new ArrayList<>(
-            List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.matches("--(add|enable|sun).*"))
-        .forEach(command::add);
-    command.addAll(
-        List.of(
-            "-cp",
-            System.getProperty("java.class.path"),
-            FeedChild.class.getName(),
-            directory.toString()));
+    final List<String> command = ChildJvm.command(List.of(), FeedChild.class, directory.toString());
     final Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
     final String printed =
         new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.listener;
 
+import io.synod.test.ChildJvm;
 import static io.synod.net.protocol.Service.MEMBER;
 import static io.synod.net.protocol.Service.SESSION;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
@@ -357,7 +358,7 @@ class ListenerTest {
                 "-c",
                 "ulimit -n 600 && exec \"$@\"",
                 "sh",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                ChildJvm.executable(),
                 "--add-opens=java.base/sun.security.ssl=ALL-UNNAMED",
                 "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
                 "-cp",

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.listener;
 
+import io.synod.test.ChildJvm;
 import static io.synod.net.protocol.Service.FEED;
 import static io.synod.net.protocol.Service.SESSION;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
@@ -24,7 +25,6 @@ import io.synod.net.socket.TestDns;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
-import io.synod.server.ChildJvm;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -115,7 +115,7 @@ class SocketStreamTest {
     final List<String> options = List.of("-XX:MaxDirectMemorySize=1m");
 
     final String output =
-        ChildJvm.run(ChildJvm.command(null, options, LargeWrite.class), directory);
+        ChildJvm.run(ChildJvm.command(options, LargeWrite.class), directory);
 
     assumeFalse(output.contains("ended: null"), "newer JDKs do not limit the memory of that copy");
     assertTrue(output.contains("ended: this JVM ran out of memory during a write"), output);

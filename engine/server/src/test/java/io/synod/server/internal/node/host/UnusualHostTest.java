@@ -1,11 +1,11 @@
 package io.synod.server.internal.node.host;
 
+import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.paxos.SafetyViolationException;
-import io.synod.server.ChildJvm;
 import io.synod.server.EchoMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
@@ -123,7 +123,7 @@ class UnusualHostTest {
   private String run(final Class<?> main, final String mounts, final String... flags)
       throws IOException, InterruptedException {
     return ChildJvm.run(
-        ChildJvm.command(mounts, List.of(flags), main, directory.toString()), directory);
+        ChildJvm.withMounts(mounts, ChildJvm.command(List.of(flags), main, directory.toString())), directory);
   }
 
   /** Bootstraps a node, takes a snapshot, and restores that into the directory "volume". */

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.test.ChildJvm;
 import io.synod.paxos.Ballot;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -31,15 +32,9 @@ final class JournalChild {
       final long instances,
       final List<String> flags)
       throws IOException {
-    final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(flags);
-    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.add(JournalChild.class.getName());
-    command.add(directory.toString());
-    command.add(Long.toString(firstInstance));
-    command.add(Long.toString(instances));
+    final List<String> options = new ArrayList<>(flags);
+ options.add("-Xmx256m");
+ final List<String> command = ChildJvm.bareCommand(options, JournalChild.class, directory.toString(), Long.toString(firstInstance), Long.toString(instances));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 

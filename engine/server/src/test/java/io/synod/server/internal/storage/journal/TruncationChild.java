@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import io.synod.test.ChildJvm;
 import io.synod.paxos.Ballot;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
@@ -25,16 +26,7 @@ final class TruncationChild {
   private TruncationChild() {}
 
   static Process start(final Path directory, final long firstInstance) throws IOException {
-    final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.matches("--(add|enable|sun).*"))
-        .forEach(command::add);
-    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.add(TruncationChild.class.getName());
-    command.add(directory.toString());
-    command.add(Long.toString(firstInstance));
+    final List<String> command = ChildJvm.command(List.of("-Xmx256m"), TruncationChild.class, directory.toString(), Long.toString(firstInstance));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
