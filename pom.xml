@@ -49,6 +49,7 @@
     <!-- aeron-all bundles Agrona, so this must be the version that Aeron uses. -->
     <agrona.version>2.4.1</agrona.version>
     <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <aws-sdk.version>2.61.7</aws-sdk.version>
     <batik.version>1.20</batik.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -440,6 +441,12 @@
         <scope>test</scope>
       </dependency>
       <dependency>
+        <groupId>org.awaitility</groupId>
+        <artifactId>awaitility</artifactId>
+        <version>${awaitility.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
         <groupId>io.swagger.parser.v3</groupId>
         <artifactId>swagger-parser-v3</artifactId>
         <version>${swagger-parser.version}</version>
@@ -672,7 +679,7 @@
           <!-- Later versions need Maven 3.9. -->
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.flags} -Dsynod.test.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.tier}</groups>
             <forkedProcessTimeoutInSeconds>${test.jvm.timeout.seconds}</forkedProcessTimeoutInSeconds>

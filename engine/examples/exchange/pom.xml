@@ -76,6 +76,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
     </dependency>
@@ -100,7 +104,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- MemoryTest must see objects as large as they are under ZGC. -->
-          <argLine>${test.jvm.flags} -XX:-UseCompressedOops -Dsynod.test.fork=${surefire.forkNumber}</argLine>
+          <argLine>${test.jvm.flags} -XX:-UseCompressedOops</argLine>
         </configuration>
       </plugin>
       <plugin>

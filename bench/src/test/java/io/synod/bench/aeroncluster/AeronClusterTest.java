@@ -1,5 +1,6 @@
 package io.synod.bench.aeroncluster;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class AeronClusterTest {
-  private static final int PORT = 23_950;
+  private static final int PORT = TestPorts.reserve(AeronClusterSettings.PORT_COUNT);
   private static final int COMMANDS = 500;
   private static final int LENGTH = 1344;
 

@@ -1,5 +1,6 @@
 package io.synod.bench.aeroncluster;
 
+import io.synod.test.TestPorts;
 import static io.synod.aeron.AuctionHouse.text;
 import static io.synod.aeron.Inbox.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -48,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MigrationTest {
-  private static final String ENDPOINT = "127.0.0.1:23980";
+  private static final String ENDPOINT = TestPorts.endpoint();
   private static final String GUIDE = "engine/docs/guides/migrating-from-aeron-cluster.md";
 
   @TempDir private Path directory;

@@ -1,5 +1,6 @@
 package io.synod.bench.aeroncluster;
 
+import io.synod.test.TestPorts;
 import static io.synod.aeron.Inbox.await;
 
 import io.aeron.cluster.client.AeronCluster;
@@ -21,7 +22,7 @@ import org.agrona.DirectBuffer;
 /** Three members of Aeron Cluster in this process. */
 final class OnAeron extends EngineUnderTest {
   private static final AeronClusterSettings SETTINGS =
-      new AeronClusterSettings(BaselineSettings.of(23_960, Idle.BACK_OFF), Threads.INVOKER, 0);
+      new AeronClusterSettings(BaselineSettings.of(TestPorts.reserve(AeronClusterSettings.PORT_COUNT), Idle.BACK_OFF), Threads.INVOKER, 0);
 
   private final Path directory;
   private final Supplier<ClusteredService> services;

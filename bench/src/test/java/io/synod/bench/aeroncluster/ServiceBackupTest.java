@@ -1,5 +1,6 @@
 package io.synod.bench.aeroncluster;
 
+import io.synod.test.TestPorts;
 import static io.synod.aeron.AuctionHouse.text;
 import static io.synod.aeron.Inbox.await;
 import static io.synod.bench.aeroncluster.MigrationTest.synod;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ServiceBackupTest {
-  private static final String ENDPOINT = "127.0.0.1:23980";
+  private static final String ENDPOINT = TestPorts.endpoint();
 
   @TempDir private Path directory;
 

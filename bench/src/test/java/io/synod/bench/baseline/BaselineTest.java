@@ -1,5 +1,6 @@
 package io.synod.bench.baseline;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("essential")
 class BaselineTest {
-  private static final BaselineSettings SETTINGS = BaselineSettings.of(23_900, Idle.YIELD);
+  private static final BaselineSettings SETTINGS = BaselineSettings.of(TestPorts.reserve(BaselineSettings.PORT_COUNT), Idle.YIELD);
   private static final int COMMANDS = 500;
   private static final long TIMEOUT_S = 60;
 

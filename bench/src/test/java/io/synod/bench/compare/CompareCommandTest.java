@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -85,7 +86,7 @@ class CompareCommandTest {
             "--warm-up=100ms",
             "--duration=1s",
             "--out=" + directory,
-            "--port=" + CommandRun.freePort()));
+            "--port=" + TestPorts.cluster()));
     final CommandRun run = CommandRun.of(arguments.toArray(new String[0]));
     assertEquals(0, run.exitCode(), run::err);
     final JsonObject results = Json.read(directory.resolve("comparison.json"), JsonObject.class);

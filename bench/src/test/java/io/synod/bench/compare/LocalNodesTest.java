@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -44,7 +45,7 @@ class LocalNodesTest {
             SystemUnderTest.SYNOD,
             Trials.SETUP,
             Trials.TUNING,
-            CommandRun.freePort(),
+            TestPorts.cluster(),
             Hosts.LOOPBACK);
 
     try (LocalNodes nodes = new LocalNodes(deployment, List.of(1), directory, Map.of())) {

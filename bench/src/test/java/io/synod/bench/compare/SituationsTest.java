@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -129,7 +130,7 @@ class SituationsTest {
             List.of("bench", "compare", "--quick", "--warm-up=100ms", "--duration=300ms"));
     arguments.addAll(
         List.of(
-            "--situations=" + situation, "--out=" + directory, "--port=" + CommandRun.freePort()));
+            "--situations=" + situation, "--out=" + directory, "--port=" + TestPorts.cluster()));
     arguments.addAll(List.of(options));
     final CommandRun run = CommandRun.of(arguments.toArray(String[]::new));
     assertTrue(Files.exists(directory.resolve("comparison.json")), run::toString);

@@ -1,5 +1,6 @@
 package io.synod.bench.demo;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -47,7 +48,7 @@ class ConsoleTest {
 
   @TempDir private Path directory;
 
-  private final int port = CommandRun.freePort();
+  private final int port = TestPorts.cluster();
 
   @Test
   void shouldShowAndOperateAClusterThroughAFailover() throws Exception {

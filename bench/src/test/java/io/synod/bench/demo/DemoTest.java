@@ -1,5 +1,6 @@
 package io.synod.bench.demo;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,7 +39,7 @@ class DemoTest {
             "--warm-up=1s",
             "--duration=5s",
             "--window=16",
-            "--port=" + CommandRun.freePort(),
+            "--port=" + TestPorts.cluster(),
             "--json=" + json,
             "--data=" + directory);
     assertEquals(0, run.exitCode(), run.out() + run.err());
@@ -59,7 +60,7 @@ class DemoTest {
         CommandRun.of(
             "demo",
             "--warm-up=0",
-            "--port=" + CommandRun.freePort(),
+            "--port=" + TestPorts.cluster(),
             "--json=" + json,
             "--data=" + directory);
     assertEquals(0, run.exitCode(), run.out() + run.err());
@@ -107,7 +108,7 @@ class DemoTest {
         "demo",
         log,
         List.of("-Djava.io.tmpdir=" + directory),
-        List.of("demo", "--duration=5m", "--port=" + CommandRun.freePort()));
+        List.of("demo", "--duration=5m", "--port=" + TestPorts.cluster()));
   }
 
   private static List<ProcessHandle> awaitNodes(final ChildProcess demo, final Path log) {

@@ -1,5 +1,6 @@
 package io.synod.bench.demo;
 
+import io.synod.test.TestPorts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -59,7 +60,7 @@ class FixDemoTest {
                 "--fix",
                 "--rate=500",
                 "--set=idle.strategy=back-off",
-                "--port=" + CommandRun.freePort()))) {
+                "--port=" + TestPorts.cluster()))) {
       Await.until(
           "the demo",
           TIMEOUT_S,

@@ -1,5 +1,6 @@
 package io.synod.bench.demo;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -72,7 +73,7 @@ class KilledNodesTest {
         Map.of("durability", durability, "segment.length", "1048576");
     try (LoopbackCluster cluster =
             LoopbackCluster.processes(
-                path, CommandRun.freePort(), settings, List.of("--application=echo"));
+                path, TestPorts.cluster(), settings, List.of("--application=echo"));
         SynodClient client = connect(cluster)) {
       for (int kill = 0; kill < kills; kill++) {
         awaitReplies(client, replied + 1 + random.nextInt(MAX_REPLIES));

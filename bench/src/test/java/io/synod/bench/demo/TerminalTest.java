@@ -1,5 +1,6 @@
 package io.synod.bench.demo;
 
+import io.synod.test.TestPorts;
 import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -63,7 +64,7 @@ class TerminalTest {
     command.add("-Djava.io.tmpdir=" + directory);
     command.add("-Dsynod.terminal=true");
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Synod.class.getName()));
-    command.addAll(List.of("demo", "--duration=5m", "--port=" + CommandRun.freePort()));
+    command.addAll(List.of("demo", "--duration=5m", "--port=" + TestPorts.cluster()));
     return new ProcessBuilder(
             SCRIPT.toString(),
             "-qefc",

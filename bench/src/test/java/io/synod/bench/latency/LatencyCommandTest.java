@@ -1,5 +1,6 @@
 package io.synod.bench.latency;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,7 +39,7 @@ class LatencyCommandTest {
     final String a = directory.resolve("a").toString();
     final String b = directory.resolve("b").toString();
     try (LoopbackCluster cluster =
-        LoopbackCluster.processes(directory, CommandRun.freePort(), Map.of(), List.of())) {
+        LoopbackCluster.processes(directory, TestPorts.cluster(), Map.of(), List.of())) {
       final String nodes =
           "--nodes="
               + cluster.endpoints().stream()

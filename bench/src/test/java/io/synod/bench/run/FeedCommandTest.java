@@ -1,5 +1,6 @@
 package io.synod.bench.run;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,7 +35,7 @@ class FeedCommandTest {
   void shouldPrintEveryEventOnceWhenANodeIsKilled() throws Exception {
     try (LoopbackCluster cluster =
         LoopbackCluster.processes(
-            directory, CommandRun.freePort(), Map.of("feed.max.bytes", "268435456"), List.of())) {
+            directory, TestPorts.cluster(), Map.of("feed.max.bytes", "268435456"), List.of())) {
       final String nodes =
           "--nodes="
               + cluster.endpoints().stream()
@@ -76,7 +77,7 @@ class FeedCommandTest {
   void shouldDescribeEventsWithTheNodesAddressesAndAnIdentity() throws Exception {
     try (LoopbackCluster cluster =
         LoopbackCluster.processesWithTls(
-            directory, CommandRun.freePort(), Map.of("feed.max.bytes", "268435456"), List.of())) {
+            directory, TestPorts.cluster(), Map.of("feed.max.bytes", "268435456"), List.of())) {
       final Path client = cluster.identity(Role.CLIENT, "operator");
       final CommandRun load = load("--identity=" + client);
       assertEquals(0, load.exitCode(), load.err());

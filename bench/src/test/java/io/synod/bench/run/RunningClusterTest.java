@@ -1,5 +1,6 @@
 package io.synod.bench.run;
 
+import io.synod.test.TestPorts;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -48,7 +49,7 @@ class RunningClusterTest {
   @Test
   void shouldLoadAndShowEveryNodeWhenOneIsDown() throws Exception {
     try (LoopbackCluster cluster =
-        LoopbackCluster.processes(directory, CommandRun.freePort(), Map.of(), List.of())) {
+        LoopbackCluster.processes(directory, TestPorts.cluster(), Map.of(), List.of())) {
       final String nodes =
           cluster.endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(","));
       final Path json = directory.resolve("load.json");

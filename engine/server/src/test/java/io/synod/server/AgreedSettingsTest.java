@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 class AgreedSettingsTest implements ReplyListener {
-  private static final int BASE_PORT = 25_300;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int FORMAT = AgreedSettings.HIGHEST_FORMAT_VERSION;
   private static final int SHORT = 2_000;
   private static final int LONG = 100_000;

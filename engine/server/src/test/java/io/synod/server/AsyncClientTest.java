@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,7 +18,6 @@ import io.synod.client.QueryResult;
 import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.SessionEndedException;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.net.ServerSocket;

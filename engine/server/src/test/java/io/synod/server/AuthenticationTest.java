@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +20,6 @@ import io.synod.client.NotSentException;
 import io.synod.client.ReplyListener;
 import io.synod.client.SynodClient;
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;

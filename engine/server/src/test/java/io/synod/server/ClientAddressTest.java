@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 class ClientAddressTest {
-  private static final int BASE_PORT = 29_300;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int PORT = BASE_PORT + 10;
   private static final int PRIVATE_PORT = BASE_PORT + 50;
 

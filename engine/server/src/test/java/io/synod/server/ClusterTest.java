@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -16,7 +17,6 @@ import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.NodeRunner;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Files;
 import java.nio.file.Path;

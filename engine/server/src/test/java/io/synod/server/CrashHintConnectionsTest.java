@@ -1,6 +1,6 @@
 package io.synod.server;
 
-import io.synod.server.internal.node.host.TestPorts;
+import io.synod.test.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

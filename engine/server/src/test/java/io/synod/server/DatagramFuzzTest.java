@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,7 +39,7 @@ class DatagramFuzzTest {
   private static final long SEED = Long.getLong("synod.fuzz.seed", 1);
   private static final DriverMode MODE =
       DriverMode.valueOf(System.getProperty("synod.fuzz.driver", "INVOKER"));
-  private static final int BASE_PORT = 27_900;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int NODES = 3;
   private static final int ATTACKS_PER_CYCLE = 64;
 

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,6 @@ import io.synod.api.Durability;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.server.common.SafetyStopException;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.journal.FailingJournals;

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -49,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @Tag("slow")
 class FeedTest {
-  private static final int BASE_PORT = 28_100;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   private static final int LONG_COMMAND = 4096;
 

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -18,7 +19,6 @@ import io.synod.net.socket.SocketStream;
 import io.synod.net.socket.TestDns;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster;
-import io.synod.server.internal.node.host.TestPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

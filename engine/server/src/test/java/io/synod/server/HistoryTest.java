@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -12,7 +13,6 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.export.ExportClient;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.StoredMembership;

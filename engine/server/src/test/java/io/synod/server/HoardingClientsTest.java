@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(300)
 class HoardingClientsTest implements ReplyListener {
-  private static final String ENDPOINT = "127.0.0.1:30940";
   private static final int SESSIONS = 5;
   private static final int COMMANDS = 3_600;
   private static final int REPLY_LENGTH = 16_000;
@@ -39,6 +39,7 @@ class HoardingClientsTest implements ReplyListener {
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[8]);
   private final List<SynodClient> clients = new ArrayList<>();
+  private final String endpoint = TestPorts.endpoint();
   private Process node;
   private long outcomes;
 
@@ -49,7 +50,7 @@ class HoardingClientsTest implements ReplyListener {
         new NodeContext()
             .clusterId(1)
             .nodeId(1)
-            .members("1=" + ENDPOINT)
+            .members("1=" + args[1])
             .dataDirectory(data)
             .bootstrap(!Files.exists(data))
             .set("http.port", "off")
@@ -108,7 +109,7 @@ class HoardingClientsTest implements ReplyListener {
   }
 
   private void start() throws IOException {
-    node = ChildJvm.start(256, log(), getClass(), directory.resolve("data").toString());
+    node = ChildJvm.start(256, log(), getClass(), directory.resolve("data").toString(), endpoint);
   }
 
   private Path log() {
@@ -120,7 +121,7 @@ class HoardingClientsTest implements ReplyListener {
         SynodClient.connect(
             new ClientContext()
                 .clusterId(1)
-                .ingressEndpoints(ENDPOINT)
+                .ingressEndpoints(endpoint)
                 .maxInFlightCommands(1 << 16)
                 .leaderTimeoutMs(5_000)
                 .replyListener(this));

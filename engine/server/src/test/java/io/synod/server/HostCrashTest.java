@@ -1,12 +1,12 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Durability;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import io.synod.server.internal.storage.journal.tools.UnsafeRecovery;

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -42,8 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class HostResourcesTest {
-  private static final int BASE_PORT = 27_960;
-  private static final String CHANNEL = "aeron:udp?term-length=64k|endpoint=127.0.0.1:27969";
+  private static final int BASE_PORT = TestPorts.reserve();
+  private static final String CHANNEL = "aeron:udp?term-length=64k|endpoint=127.0.0.1:" + TestPorts.reserve(1);
   private static final int COMMANDS = 16;
 
   @TempDir private Path directory;

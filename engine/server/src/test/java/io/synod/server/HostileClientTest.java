@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
@@ -8,7 +9,6 @@ import io.synod.codec.client.CommandsEncoder;
 import io.synod.codec.client.MessageHeaderEncoder;
 import io.synod.codec.client.QueriesEncoder;
 import io.synod.codec.frame.CommandEntry;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.util.Random;

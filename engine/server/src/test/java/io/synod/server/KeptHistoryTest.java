@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("essential")
 class KeptHistoryTest {
-  private static final int BASE_PORT = 23600;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @TempDir private Path directory;
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[1_000]);

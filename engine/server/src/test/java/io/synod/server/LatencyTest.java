@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @Tag("slow")
 class LatencyTest {
-  private static final int BASE_PORT = 26_300;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int COMMANDS = 1_000;
   private static final String[] SERVERS = {"server", "server", "server"};
 

@@ -1,9 +1,9 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.CncFileDescriptor;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.server.internal.storage.journal.RecoveryProgress;

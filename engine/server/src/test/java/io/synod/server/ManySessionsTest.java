@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class ManySessionsTest {
-  private static final int BASE_PORT = 27_500;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int SESSIONS = Integer.getInteger("synod.test.sessions", 250);
 
   private static final int COMMANDS = 4;

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -18,7 +19,6 @@ import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.node.host.NodeRunner;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.node.startup.CertificateSigner;
 import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.peers.cipher.KeyOffer;

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the Java API for membership changes on real nodes. */
 @Timeout(120)
 class MembershipChangeTest {
-  private static final int BASE_PORT = 28_600;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @Test
   @Tag("slow")

@@ -1,9 +1,9 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.NativeMemory;
 import io.synod.server.internal.clients.listener.TestPort;
-import io.synod.server.internal.node.host.TestPorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.peers.transport.UdpRelay;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes behind port mappings, on a network that starts to drop full-size datagrams. */
 @Tag("slow")
 class PathMtuTest {
-  private static final int OUTSIDE_PORT = 24_600;
-  private static final int INSIDE_PORT = 24_700;
+  private static final int OUTSIDE_PORT = TestPorts.reserve();
+  private static final int INSIDE_PORT = TestPorts.reserve();
   private static final int LONG_COMMAND = 2_000;
   private static final Duration DEADLINE = Duration.ofSeconds(60);
 

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.api.CommandContext;
@@ -10,7 +11,6 @@ import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.net.tls.Identity.Role;
-import io.synod.server.internal.node.host.TestPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests queries of every consistency on every kind of node, with real nodes and clients. */
 @Tag("slow")
 class QueryTest implements QueryListener {
-  private static final int PORT = 26_400;
+  private static final int PORT = TestPorts.reserve();
   private static final UnsafeBuffer COMMAND = new UnsafeBuffer(new byte[16]);
 
   /** With this length, a full client window exceeds the node's buffer for waiting queries. */

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +10,6 @@ import io.synod.client.OutcomeUnknownException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.time.Duration;

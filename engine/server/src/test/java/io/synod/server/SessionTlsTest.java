@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,7 +14,6 @@ import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,7 +8,6 @@ import io.synod.api.ReadConsistency;
 import io.synod.api.SnapshotOutput;
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import java.io.IOException;

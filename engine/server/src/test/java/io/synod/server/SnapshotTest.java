@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("essential")
 class SnapshotTest {
-  private static final int BASE_PORT = 23300;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final int SEGMENT_LENGTH = 64 * 1024;
   private static final int INTERVAL = 150_000;
   private static final String[] SERVERS = {"server", "server", "server"};

@@ -1,10 +1,10 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import io.synod.server.internal.storage.datadir.SealFile;

@@ -1,12 +1,12 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.synod.client.SynodClient;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.codec.client.ConnectedDecoder;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.synod.warmup;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,7 +15,6 @@ import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.host.NodeInternals;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.OwnedDirectory;
 import io.synod.server.internal.runtime.metrics.Metric;

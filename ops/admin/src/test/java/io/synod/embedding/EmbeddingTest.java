@@ -1,5 +1,6 @@
 package io.synod.embedding;
 
+import io.synod.test.TestPorts;
 import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,7 +18,6 @@ import io.synod.net.tls.Identity.Role;
 import io.synod.paxos.Replica;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
-import io.synod.server.internal.node.host.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -276,6 +276,7 @@ class EmbeddingTest {
     final List<String> command = ChildJvm.java();
     // A node warns of a large heap with a stop-the-world collector.
     command.add("-Xmx1g");
+ command.add("-D" + HostApplication.PORT + "=" + TestPorts.reserve(3));
     command.addAll(arguments);
     command.add(directory.toString());
     return ChildJvm.run(command, directory);

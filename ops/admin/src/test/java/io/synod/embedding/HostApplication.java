@@ -38,8 +38,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class HostApplication {
   static final String DONE = "done in module ";
 
-  private static final String ENDPOINT = "localhost:27660";
-  private static final String CHANNEL = "aeron:udp?endpoint=127.0.0.1:27670|term-length=64k";
+  /** The system property with the first of three free ports. */
+  static final String PORT = "host.application.port";
+
+  private static final int FIRST_PORT = Integer.getInteger(PORT, 0);
+  private static final String ENDPOINT = "localhost:" + FIRST_PORT;
+  private static final String CHANNEL = "aeron:udp?term-length=64k|endpoint=127.0.0.1:" + (FIRST_PORT + 2);
 
   private HostApplication() {}
 

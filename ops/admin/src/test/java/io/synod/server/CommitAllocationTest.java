@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class CommitAllocationTest {
-  private static final int PORT = 22_700;
+  private static final int PORT = TestPorts.reserve();
   private static final List<String> SCRAPED_PATHS =
       List.of(
           "/metrics",

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("essential")
 class JoinTest {
-  private static final int BASE_PORT = 25_300;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   @TempDir private Path directory;
 

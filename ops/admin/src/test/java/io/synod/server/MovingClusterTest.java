@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("slow")
 class MovingClusterTest {
-  private static final int BASE_PORT = 31_600;
-  private static final int MAPPED_PORT = BASE_PORT + 100;
+  private static final int BASE_PORT = TestPorts.reserve();
+  private static final int MAPPED_PORT = TestPorts.reserve(1);
   private static final int COMMAND_LENGTH = 500;
 
   /** Counts the commands, and publishes and replies with the count. */

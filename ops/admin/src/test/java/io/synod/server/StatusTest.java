@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -44,7 +45,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("essential")
 class StatusTest {
-  private static final String ENDPOINT = "127.0.0.1:22400";
+  private static final int PORT = TestPorts.reserve(20);
+  private static final String ENDPOINT = "127.0.0.1:" + PORT;
 
   @TempDir private Path directory;
 
@@ -169,7 +171,7 @@ class StatusTest {
   @ValueSource(strings = {"192.0.2.1", "no.such.host.invalid"})
   void shouldServeOnAllInterfacesIfItsAdvertisedHostIsNotLocal(final String host) throws Exception {
     final NodeContext context =
-        context().bootstrap(true).members("7=" + host + ":22400,8=no.such.host.invalid:22410");
+        context().bootstrap(true).members("7=" + host + ":" + PORT + ",8=no.such.host.invalid:22410");
     try (SynodNode node = SynodNode.launch(context, new EchoMachine())) {
       assertEquals("", node.failure());
       assertEquals(200, get("/v1/status").statusCode());
@@ -191,12 +193,12 @@ class StatusTest {
 
   @Test
   void shouldNameTheHostAndWriteNothingIfTheBindAddressIsNotLocal() {
-    final String endpoint = "192.0.2.1:22400";
+    final String endpoint = "192.0.2.1:" + PORT;
     final NodeContext context = context().bootstrap(true).set("bind.address", endpoint);
     final IllegalStateException thrown =
         assertThrows(
             IllegalStateException.class, () -> SynodNode.launch(context, new EchoMachine()));
-    assertTrue(thrown.getMessage().contains(endpoint.replace(":22400", "")), thrown::getMessage);
+    assertTrue(thrown.getMessage().contains(endpoint.replace(":" + PORT, "")), thrown::getMessage);
     assertEquals(1, thrown.getMessage().lines().count(), thrown::getMessage);
     assertFalse(Files.exists(directory.resolve("manifest")));
   }
@@ -205,7 +207,7 @@ class StatusTest {
   void shouldNameThePortAndWriteNothingWhenAUdpPortIsTaken() throws Exception {
     try (DatagramSocket taken = new DatagramSocket(null)) {
       taken.setReuseAddress(false);
-      taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 22400));
+      taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT));
       final IllegalStateException thrown =
           assertThrows(
               IllegalStateException.class,
@@ -263,7 +265,7 @@ class StatusTest {
 
   private HttpResponse<String> get(final String path) throws Exception {
     return http.send(
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:22401" + path))
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (PORT + 1) + path))
             .timeout(Duration.ofSeconds(30))
             .build(),
         HttpResponse.BodyHandlers.ofString());

@@ -1,5 +1,6 @@
 package io.synod.archive;
 
+import io.synod.test.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -41,16 +42,10 @@ public final class SeaweedFs implements AutoCloseable {
           "volume.port.grpc",
           "filer.port",
           "filer.port.grpc");
-  private static final int LOWEST_PORT = 27_000;
   private static final Duration START = Duration.ofMinutes(3);
 
   private final Path directory;
-  private final List<Integer> ports =
-      IntStream.iterate(LOWEST_PORT, port -> port + 1)
-          .filter(SeaweedFs::isFree)
-          .limit(PORTS.size())
-          .boxed()
-          .toList();
+  private final int firstPort = TestPorts.reserve(PORTS.size());
   private Process process;
 
   /** Whether {@code weed} is on the PATH. A test is skipped if it is not. */
@@ -92,7 +87,7 @@ public final class SeaweedFs implements AutoCloseable {
                 "-volume.max=64",
                 "-volume.minFreeSpace=0"));
     for (int i = 0; i < PORTS.size(); i++) {
-      command.add("-" + PORTS.get(i) + "=" + ports.get(i));
+      command.add("-" + PORTS.get(i) + "=" + (firstPort + i));
     }
     final Path log = directory.resolve("weed.log");
     process =
@@ -132,7 +127,7 @@ public final class SeaweedFs implements AutoCloseable {
   }
 
   public URI endpoint() {
-    return URI.create("http://127.0.0.1:" + ports.get(0));
+    return URI.create("http://127.0.0.1:" + firstPort);
   }
 
   public StoreOptions options() {
@@ -159,12 +154,4 @@ public final class SeaweedFs implements AutoCloseable {
     PROPERTIES.keySet().forEach(System::clearProperty);
   }
 
-  private static boolean isFree(final int port) {
-    try {
-      new ServerSocket(port).close();
-      return true;
-    } catch (final IOException e) {
-      return false;
-    }
-  }
 }

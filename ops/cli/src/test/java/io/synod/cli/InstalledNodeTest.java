@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,7 +25,7 @@ class InstalledNodeTest {
 
   @BeforeEach
   void install() throws IOException {
-    address = "127.0.0.1:" + CommandRun.freePort();
+    address = TestPorts.endpoint();
     init("cluster", address);
     etc = root.resolve("cluster/node-1");
     Files.writeString(

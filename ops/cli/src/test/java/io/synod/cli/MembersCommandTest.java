@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Changes a cluster of real nodes with the command line, until none of its first nodes is left. */
 @Timeout(240)
 class MembersCommandTest {
-  private final int port = CommandRun.freePort();
+  private final int port = TestPorts.cluster();
   private SumCluster cluster;
   @TempDir private Path temp;
   private Path token;

@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -57,7 +58,7 @@ class NodeApplicationTest {
   /** The node is supervised and the application renamed, because both copy what they are given. */
   @Test
   void shouldRunTheChecksOfAnApplication(@TempDir final Path directory) throws Exception {
-    final String address = "127.0.0.1:" + CommandRun.freePort();
+    final String address = TestPorts.endpoint();
     final String members = "--set=members=1=" + address;
     final FutureTask<CommandRun> node =
         new FutureTask<>(
@@ -109,7 +110,7 @@ class NodeApplicationTest {
 
   private static void assertFails(final Path data, final String message, final String... options) {
     final List<String> arguments = new ArrayList<>(List.of("node", "--supervised"));
-    arguments.add("--set=members=1=127.0.0.1:" + CommandRun.freePort());
+    arguments.add("--set=members=1=" + TestPorts.endpoint());
     arguments.addAll(List.of("--set=cluster.id=1", "--set=node.id=1", "--data-dir=" + data));
     arguments.addAll(List.of(options));
     final CommandRun run =

@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Takes the Aeron directory from one of three real nodes, which goes on voting. */
 @Timeout(120)
 class OkToStopTest {
-  private final int port = CommandRun.freePort();
+  private final int port = TestPorts.cluster();
   @TempDir private Path temp;
   private SumCluster cluster;
 

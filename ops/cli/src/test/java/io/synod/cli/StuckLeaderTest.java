@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,7 +33,7 @@ class StuckLeaderTest {
   @Test
   @SuppressWarnings("FutureReturnValueIgnored") // The hash only serves to block the thread.
   void shouldFindTheNewLeaderAndRemoveTheStuckOne(@TempDir final Path temp) {
-    try (SumCluster cluster = new SumCluster(5, temp, CommandRun.freePort(), 3)) {
+    try (SumCluster cluster = new SumCluster(5, temp, TestPorts.cluster(), 3)) {
       final NodeRunner stuck = startWithLeader(cluster);
       released = new CompletableFuture<>();
       try {

@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -117,7 +118,7 @@ public class TroubledServiceTest {
         "\n  failure java.lang.IndexOutOfBounds",
         succeed("journal", "print", data, APPLICATION).out());
 
-    cluster = new SumCluster(6, temp.resolve("restored"), CommandRun.freePort(), 1);
+    cluster = new SumCluster(6, temp.resolve("restored"), TestPorts.cluster(), 1);
     final List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -201,7 +202,7 @@ public class TroubledServiceTest {
   }
 
   private void bootstrap(final String... roles) {
-    cluster = new SumCluster(5, temp, CommandRun.freePort(), List.of(roles));
+    cluster = new SumCluster(5, temp, TestPorts.cluster(), List.of(roles));
     for (int id = 1; id <= roles.length; id++) {
       start(id, true);
     }

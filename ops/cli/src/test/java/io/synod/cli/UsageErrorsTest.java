@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -136,7 +137,7 @@ class UsageErrorsTest {
 
   @Test
   void shouldSayOneLineWhenANodesPortIsTaken() throws IOException {
-    final int port = CommandRun.freePort();
+    final int port = TestPorts.cluster();
     final Path data = directory.resolve("data");
     try (DatagramSocket taken = new DatagramSocket(null)) {
       taken.setReuseAddress(false);

@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -119,7 +120,7 @@ class UserApplicationTest {
     classes = "--class-path=" + output;
     jar = "--class-path=" + build.resolve("ledger.jar");
 
-    final String endpoint = "127.0.0.1:" + CommandRun.freePort();
+    final String endpoint = TestPorts.endpoint();
     final String nodes = "--nodes=" + endpoint;
     data = shared.resolve("node-1").toString();
     backup = shared.resolve("backup").toString();
@@ -241,7 +242,7 @@ class UserApplicationTest {
 
   @Test
   void shouldRestoreABackupUnderItsRecordedName() throws IOException {
-    final String file = writeSettings(temp, 1, "1=127.0.0.1:" + CommandRun.freePort());
+    final String file = writeSettings(temp, 1, "1=" + TestPorts.endpoint());
     succeed("restore", "--from=" + backup, file, "--set=cluster.id=2");
     assertContains(succeed("journal", "replay", temp + "/node-1", jar), "total 6{}");
     assertFails("belongs to application ledger", "node", file, "--set=cluster.id=2", SUM);
@@ -249,7 +250,7 @@ class UserApplicationTest {
 
   @Test
   void shouldRefuseASnapshotThatWasCopiedFromAnotherApplication() throws IOException {
-    final Path file = Path.of(writeSettings(temp, 1, "1=127.0.0.1:" + CommandRun.freePort()));
+    final Path file = Path.of(writeSettings(temp, 1, "1=" + TestPorts.endpoint()));
     SynodNode.launch(NodeContext.load(file).bootstrap(true), new SumMachine()).close();
     try (Stream<Path> snapshots = Files.list(Path.of(data, "snapshots"))) {
       final Path snapshot = snapshots.findFirst().orElseThrow();
@@ -290,7 +291,7 @@ class UserApplicationTest {
   @Test
   @Tag("slow")
   void shouldRejectAndNameAPeerThatRunsAnotherApplication() throws Exception {
-    final int port = CommandRun.freePort();
+    final int port = TestPorts.cluster();
     final List<String> endpoints =
         Stream.of(0, 100, 200).map(each -> "127.0.0.1:" + (port + each)).toList();
     final String members = String.format("1=%s,2=%s,3=%s", endpoints.toArray());

@@ -1,5 +1,6 @@
 package io.synod.dist;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,7 +33,7 @@ class OperatorTest {
   private static final Path PAGE =
       Path.of(System.getProperty("synod.project"), "engine/docs/operations/install.md");
   private static final List<String> NODES =
-      List.of("127.0.0.1:24700", "127.0.0.1:24720", "localhost:24740");
+      List.of(TestPorts.endpoint(), TestPorts.endpoint(), "localhost:" + TestPorts.reserve(2));
   private static final String CLUSTER = " 'my cluster/operator/cluster.properties'";
   private static final int TERMINATED = 143;
 

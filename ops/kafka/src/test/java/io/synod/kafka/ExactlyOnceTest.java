@@ -1,5 +1,6 @@
 package io.synod.kafka;
 
+import io.synod.test.TestPorts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,7 +77,7 @@ class ExactlyOnceTest {
     final Path plugins = directory.resolve("plugins");
     PluginTest.install(plugins);
     final String classPath = Files.readString(Path.of(System.getProperty("synod.kafka.classpath")));
-    final int port = CommandRun.freePort();
+    final int port = TestPorts.cluster();
     try (LoopbackCluster cluster = cluster(port);
         KafkaCluster processes = new KafkaCluster(directory, classPath, port + 300)) {
       kafka = processes;

@@ -1,5 +1,8 @@
 package io.synod.server.compatibility;
 
+import io.synod.test.TestPorts;
+import org.junit.jupiter.api.AutoClose;
+import java.io.Closeable;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.synod.client.SynodClient;
@@ -55,6 +58,7 @@ class FixtureWriterTest {
   private final Map<String, Object> facts = new TreeMap<>();
   private final FixtureMachine machine = new FixtureMachine();
 
+  @AutoClose private final Closeable ports = TestPorts.lockRecorded();
   @TempDir private Path scratch;
   @TempDir private Path written;
 

@@ -1,5 +1,6 @@
 package io.synod.server.compatibility;
 
+import io.synod.test.TestPorts;
 import io.synod.server.NodeContext;
 import io.synod.server.TestCluster;
 import io.synod.server.common.IdleStrategyType;
@@ -38,9 +39,6 @@ record Fixtures(Path directory) {
   /** The data directory after a crash of its host, which makes recovery read the redo log. */
   static final String CRASHED = "crashed.zip";
 
-  /** The data directories record this port, so no other test may use the next forty. */
-  private static final int BASE_PORT = 25_200;
-
   private static final long EPOCH_NS = TimeUnit.SECONDS.toNanos(1_800_000_000);
   private static final int BLOCK_LENGTH = 4096;
 
@@ -52,7 +50,8 @@ record Fixtures(Path directory) {
 
   /**
    * Returns the cluster of one server that owns the data directories. Its wall clock starts at a
-   * fixed time, so no session expires and no timer fires however old the fixtures are.
+   * fixed time, so no session expires and no timer fires however old the fixtures are. The
+   * directories record its port, so the caller must hold {@link TestPorts#lockRecorded}.
    *
    * @param minutes how long after that time the clock starts.
    */
@@ -60,7 +59,7 @@ record Fixtures(Path directory) {
     final long offsetNs = EPOCH_NS + TimeUnit.MINUTES.toNanos(minutes) - System.nanoTime();
     return new TestCluster(
         directory,
-        BASE_PORT,
+        TestPorts.RECORDED,
         context -> configure(context).wallClock(() -> offsetNs + System.nanoTime()),
         "server");
   }

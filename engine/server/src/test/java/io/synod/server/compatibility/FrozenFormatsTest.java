@@ -1,5 +1,8 @@
 package io.synod.server.compatibility;
 
+import io.synod.test.TestPorts;
+import org.junit.jupiter.api.AutoClose;
+import java.io.Closeable;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -44,6 +47,7 @@ class FrozenFormatsTest {
   private static final String FORMATS = "engine/server/src/test/formats";
   private static final String ARCHIVES = "ops/archive/src/test/resources/io/synod/archive";
 
+  @AutoClose private final Closeable ports = TestPorts.lockRecorded();
   @TempDir private Path directory;
 
   @Test

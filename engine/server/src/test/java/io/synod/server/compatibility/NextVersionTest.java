@@ -1,5 +1,6 @@
 package io.synod.server.compatibility;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -16,7 +17,6 @@ import io.synod.codec.snapshot.SnapshotHeaderDecoder;
 import io.synod.codec.snapshot.SnapshotHeaderEncoder;
 import io.synod.paxos.AgreedSettings;
 import io.synod.server.TestCluster;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.wire.Messages;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;

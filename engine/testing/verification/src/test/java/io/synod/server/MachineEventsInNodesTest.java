@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 class MachineEventsInNodesTest {
-  private static final int BASE_PORT = 23900;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final long HOUR_MS = 3_600_000;
 
   @TempDir private Path directory;

@@ -1,5 +1,6 @@
 package io.synod.acceptance.archive;
 
+import io.synod.test.TestPorts;
 import static io.synod.bench.process.LoopbackCluster.IDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -74,7 +75,7 @@ class DisasterTest {
   private record Restored(long instance, String hash) {}
 
   private final Random random = new Random(SEED);
-  private final int port = CommandRun.freePort();
+  private final int port = TestPorts.cluster();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path temp;

@@ -1,5 +1,6 @@
 package io.synod.acceptance.faulty;
 
+import io.synod.test.TestPorts;
 import static io.synod.acceptance.faulty.FaultyLedger.AUDIT;
 import static io.synod.acceptance.faulty.SimulatedLedgers.FOUNDERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -93,7 +94,7 @@ class FaultyServiceNodesTest {
       throws Exception {
     this.mistake = mistake;
     this.hashed = hashed;
-    cluster = new SumCluster(7, directory, CommandRun.freePort(), FOUNDERS.size());
+    cluster = new SumCluster(7, directory, TestPorts.cluster(), FOUNDERS.size());
     FOUNDERS.forEach(id -> start(id, mistake.atFirst(), "bootstrap", "true"));
     client.connect(cluster.clientContext(1, 2, 3));
     client.commit(1, 2, 3, AUDIT);
@@ -225,7 +226,7 @@ class FaultyServiceNodesTest {
   /** Restores a cluster of one node. The test of the runbook restores three. */
   private void rebuild() {
     cluster.close();
-    cluster = new SumCluster(8, directory.resolve("rebuilt"), CommandRun.freePort(), 1);
+    cluster = new SumCluster(8, directory.resolve("rebuilt"), TestPorts.cluster(), 1);
     final List<String> words =
         new ArrayList<>(
             List.of(

@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -141,7 +142,7 @@ class ArgumentsTest {
   void shouldNotBootstrapANodeIfOthersHaveData() throws IOException {
     Files.createDirectory(directory.resolve("node-2"));
     final CommandRun run =
-        CommandRun.of("demo", "--port=" + CommandRun.freePort(), "--data=" + directory);
+        CommandRun.of("demo", "--port=" + TestPorts.cluster(), "--data=" + directory);
     assertEquals(1, run.exitCode());
     assertTrue(run.err().contains("has data of [node-2] but not of the other"), run.err());
     assertTrue(Files.notExists(directory.resolve("node-1")));
@@ -149,7 +150,7 @@ class ArgumentsTest {
 
   @Test
   void shouldNameThePortWhenOneIsTaken() throws IOException {
-    final int port = CommandRun.freePort();
+    final int port = TestPorts.cluster();
     try (DatagramSocket taken = new DatagramSocket(null)) {
       taken.setReuseAddress(false);
       taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port + 100));

@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -72,7 +73,7 @@ class CopiesTest implements ConnectionListener {
                 Hosts.LOOPBACK,
                 LoopbackCluster.IDS,
                 directory,
-                CommandRun.freePort(),
+                TestPorts.cluster(),
                 SETTINGS,
                 List.of());
         SynodClient client =

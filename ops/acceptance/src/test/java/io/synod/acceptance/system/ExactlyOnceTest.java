@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,7 +67,7 @@ class ExactlyOnceTest {
   @Test
   void shouldApplyEveryOrderOnceAndReplyInOrderWhenLeadersAreKilled() {
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(directory, CommandRun.freePort(), Map.of(), List.of());
+            LoopbackCluster.processes(directory, TestPorts.cluster(), Map.of(), List.of());
         SynodClient client = connect(cluster)) {
       commands.defineAccount("", Venue.LIMITS);
       offer(client);

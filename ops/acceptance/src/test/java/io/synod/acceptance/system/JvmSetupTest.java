@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.TestPorts;
 import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,13 +53,14 @@ class JvmSetupTest {
 
   private void assertNodeStartsQuietly(final String mounts, final String... options)
       throws Exception {
+    final String endpoint = TestPorts.endpoint();
     final Path settings =
         Files.write(
             directory.resolve("node.properties"),
             List.of(
                 "cluster.id=7",
                 "node.id=1",
-                "members=1=127.0.0.1:27650",
+                "members=1=" + endpoint,
                 "bootstrap=true",
                 "data.dir=" + directory.resolve("data")));
     final List<String> command =
@@ -73,7 +75,7 @@ class JvmSetupTest {
     try (BufferedReader reader = node.inputReader(StandardCharsets.UTF_8)) {
       final StringBuilder output = new StringBuilder();
       String line = reader.readLine();
-      while (line != null && !line.contains("127.0.0.1:27650")) {
+      while (line != null && !line.contains(endpoint)) {
         output.append(line).append('\n');
         line = reader.readLine();
       }

@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,7 +45,7 @@ class OneWayPartitionTest implements ConnectionListener {
 
   @TempDir private Path directory;
 
-  private final int basePort = CommandRun.freePort();
+  private final int basePort = TestPorts.cluster();
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[Long.BYTES]);
 
   /** The directions that lose datagrams, indexed by sender and receiver. */

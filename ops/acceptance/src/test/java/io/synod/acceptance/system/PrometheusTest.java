@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.TestPorts;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -233,9 +234,7 @@ class PrometheusTest {
     Files.writeString(
         directory.resolve("alerts.yml"),
         Files.readString(MONITORING.resolve("alerts.yml")).replaceAll("for: \\w+\n", "for: 1s\n"));
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      prometheus = "127.0.0.1:" + free.getLocalPort();
-    }
+    prometheus = "127.0.0.1:" + TestPorts.reserve(1);
     return new ProcessBuilder(
             program,
             "--config.file=prometheus.yml",

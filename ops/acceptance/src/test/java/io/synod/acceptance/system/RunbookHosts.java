@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,7 +30,7 @@ import org.agrona.CloseHelper;
 
 /**
  * The hosts on which {@link RunbookTest} executes commands. They have the settings and certificates
- * of {@code synod init}. An address such as 10.0.0.1:9000 stands for 127.0.0.1:29000, and /etc and
+ * of {@code synod init}. An address such as 10.0.0.1:9000 stands for 127.0.0.1 and a free port, and /etc and
  * /var for directories of the host. {@code synod node} starts a process in the background, and
  * {@code systemctl} starts and stops that process. Other {@code synod} commands run in this JVM,
  * and all remaining commands in a shell. A host runs the account example, unless its synod.env
@@ -40,7 +41,7 @@ final class RunbookHosts extends ProcessCluster {
   static final String OPERATOR = "operator";
 
   private static final int STATUS_ATTEMPTS = 300;
-  private static final Pattern ADDRESS = Pattern.compile("10(\\.0\\.[0-9]+\\.[0-9]+):(9[0-9]{3})");
+  private static final Pattern ADDRESS = Pattern.compile("10(\\.0\\.[0-9]+\\.[0-9]+):9([0-9]{3})");
   private static final Pattern DIRECTORY = Pattern.compile("(?<=[ =])/(?=etc/|var/|opt/ledger)");
   private static final String ETC_PROPERTY = "synod.etc";
   private static final String SERVICE = "synod node /etc/synod/node.properties";
@@ -60,6 +61,7 @@ final class RunbookHosts extends ProcessCluster {
   private final String furtherSettings;
   private final List<String> names = new ArrayList<>();
   private final Set<String> started = new HashSet<>();
+  private final int basePort = TestPorts.cluster();
   private int release = 1;
 
   RunbookHosts(final Path directory) {
@@ -291,7 +293,7 @@ final class RunbookHosts extends ProcessCluster {
   }
 
   private String translate(final String host, final String text) {
-    final String local = ADDRESS.matcher(text).replaceAll("127$1:2$2");
+    final String local = ADDRESS.matcher(text).replaceAll(address -> "127$1:" + (basePort + Integer.parseInt(address.group(2))));
     return DIRECTORY.matcher(local).replaceAll(directory.resolve(host) + "/");
   }
 

@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,7 +67,7 @@ class StoppedLeaderTest implements ConnectionListener {
   void shouldNeverReturnAStaleResultAfterTheLeaderIsPaused() throws Exception {
     final Map<String, String> settings = Map.of("lease.ms", "200");
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(directory, CommandRun.freePort(), settings, List.of());
+            LoopbackCluster.processes(directory, TestPorts.cluster(), settings, List.of());
         SynodClient writer = SynodClient.connect(context(cluster).connectionListener(this))) {
       write(writer, null);
       for (int round = 0; round < ROUNDS; round++) {
@@ -104,7 +105,7 @@ class StoppedLeaderTest implements ConnectionListener {
     // Longer than the pauses of a loaded machine, but shorter than the follower's pause.
     final Map<String, String> settings = Map.of("election.timeout.ms", "1000");
     try (LoopbackCluster cluster =
-            LoopbackCluster.processes(directory, CommandRun.freePort(), settings, List.of());
+            LoopbackCluster.processes(directory, TestPorts.cluster(), settings, List.of());
         SynodClient writer =
             SynodClient.connect(context(cluster).leaderTimeoutMs(1000).connectionListener(this))) {
       // Two nodes can commit before the third has started, but the pauses need it for a quorum.

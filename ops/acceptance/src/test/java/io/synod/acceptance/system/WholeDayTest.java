@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -119,7 +120,7 @@ class WholeDayTest {
             Hosts.LOOPBACK,
             LoopbackCluster.IDS,
             directory,
-            CommandRun.freePort(),
+            TestPorts.cluster(),
             Map.of(
                 "feed.max.bytes",
                 "2GiB",

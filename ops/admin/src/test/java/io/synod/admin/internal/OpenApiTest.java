@@ -1,5 +1,6 @@
 package io.synod.admin.internal;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,7 +41,7 @@ import org.yaml.snakeyaml.Yaml;
  */
 class OpenApiTest {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final int BASE_PORT = 26_120;
+  private static final int BASE_PORT = TestPorts.reserve();
 
   private static String text;
   private static JsonNode description;

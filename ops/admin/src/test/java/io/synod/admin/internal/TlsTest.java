@@ -1,5 +1,6 @@
 package io.synod.admin.internal;
 
+import io.synod.test.TestPorts;
 import static io.synod.net.tls.Identity.Role.ARCHIVER;
 import static io.synod.net.tls.Identity.Role.CLIENT;
 import static io.synod.net.tls.Identity.Role.MEMBER;
@@ -50,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class TlsTest {
   private static final String NODE_HOST = "127.0.0.1";
-  private static final String ADDRESS = NODE_HOST + ":26100";
+  private static final String ADDRESS = NODE_HOST + ":" + TestPorts.reserve(2);
   private static final String DESCRIPTION = "GET /v1/openapi.yaml";
   private static final String READ = "GET /v1/status";
   private static final String CHANGE = "POST /v1/snapshot";

@@ -1,5 +1,6 @@
 package io.synod.cli.archive;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,7 +40,7 @@ class ArchiveCommandTest {
   void start() {
     root = temp.resolve("cluster");
     archive = temp.resolve("archive");
-    cluster = new SumCluster(9, temp, CommandRun.freePort(), 1);
+    cluster = new SumCluster(9, temp, TestPorts.cluster(), 1);
     synod(
         0,
         "init "

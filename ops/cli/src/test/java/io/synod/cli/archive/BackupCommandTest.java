@@ -1,5 +1,6 @@
 package io.synod.cli.archive;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,7 +40,7 @@ class BackupCommandTest {
 
   @TempDir private Path temp;
 
-  private final int port = CommandRun.freePort();
+  private final int port = TestPorts.cluster();
 
   @Test
   @Tag("slow")

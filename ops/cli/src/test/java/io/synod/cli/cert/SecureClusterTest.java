@@ -1,5 +1,6 @@
 package io.synod.cli.cert;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,7 +58,7 @@ class SecureClusterTest {
 
   @BeforeEach
   void start() throws IOException {
-    cluster = new SumCluster(1, temp, CommandRun.freePort(), 3);
+    cluster = new SumCluster(1, temp, TestPorts.cluster(), 3);
     resources.add(cluster);
     root = temp.resolve("cluster");
     synod(

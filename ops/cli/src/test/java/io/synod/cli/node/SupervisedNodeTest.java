@@ -1,5 +1,6 @@
 package io.synod.cli.node;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class SupervisedNodeTest {
   private final Map<Integer, Thread> nodes = new HashMap<>();
-  private final int port = CommandRun.freePort();
+  private final int port = TestPorts.cluster();
 
   @TempDir private Path directory;
 

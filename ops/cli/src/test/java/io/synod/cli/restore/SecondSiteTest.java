@@ -1,5 +1,6 @@
 package io.synod.cli.restore;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -40,7 +41,7 @@ class SecondSiteTest {
 
   @TempDir private Path temp;
 
-  private final int port = CommandRun.freePort();
+  private final int port = TestPorts.cluster();
   private SumCluster cluster;
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
   private long sum;

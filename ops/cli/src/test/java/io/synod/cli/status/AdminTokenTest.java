@@ -1,5 +1,6 @@
 package io.synod.cli.status;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class AdminTokenTest {
-  private final String endpoint = "127.0.0.1:" + CommandRun.freePort();
+  private final String endpoint = TestPorts.endpoint();
 
   @TempDir private Path directory;
 

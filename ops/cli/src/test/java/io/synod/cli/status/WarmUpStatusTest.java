@@ -1,5 +1,6 @@
 package io.synod.cli.status;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.synod.api.StateMachine;
@@ -31,7 +32,7 @@ class WarmUpStatusTest implements WarmUpWorkload {
 
   @Test
   void shouldShowTheProgressOfTheWarmUp(@TempDir final Path directory) throws Exception {
-    final String endpoint = "127.0.0.1:" + CommandRun.freePort();
+    final String endpoint = TestPorts.endpoint();
     final NodeContext context =
         new NodeContext()
             .clusterId(1)

@@ -1,5 +1,6 @@
 package io.synod.examples.guide;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -74,7 +75,7 @@ class ClientSamplesTest {
       gate.release();
       assertEquals(BLOCKING_AMOUNT + 205, lateReply.join());
     }
-    try (AsyncClient client = AsyncClient.launch(context().ingressEndpoints("127.0.0.1:25690"))) {
+    try (AsyncClient client = AsyncClient.launch(context().ingressEndpoints(TestPorts.endpoint()))) {
       assertEquals("failed", AsyncDeposits.deposit(client, command(5), Duration.ofMillis(50)));
     }
   }

@@ -1,5 +1,6 @@
 package io.synod.examples.guide;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the samples on a node. */
 class PositionsTest {
-  private static final String NODE = "127.0.0.1:28230";
+  private static final String NODE = TestPorts.endpoint();
 
   @Test
   @Timeout(120)

@@ -1,5 +1,6 @@
 package io.synod.examples.guide;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the samples of {@code operations/security.md} against a real node. */
 @Timeout(120)
 class SecurityExampleTest {
-  private static final String ENDPOINT = "127.0.0.1:28380";
+  private static final String ENDPOINT = TestPorts.endpoint();
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -1,5 +1,6 @@
 package io.synod.examples.quickstart;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class FeedExampleTest {
-  private static final String NODE = "127.0.0.1:28300";
+  private static final String NODE = TestPorts.endpoint();
 
   /** Publishes every command. */
   private static final class Publisher implements StateMachine {

@@ -1,5 +1,6 @@
 package io.synod.examples.quickstart;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(240)
 class JournalExampleTest {
-  private static final String NODE = "127.0.0.1:28310";
+  private static final String NODE = TestPorts.endpoint();
 
   /** Three commands fill a segment. */
   private static final int COMMAND_LENGTH = 15_000;
@@ -58,7 +59,7 @@ class JournalExampleTest {
 
   @Test
   void shouldFollowRollsACleanRestartAndAKill() throws Exception {
-    final Process first = start(Node.class, data().toString());
+    final Process first = start(Node.class, data().toString(), NODE);
     send(1);
     final Process example = start(JournalExample.class, journal());
     final Process reader = start(ChronicleReaderMain.class, "-d", journal(), "-f", "-m", "100");
@@ -68,10 +69,10 @@ class JournalExampleTest {
     send(10);
     first.getOutputStream().close();
     assertEquals(0, first.waitFor());
-    final Process second = start(Node.class, data().toString());
+    final Process second = start(Node.class, data().toString(), NODE);
     send(10);
     second.destroyForcibly().waitFor();
-    start(Node.class, data().toString());
+    start(Node.class, data().toString(), NODE);
     send(10);
 
     awaitCommands(example, COMMAND_VOTE);
@@ -85,7 +86,7 @@ class JournalExampleTest {
 
   @Test
   void shouldCompactPastAStoppedReaderAndAKilledOne() throws Exception {
-    try (SynodNode node = Node.launch(data())) {
+    try (SynodNode node = Node.launch(data(), NODE)) {
       send(1);
       final Process following = start(JournalExample.class, journal());
       final Process stopped = start(JournalExample.class, journal());
@@ -184,17 +185,17 @@ class JournalExampleTest {
   /** A node without state. As a process, it runs until its input ends. */
   static final class Node implements StateMachine {
     public static void main(final String[] args) throws IOException {
-      final SynodNode node = launch(Path.of(args[0]));
+      final SynodNode node = launch(Path.of(args[0]), args[1]);
       System.in.readAllBytes();
       node.close();
     }
 
-    static SynodNode launch(final Path data) {
+    static SynodNode launch(final Path data, final String endpoint) {
       return SynodNode.launch(
           new NodeContext()
               .clusterId(1)
               .nodeId(1)
-              .members("1=" + NODE)
+              .members("1=" + endpoint)
               .dataDirectory(data)
               .aeronDirectory(data.resolveSibling("aeron"))
               .bootstrap(Files.notExists(data))

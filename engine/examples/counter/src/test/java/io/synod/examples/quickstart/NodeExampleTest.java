@@ -1,5 +1,6 @@
 package io.synod.examples.quickstart;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeExampleTest {
   private static final Path SETTINGS =
       Path.of(System.getProperty("synod.project"), "ops", "node.properties");
-  private static final int PORT = 28_350;
+  private static final int PORT = TestPorts.reserve(2);
 
   /** Runs the example as far as binding its port. Other tests cover a running node. */
   @Test

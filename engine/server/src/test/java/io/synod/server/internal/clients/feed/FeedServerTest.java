@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.test.TestPorts;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
 import static io.synod.server.internal.clients.listener.TestPort.TIMEOUT_MS;
 import static io.synod.server.internal.clients.listener.TestPort.await;
@@ -26,7 +27,6 @@ import io.synod.pki.TemporaryAuthority;
 import io.synod.server.EchoMachine;
 import io.synod.server.TcpProxy;
 import io.synod.server.internal.clients.listener.TestPort;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.statemachine.UserCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;

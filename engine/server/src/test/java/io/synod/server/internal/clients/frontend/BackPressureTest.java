@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +12,6 @@ import io.synod.client.SynodClient;
 import io.synod.server.EchoMachine;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.NodeInternals;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.journal.FailingJournals;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.export;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -25,7 +26,6 @@ import io.synod.server.TestCluster;
 import io.synod.server.internal.node.export.ExportMessage.ReadValues;
 import io.synod.server.internal.node.export.ExportMessage.ValueRun;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.control.ControlClient;
 import io.synod.server.internal.peers.control.ControlMessage.Describe;
 import io.synod.server.internal.replica.group.LogReaders;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.host;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -10,17 +11,19 @@ import org.junit.jupiter.api.Test;
 class PortRangeTest {
   @Test
   void shouldSkipRangesThatAreReservedOrInUse() throws IOException {
+    // The locks of these ranges are the first ports of the following nodes.
+    final int lowest = TestPorts.cluster() + 1;
     final int first;
-    try (PortRange reserved = PortRange.reserve(20_000, 99, 0);
-        PortRange other = PortRange.reserve(20_000, 99, 0)) {
+    try (PortRange reserved = PortRange.reserve(lowest, 8, 0);
+        PortRange other = PortRange.reserve(lowest, 8, 0)) {
       first = reserved.first();
       assertNotEquals(first, other.first());
     }
     try (DatagramSocket used = new DatagramSocket(first + 7, PortRange.address());
-        PortRange range = PortRange.reserve(20_000, 99, 0)) {
+        PortRange range = PortRange.reserve(lowest, 8, 0)) {
       assertNotEquals(used.getLocalPort() - 7, range.first());
     }
-    try (PortRange released = PortRange.reserve(20_000, 99, 0)) {
+    try (PortRange released = PortRange.reserve(lowest, 8, 0)) {
       assertEquals(first, released.first());
     }
   }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.startup;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,7 +11,6 @@ import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
 import io.synod.server.internal.config.NodeConfig;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.control.ControlMessage.Bootstrap;
 import io.synod.server.internal.peers.control.ControlMessage.Ticket;
 import io.synod.server.internal.peers.control.TestService;

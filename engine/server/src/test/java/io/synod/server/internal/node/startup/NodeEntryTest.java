@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.startup;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -37,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How a starting node finds its identity. The seed is a TCP port without a node. */
 class NodeEntryTest {
-  private static final String ADDRESS = "127.0.0.1:25500";
+  private static final int PORT = TestPorts.reserve(30);
+  private static final String ADDRESS = "127.0.0.1:" + PORT;
 
   @TempDir private Path directory;
 
@@ -74,7 +76,7 @@ class NodeEntryTest {
   void shouldBootstrapLateButNotTwice() throws IOException {
     try (TestService peer = seed()) {
       final NodeConfig config =
-          bootstrap().set("members", "1=localhost:25500,2=127.0.0.1:" + peer.port()).build();
+          bootstrap().set("members", "1=localhost:" + PORT + ",2=127.0.0.1:" + peer.port()).build();
       publish(config.configuration(), config.configuration());
       assertSame(config, NodeEntry.resolve(config, log::add));
 
@@ -91,7 +93,7 @@ class NodeEntryTest {
       final NodeConfig.Builder observer =
           bootstrap()
               .set("bootstrap", "false")
-              .set("members", "1=localhost:25500/observer,2=127.0.0.1:" + peer.port());
+              .set("members", "1=localhost:" + PORT + "/observer,2=127.0.0.1:" + peer.port());
       final Configuration origin = observer.build().configuration();
       final Configuration latest =
           origin.next(
@@ -111,9 +113,9 @@ class NodeEntryTest {
   @Test
   void shouldMakeAWipedObserverWaitForTheIdentityOfItsRestoredCluster() throws Exception {
     final NodeConfig.Builder observer = bootstrap().set("bootstrap", "false");
-    final String members = "1=localhost:25500/observer,2=127.0.0.1:";
+    final String members = "1=localhost:" + PORT + "/observer,2=127.0.0.1:";
     assertWaitsUntilInterrupted(
-        observer.set("members", members + 25_520).build(), "waits for another node");
+        observer.set("members", members + (PORT + 20)).build(), "waits for another node");
     try (TestService peer = seed()) {
       final NodeConfig config = observer.set("members", members + peer.port()).build();
       final Configuration origin = config.configuration().restoredFrom(99);
@@ -281,7 +283,7 @@ class NodeEntryTest {
     return common()
         .set("cluster.id", "7")
         .set("node.id", "1")
-        .set("members", "1=127.0.0.1:25510,2=127.0.0.1:25520")
+        .set("members", "1=127.0.0.1:" + (PORT + 10) + ",2=127.0.0.1:" + (PORT + 20))
         .set("bootstrap", "true");
   }
 

@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +13,6 @@ import io.synod.paxos.PeerSender;
 import io.synod.paxos.VoteRanges;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.config.HostNames;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.PeerStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +11,6 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.PeerSender;
 import io.synod.paxos.Quorums;
-import io.synod.server.internal.node.host.TestPorts;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

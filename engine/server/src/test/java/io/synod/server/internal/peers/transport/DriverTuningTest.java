@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DriverTuningTest {
-  private static final int PORT = 28_910;
+  private static final int PORT = TestPorts.reserve(1);
   private static final String CHANNEL = "aeron:udp?term-length=64k|endpoint=127.0.0.1:" + PORT;
 
   private final String original = System.getProperty(DriverTuning.PROPERTY);

@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -15,7 +16,6 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.pki.TemporaryAuthority;
 import io.synod.server.common.DriverMode;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.cipher.CipherLibrary;
 import io.synod.server.internal.peers.cipher.DatagramCipher;
 import io.synod.server.internal.peers.cipher.KeyOffer;

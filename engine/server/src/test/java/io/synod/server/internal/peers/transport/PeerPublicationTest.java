@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.Aeron;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.BufferClaim;
-import io.synod.server.internal.node.host.TestPorts;
 import org.junit.jupiter.api.Test;
 
 class PeerPublicationTest {

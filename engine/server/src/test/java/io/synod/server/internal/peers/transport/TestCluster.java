@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.test.TestPorts;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
@@ -12,7 +13,6 @@ import io.synod.paxos.PeerHandler;
 import io.synod.paxos.PeerSender;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.StateHashHandler;
-import io.synod.server.internal.node.host.TestPorts;
 import io.synod.server.internal.peers.control.ControlMessage;
 import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.peers.control.TestService;

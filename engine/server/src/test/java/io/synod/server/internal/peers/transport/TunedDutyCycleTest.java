@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a driver that sends to itself. The caller's clock is frozen unless a test advances it. */
 @Timeout(60)
 class TunedDutyCycleTest implements Agent {
-  private static final String CHANNEL = "aeron:udp?endpoint=127.0.0.1:28900|term-length=1m";
+  private static final String CHANNEL = "aeron:udp?endpoint=127.0.0.1:" + TestPorts.reserve(1) + "|term-length=1m";
   private static final int LENGTH = 1200;
 
   private final UnsafeBuffer message = new UnsafeBuffer(new byte[LENGTH]);

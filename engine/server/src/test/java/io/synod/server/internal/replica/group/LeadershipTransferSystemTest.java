@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.group;
 
+import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 class LeadershipTransferSystemTest {
-  private static final int BASE_PORT = 22700;
+  private static final int BASE_PORT = TestPorts.reserve();
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
