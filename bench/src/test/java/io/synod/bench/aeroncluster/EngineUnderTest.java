@@ -1,6 +1,6 @@
 package io.synod.bench.aeroncluster;
 
-import static io.synod.aeron.Inbox.await;
+import static io.synod.test.Await.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.synod.aeron.Inbox;

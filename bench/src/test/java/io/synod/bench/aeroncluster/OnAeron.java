@@ -1,7 +1,7 @@
 package io.synod.bench.aeroncluster;
 
+import static io.synod.test.Await.await;
 import io.synod.test.TestPorts;
-import static io.synod.aeron.Inbox.await;
 
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredService;

@@ -1,6 +1,6 @@
 package io.synod.bench.aeroncluster;
 
-import static io.synod.aeron.Inbox.await;
+import static io.synod.test.Await.await;
 
 import io.aeron.cluster.service.ClusteredService;
 import io.synod.aeron.ClusteredServiceMachine;

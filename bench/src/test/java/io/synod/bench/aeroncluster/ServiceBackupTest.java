@@ -1,8 +1,8 @@
 package io.synod.bench.aeroncluster;
 
+import static io.synod.test.Await.await;
 import io.synod.test.TestPorts;
 import static io.synod.aeron.AuctionHouse.text;
-import static io.synod.aeron.Inbox.await;
 import static io.synod.bench.aeroncluster.MigrationTest.synod;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,5 +1,7 @@
 package io.synod.bench.demo;
 
+import static io.synod.test.Await.polling;
+import static io.synod.test.Await.await;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -24,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class DemoTest {
-  private static final long TIMEOUT_S = 60;
   private static final int NODES = 3;
 
   @TempDir private Path directory;
@@ -97,7 +98,7 @@ class DemoTest {
     final ChildProcess demo = start(log);
     final List<ProcessHandle> nodes = awaitNodes(demo, log);
     demo.kill();
-    await("the nodes end", () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
+    polling(20).alias("the nodes end").until( () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
     assertTrue(Files.exists(dataOf(log)), "it had no time to remove its data");
     OwnedDirectory.unique(directory, "next").close();
     assertTrue(Files.notExists(dataOf(log)), "data is left in " + dataOf(log));
@@ -112,8 +113,7 @@ class DemoTest {
   }
 
   private static List<ProcessHandle> awaitNodes(final ChildProcess demo, final Path log) {
-    await(
-        "a leader",
+    polling(20).alias("a leader").until(
         () -> {
           demo.checkAlive();
           return read(log).contains(" leads;");
@@ -139,11 +139,4 @@ class DemoTest {
     }
   }
 
-  private static void await(final String what, final BooleanSupplier condition) {
-    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadlineNs < 0, "timed out waiting for " + what);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-    }
-  }
 }

@@ -1,5 +1,7 @@
 package io.synod.bench.demo;
 
+import static io.synod.test.Await.polling;
+import io.synod.test.Await;
 import io.synod.test.TestPorts;
 import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -79,11 +81,12 @@ class TerminalTest {
 
   private static void await(final Process process, final Path screen, final String text)
       throws IOException {
-    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
-    while (!Files.readString(screen).contains(text)) {
-      assertTrue(process.isAlive(), Files.readString(screen));
-      assertTrue(System.nanoTime() - deadlineNs < 0, Files.readString(screen));
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-    }
+    Await.await(polling(20), () -> Files.readString(screen), () -> {
+ final boolean isDone = Files.readString(screen).contains(text);
+ if (!isDone) {
+assertTrue(process.isAlive(), Files.readString(screen));
+}
+ return isDone;
+});
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.bench.run;
 
+import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -162,14 +163,7 @@ class RunningClusterTest {
     }
   }
 
-  private static CommandRun awaitStatus(final int exitCode, final String nodes)
-      throws InterruptedException {
-    CommandRun run = CommandRun.of("status", "--nodes", nodes);
-    for (int attempt = 0; attempt < 300 && run.exitCode() != exitCode; attempt++) {
-      Thread.sleep(100);
-      run = CommandRun.of("status", "--nodes", nodes);
-    }
-    assertEquals(exitCode, run.exitCode(), run.out());
-    return run;
-  }
+  private static CommandRun awaitStatus(final int exitCode, final String nodes) {
+ return polling(100).until(() -> CommandRun.of("status", "--nodes", nodes), run -> run.exitCode() == exitCode);
+}
 }

@@ -1,5 +1,6 @@
 package io.synod.aeron;
 
+import static io.synod.test.Await.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.aeron.cluster.client.EgressListener;
@@ -18,16 +19,6 @@ public final class Inbox implements EgressListener {
   public final Queue<String> events = new ArrayDeque<>();
   public int newLeaders;
 
-  /** Waits until a condition holds, and fails after a minute. */
-  public static void await(final BooleanSupplier condition) {
-    final long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadlineNs > 0) {
-        throw new AssertionError("timed out");
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-    }
-  }
 
   /** Polls until there is a message, and removes it. */
   public String next(final Runnable poll) {

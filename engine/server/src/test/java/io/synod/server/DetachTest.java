@@ -1,6 +1,6 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
+import io.synod.test.Await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -14,6 +14,7 @@ import io.synod.client.OutcomeUnknownException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -125,9 +125,7 @@ class DetachTest {
       assertEquals(10, join(send(first, 10)).getLong(0));
       // The node runs only inside cluster.await, so this command gets no reply.
       final CompletableFuture<DirectBuffer> pending = send(first, 20);
-      while (first.nextSequence() < 3 && !pending.isDone()) {
-        LockSupport.parkNanos(100_000);
-      }
+      Await.await(() -> first.nextSequence() >= 3 || pending.isDone());
 
       token = first.detach();
       assertTrue(pending.isDone());

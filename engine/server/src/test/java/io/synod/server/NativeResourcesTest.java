@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import static io.synod.test.Await.await;
 import io.synod.test.TestPorts;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.NativeMemory;
@@ -23,6 +24,6 @@ class NativeResourcesTest {
       cluster.start(2, true, new EchoMachine());
       cluster.connect(cluster.clientContext(1).tls(cluster.certificate(Role.CLIENT, "ann")));
     }
-    TestPort.await(() -> NativeMemory.unclosed() <= before);
+    await(() -> NativeMemory.unclosed() <= before);
   }
 }

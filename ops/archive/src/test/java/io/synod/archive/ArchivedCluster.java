@@ -1,5 +1,6 @@
 package io.synod.archive;
 
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -153,14 +154,15 @@ final class ArchivedCluster implements AutoCloseable {
     }
   }
 
-  void await(final BooleanSupplier condition) {
-    final long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      archivers.forEach(archiver -> archiver.end().getNow(null));
-      assertTrue(System.nanoTime() - startNs < TIMEOUT.toNanos(), "timed out");
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-    }
-  }
+void await(final BooleanSupplier condition) {
+polling(50).until(() -> {
+ final boolean isDone = condition.getAsBoolean();
+ if (!isDone) {
+archivers.forEach(archiver -> archiver.end().getNow(null));
+}
+ return isDone;
+});
+}
 
   @Override
   public void close() {

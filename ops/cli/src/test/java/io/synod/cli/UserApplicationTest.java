@@ -1,5 +1,6 @@
 package io.synod.cli;
 
+import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -318,9 +319,7 @@ class UserApplicationTest {
 
   private static void awaitStatus(final String endpoint, final Predicate<String> condition)
       throws InterruptedException {
-    while (!condition.test(CommandRun.of("status", "--nodes=" + endpoint).out())) {
-      Thread.sleep(100);
-    }
+polling(100).until(() -> CommandRun.of("status", "--nodes=" + endpoint).out(), condition);
   }
 
   private static SynodClient connect(final String endpoint) {

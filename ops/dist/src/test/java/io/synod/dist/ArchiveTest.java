@@ -1,5 +1,7 @@
 package io.synod.dist;
 
+import static io.synod.test.Await.polling;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -117,11 +119,13 @@ class ArchiveTest {
                 + HOME
                 + "/bin/synod' exchange gateway --nodes 127.0.0.1:9 --store s --port 0");
     try {
-      final long deadline = System.nanoTime() + 60_000_000_000L;
-      while (!gateway.output().contains("SenderCompID=CLIENT")) {
-        assertTrue(gateway.process().isAlive() && System.nanoTime() < deadline, gateway.output());
-        Thread.sleep(20);
-      }
+await(polling(20), gateway::output, () -> {
+ final boolean isDone = gateway.output().contains("SenderCompID=CLIENT");
+ if (!isDone) {
+assertTrue(gateway.process().isAlive(), gateway.output());
+}
+ return isDone;
+});
     } finally {
       gateway.process().destroy();
     }

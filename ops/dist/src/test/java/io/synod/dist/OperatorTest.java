@@ -1,5 +1,8 @@
 package io.synod.dist;
 
+import java.util.concurrent.atomic.AtomicReference;
+import static io.synod.test.Await.polling;
+import static io.synod.test.Await.await;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -122,20 +125,19 @@ class OperatorTest {
   }
 
   /** Repeats a command while the cluster starts or elects a leader, and returns its output. */
-  private String awaitSuccess(final Shell shell, final String command) throws Exception {
-    final long startNs = System.nanoTime();
-    while (true) {
-      final Job job = shell.start(command);
-      if (job.awaitExit() == 0) {
-        return job.output();
-      }
-      for (final Job node : nodes) {
-        assertTrue(node.process().isAlive(), node.output());
-      }
-      assertTrue(System.nanoTime() - startNs < TimeUnit.MINUTES.toNanos(1), job.output());
-      Thread.sleep(1_000);
-    }
-  }
+  private String awaitSuccess(final Shell shell, final String command) {
+final AtomicReference<String> output = new AtomicReference<>();
+await(polling(1_000), output::get, () -> {
+final Job job = shell.start(command);
+final boolean hasSucceeded = job.awaitExit() == 0;
+output.set(job.output());
+for (final Job node : nodes) {
+assertTrue(hasSucceeded || node.process().isAlive(), node.output());
+}
+return hasSucceeded;
+});
+return output.get();
+}
 
   private static void assertContains(final String expected, final String text) {
     assertTrue(text.contains(expected), text);

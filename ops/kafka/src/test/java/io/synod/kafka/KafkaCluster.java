@@ -1,5 +1,8 @@
 package io.synod.kafka;
 
+import java.util.concurrent.Callable;
+import static io.synod.test.Await.polling;
+import io.synod.test.Await;
 import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -147,19 +150,17 @@ final class KafkaCluster implements AutoCloseable {
     return last.get();
   }
 
-  interface Condition {
-    boolean holds() throws InterruptedException;
-  }
 
-  void await(final Supplier<String> what, final Condition condition) throws InterruptedException {
-    final long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
-    while (!condition.holds()) {
-      assertTrue(
-          processes.stream().allMatch(Process::isAlive) && System.nanoTime() - deadlineNs < 0,
-          () -> "waited in vain for " + what.get() + "; see the logs in " + directory);
-      Thread.sleep(100);
-    }
-  }
+void await(final Supplier<String> what, final Callable<Boolean> condition) {
+final Supplier<String> state = () -> what.get() + "; see the logs in " + directory;
+Await.await(polling(100), state::get, () -> {
+ final boolean isDone = condition.call();
+ if (!isDone) {
+assertTrue(processes.stream().allMatch(Process::isAlive), () -> "a process ended while waiting for " + state.get());
+}
+ return isDone;
+});
+}
 
   KafkaConsumer<String, String> consumer(final String topic, final String isolationLevel) {
     final KafkaConsumer<String, String> consumer =

@@ -1,5 +1,8 @@
 package io.synod.testkit;
 
+import java.util.concurrent.Callable;
+import static io.synod.test.Await.polling;
+import io.synod.test.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -245,13 +248,9 @@ class NodeLogTest {
     await("node " + id + " to be ready", () -> cluster.node(id).notReadyReason().isEmpty());
   }
 
-  private void await(final String what, final BooleanSupplier condition) {
-    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadlineNs < 0, () -> "timed out on " + what + ": " + log());
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-    }
-  }
+private void await(final String what, final Callable<Boolean> condition) {
+Await.await(polling(10), () -> what + ": " + log(), condition);
+}
 
   private String log() {
     return err.toString(UTF_8);

@@ -1,5 +1,6 @@
 package io.synod.acceptance.archive;
 
+import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static io.synod.bench.process.LoopbackCluster.IDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -328,18 +329,18 @@ class DisasterTest {
     return index;
   }
 
-  private void await(final String what, final BooleanSupplier condition)
-      throws InterruptedException {
-    final long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      cluster.checkAlive();
-      if (archiver != null) {
-        archiver.checkAlive();
-      }
-      assertTrue(System.nanoTime() - startNs < TIMEOUT.toNanos(), "timed out waiting for " + what);
-      Thread.sleep(100);
-    }
-  }
+private void await(final String what, final BooleanSupplier condition) {
+polling(100).alias(what).atMost(TIMEOUT).until(() -> {
+ final boolean isDone = condition.getAsBoolean();
+ if (!isDone) {
+cluster.checkAlive();
+if (archiver != null) {
+archiver.checkAlive();
+}
+}
+ return isDone;
+});
+}
 
   private String synod(final String... arguments) {
     final List<String> all = new ArrayList<>(List.of(arguments));

@@ -1,5 +1,6 @@
 package io.synod.acceptance.chaos;
 
+import static io.synod.test.Await.await;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -36,9 +37,7 @@ class SyncDelayTest {
     assertFalse(delay.hasDelayed());
     final FutureTask<Void> sync = new FutureTask<>(() -> sync(delay, call));
     new Thread(sync).start();
-    while (!delay.hasDelayed() && !sync.isDone()) {
-      Thread.sleep(1);
-    }
+await(() -> delay.hasDelayed() || sync.isDone());
     assertThrows(TimeoutException.class, () -> sync.get(50, TimeUnit.MILLISECONDS));
 
     delay.set(0);

@@ -1,5 +1,6 @@
 package io.synod.acceptance.faulty;
 
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.archive.Archive;
@@ -57,10 +58,13 @@ public final class BackgroundArchiver implements AutoCloseable {
   }
 
   private void await(final Predicate<Archive> condition) throws InterruptedException {
-    while (!Archive.isArchive(destination) || !holds(condition)) {
-      assertTrue(thread.isAlive(), "the archiver has ended");
-      Thread.sleep(50);
-    }
+polling(50).until(() -> {
+ final boolean isDone = Archive.isArchive(destination) && holds(condition);
+ if (!isDone) {
+assertTrue(thread.isAlive(), "the archiver has ended");
+}
+ return isDone;
+});
   }
 
   private boolean holds(final Predicate<Archive> condition) {

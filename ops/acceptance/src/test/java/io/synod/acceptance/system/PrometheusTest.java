@@ -1,5 +1,7 @@
 package io.synod.acceptance.system;
 
+import static io.synod.test.Await.polling;
+import io.synod.test.Await;
 import io.synod.test.TestPorts;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
@@ -290,22 +292,9 @@ class PrometheusTest {
         HttpResponse.BodyHandlers.ofString());
   }
 
-  private void await(final String goal, final Callable<Boolean> condition) throws Exception {
-    final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-    IOException last = null;
-    while (System.nanoTime() - deadlineNs < 0) {
-      try {
-        if (condition.call()) {
-          return;
-        }
-      } catch (final IOException e) {
-        last = e;
-      }
-      TimeUnit.MILLISECONDS.sleep(100);
-    }
-    throw new AssertionError(
-        "timed out: " + goal + "\n" + Files.readString(directory.resolve("prometheus.log")), last);
-  }
+private void await(final String goal, final Callable<Boolean> condition) {
+Await.await(polling(100).ignoreExceptionsInstanceOf(IOException.class), () -> goal + "\n" + Files.readString(directory.resolve("prometheus.log")), condition);
+}
 
   private void promtool(final String input, final String... arguments) throws Exception {
     final List<String> command = new ArrayList<>(List.of(program("promtool")));

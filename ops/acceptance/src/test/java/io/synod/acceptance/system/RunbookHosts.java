@@ -1,5 +1,7 @@
 package io.synod.acceptance.system;
 
+import java.time.Duration;
+import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -215,9 +217,7 @@ final class RunbookHosts extends ProcessCluster {
   void awaitFailure(final String host, final String error)
       throws IOException, InterruptedException {
     allowExit(id(host));
-    while (!Files.readString(directory.resolve(host + ".log")).contains(error)) {
-      Thread.sleep(100);
-    }
+polling(100).atMost(Duration.ofMinutes(10)).until(() -> Files.readString(directory.resolve(host + ".log")).contains(error));
   }
 
   void awaitMembers() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -47,12 +48,15 @@ final class RunbookLoad implements AutoCloseable {
       new Thread(task, "runbook-load").start();
     }
     final long target = deposits.get() + 1 + commands.size();
-    while (deposits.get() < target) {
-      if (task.isDone()) {
-        stop();
-      }
-      Thread.sleep(PAUSE_MS);
-    }
+polling(PAUSE_MS).atMost(Duration.ofMinutes(10)).until(() -> {
+ final boolean isDone = deposits.get() >= target;
+ if (!isDone) {
+if (task.isDone()) {
+stop();
+}
+}
+ return isDone;
+});
   }
 
   void assertVersion(final int expected) {

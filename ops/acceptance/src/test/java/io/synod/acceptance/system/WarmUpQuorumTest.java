@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,9 +40,7 @@ class WarmUpQuorumTest implements WarmUpWorkload {
       cluster.awaitLeader();
       cluster.stop(1);
       cluster.awaitLeader();
-      while (!cluster.node(2).notReadyReason().isEmpty()) {
-        Thread.sleep(10);
-      }
+polling(10).until(() -> cluster.node(2).notReadyReason().isEmpty());
 
       // The warm-up is too slow to complete, so only the loss of node 3 can end it.
       victim = cluster.node(3);

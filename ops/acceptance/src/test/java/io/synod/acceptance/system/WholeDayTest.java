@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -199,10 +200,13 @@ class WholeDayTest {
     cluster.kill(leader);
     cluster.awaitExit(leader);
     cluster.start(leader);
-    while (!cluster.isReady(leader)) {
-      cluster.checkAlive();
-      TimeUnit.SECONDS.sleep(1);
-    }
+polling(1_000).forever().until(() -> {
+ final boolean isDone = cluster.isReady(leader);
+ if (!isDone) {
+cluster.checkAlive();
+}
+ return isDone;
+});
     return leader;
   }
 

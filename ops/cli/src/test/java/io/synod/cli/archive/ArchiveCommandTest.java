@@ -1,5 +1,6 @@
 package io.synod.cli.archive;
 
+import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -151,10 +152,13 @@ class ArchiveCommandTest {
   private void addAndAwait(final ChildProcess archiver) throws InterruptedException {
     add(10);
     final long applied = cluster.runner(1).stateHash().join().appliedThrough();
-    while (!Files.exists(archive.resolve("synod-archive")) || lastInstance() < applied) {
-      archiver.checkAlive();
-      Thread.sleep(50);
-    }
+polling(50).atMost(Duration.ofMinutes(5)).until(() -> {
+ final boolean isDone = Files.exists(archive.resolve("synod-archive")) && lastInstance() >= applied;
+ if (!isDone) {
+archiver.checkAlive();
+}
+ return isDone;
+});
   }
 
   private long lastInstance() {

@@ -1,5 +1,6 @@
 package io.synod.cli.status;
 
+import static io.synod.test.Await.await;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,10 +34,7 @@ class AdminTokenTest {
     final Path token = tokenFile("token", "0123456789abcdef");
     final Path wrong = tokenFile("wrong", "fedcba9876543210");
     try (SynodNode node = SynodNode.launch(context(token), new SumMachine())) {
-      while (node.metric(Metric.APPLIED_INSTANCE.key(), 0) == 0) {
-        assertTrue(!Thread.currentThread().isInterrupted(), "the node was not elected");
-        LockSupport.parkNanos(1_000_000);
-      }
+await("the election", () -> node.metric(Metric.APPLIED_INSTANCE.key(), 0) != 0);
       final CommandRun without = CommandRun.of("snapshot", "take", endpoint);
       assertEquals(1, without.exitCode());
       assertTrue(without.err().contains("--token"), without.err());
@@ -66,10 +64,7 @@ class AdminTokenTest {
     final String read = "--token=" + secure.get("admin.read.token.file");
 
     try (SynodNode node = SynodNode.launch(context, new SumMachine())) {
-      while (node.metric(Metric.APPLIED_INSTANCE.key(), 0) == 0) {
-        assertTrue(!Thread.currentThread().isInterrupted(), "the node was not elected");
-        LockSupport.parkNanos(1_000_000);
-      }
+await("the election", () -> node.metric(Metric.APPLIED_INSTANCE.key(), 0) != 0);
       final CommandRun change =
           CommandRun.of("members", "add", "127.0.0.1:1", "--config=" + config);
       assertEquals(0, change.exitCode(), change.err());

@@ -1,5 +1,6 @@
 package io.synod.cli.status;
 
+import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -50,14 +51,11 @@ class WarmUpStatusTest implements WarmUpWorkload {
     launcher.start();
     try {
       final Set<String> counts = new HashSet<>();
-      while (counts.size() < 2) {
-        assertFalse(start.isDone(), "the start has ended");
-        PROGRESS
-            .matcher(CommandRun.of("status", "--nodes=" + endpoint).out())
-            .results()
-            .forEach(result -> counts.add(result.group(1)));
-        Thread.sleep(500);
-      }
+polling(500).until(() -> {
+assertFalse(start.isDone(), "the start has ended");
+PROGRESS.matcher(CommandRun.of("status", "--nodes=" + endpoint).out()).results().forEach(result -> counts.add(result.group(1)));
+return counts.size() >= 2;
+});
     } finally {
       launcher.interrupt();
       launcher.join();

@@ -1,5 +1,6 @@
 package io.synod.examples.quickstart;
 
+import static io.synod.test.Await.await;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -83,9 +84,7 @@ class FeedExampleTest {
     final Thread thread = new Thread(example);
     try {
       thread.start();
-      while (thread.isAlive() && lines(printed).stream().noneMatch(line -> line.startsWith(last))) {
-        Thread.sleep(10);
-      }
+await(() -> !thread.isAlive() || lines(printed).stream().anyMatch(line -> line.startsWith(last)));
     } finally {
       thread.interrupt();
       thread.join();

@@ -1,5 +1,6 @@
 package io.synod.examples.quickstart;
 
+import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -135,10 +136,13 @@ class JournalExampleTest {
   }
 
   private void await(final Process reader, final Callable<Boolean> condition) throws Exception {
-    while (!condition.call()) {
-      assertTrue(reader.isAlive(), output(reader));
-      Thread.sleep(100);
-    }
+polling(100).until(() -> {
+ final boolean isDone = condition.call();
+ if (!isDone) {
+assertTrue(reader.isAlive(), output(reader));
+}
+ return isDone;
+});
   }
 
   /** Ignores repetitions, because a restarted node votes again for its last instances. */

@@ -1,5 +1,6 @@
 package io.synod.examples.exchange.fix;
 
+import static io.synod.test.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -138,7 +139,7 @@ class FixLoadTest {
       }
       final int last = trader.expect("150=I 11=499").getHeader().getInt(MsgSeqNum.FIELD);
       // The client counts a message after it has delivered it.
-      Trader.await(() -> trader.session().getExpectedTargetNum() > last);
+      await(() -> trader.session().getExpectedTargetNum() > last);
       trader.session().setNextTargetMsgSeqNum(2);
       trader.send("H", "11=last 55=ACME 54=1");
       for (int i = 0; i < 500; i++) {
@@ -194,7 +195,7 @@ class FixLoadTest {
       for (int i = 0; i < 2 * StoreSender.MAX_RESENDS; i++) {
         client.send("2", "7=1 16=0");
       }
-      Trader.await(() -> !engine(name).hasResponder());
+      await(() -> !engine(name).hasResponder());
       trade(bystander);
       // The old connection still has unread output, and its end must not affect the new one.
       try (RawClient again = logOn(gateway, name)) {
@@ -269,7 +270,7 @@ class FixLoadTest {
             client.send("1", "112=" + LONG);
             text = client.expect("49=SYNOD").getOptionalString(58).orElse("");
           }
-          Trader.await(() -> !engine(name).hasResponder());
+          await(() -> !engine(name).hasResponder());
           next = engine(name).getExpectedTargetNum();
         }
       }
@@ -296,7 +297,7 @@ class FixLoadTest {
         client.expect("35=A");
         client.send("2", "7=2 16=0");
         client.send("D", "11=meanwhile" + BUY);
-        Trader.await(() -> venue.state(name).openOrders() == 1);
+        await(() -> venue.state(name).openOrders() == 1);
         final Thread flood = new Thread(() -> sendUntilClosed(client, "H", LONG_STATUS));
         flood.start();
         flood.join(3_000);
@@ -340,7 +341,7 @@ class FixLoadTest {
         client.send("H", LONG_STATUS);
         last = client.expect("49=SYNOD");
       } while (last.isSetField(150));
-      Trader.await(() -> !engine(name).hasResponder());
+      await(() -> !engine(name).hasResponder());
       return last;
     }
   }

@@ -1,5 +1,7 @@
 package io.synod.examples.exchange.fix;
 
+import static io.synod.test.Await.polling;
+import static io.synod.test.Await.await;
 import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -100,7 +102,7 @@ class FixRecoveryTest {
             trader.send("D", "11=" + ++sent + BUY);
           }
           final int target = sent - 90;
-          Trader.await(() -> trader.received.size() >= target);
+          await(() -> trader.received.size() >= target);
           gateway.destroyForcibly().waitFor();
           gateway = spawn(name, port, log);
         }
@@ -170,7 +172,7 @@ class FixRecoveryTest {
         client.expect("11=b 17=2 150=0");
         client.expect("11=b 17=3 150=4 58=SELF_TRADE");
       }
-      Trader.await(() -> venue.state(name).openOrders() == 0);
+      await(() -> venue.state(name).openOrders() == 0);
       try (RawClient client = new RawClient(gateway, name, 1).logOn("141=Y")) {
         client.expect("35=A 34=1 141=Y");
         client.expect("34=2 11=a 17=4 150=4 58=DISCONNECTED");
@@ -195,7 +197,7 @@ class FixRecoveryTest {
       crashed.call(commands.buffer(), 0, commands.length(), Duration.ofSeconds(60));
       try (RawClient client = new RawClient(gateway, name, 1).logOn("")) {
         client.expect("35=A");
-        Trader.await(crashed::isPermanentlyRejected);
+        await(crashed::isPermanentlyRejected);
       }
     }
   }
@@ -261,7 +263,7 @@ class FixRecoveryTest {
       try {
         final int logouts = trader.logouts.get();
         trader.send("D", "11=a" + BUY);
-        Trader.await(() -> trader.logouts.get() > logouts);
+        await(() -> trader.logouts.get() > logouts);
       } finally {
         venue.cluster.nodeIds().forEach(venue.cluster::reconnect);
       }
@@ -320,10 +322,13 @@ class FixRecoveryTest {
             .redirectOutput(log.toFile())
             .redirectError(errors.toFile())
             .start();
-    while (!Files.readString(log).contains("LogonTag")) {
-      assertTrue(process.isAlive(), Files.readString(errors));
-      Thread.sleep(10);
-    }
+polling(10).until(() -> {
+ final boolean isDone = Files.readString(log).contains("LogonTag");
+ if (!isDone) {
+assertTrue(process.isAlive(), Files.readString(errors));
+}
+ return isDone;
+});
     return process;
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.examples.exchange.fix;
 
+import static io.synod.test.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -52,13 +53,6 @@ final class Trader extends ApplicationAdapter implements AutoCloseable {
     await(() -> session().isLoggedOn());
   }
 
-  static void await(final BooleanSupplier condition) {
-    final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < deadline, "the condition did not become true");
-      LockSupport.parkNanos(1_000_000);
-    }
-  }
 
   /** Asserts that a message has the given {@code tag=value} pairs, which spaces separate. */
   static Message check(final Message message, final String fields) {

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -345,12 +346,6 @@ class EventFeedTest {
     logged.add(message);
   }
 
-  private static void await(final BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertFalse(Thread.currentThread().isInterrupted(), "the test timed out");
-      Thread.onSpinWait();
-    }
-  }
 
   private static void publish(final EventSink events, final long from, final long through) {
     final UnsafeBuffer event = new UnsafeBuffer(new byte[LENGTH]);

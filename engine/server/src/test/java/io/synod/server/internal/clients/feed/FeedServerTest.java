@@ -1,9 +1,9 @@
 package io.synod.server.internal.clients.feed;
 
+import static io.synod.test.Await.await;
 import io.synod.test.TestPorts;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
 import static io.synod.server.internal.clients.listener.TestPort.TIMEOUT_MS;
-import static io.synod.server.internal.clients.listener.TestPort.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -119,7 +119,7 @@ class FeedServerTest {
     assertEquals(3019, pages.last);
     feed.close();
     reader.close();
-    TestPort.await(() -> node.port.listener.connections() == 0);
+    await(() -> node.port.listener.connections() == 0);
     assertThrows(IllegalStateException.class, () -> reader.read(1, pages));
   }
 
@@ -355,10 +355,10 @@ class FeedServerTest {
         (number, timeNs, buffer, offset, length) -> {
           seen.add(number);
           final long startNs = System.nanoTime();
-          TestPort.await(() -> System.nanoTime() - startNs > 1_100_000_000L);
+          await(() -> System.nanoTime() - startNs > 1_100_000_000L);
         };
     try (FeedSubscriber feed = FeedSubscriber.connect(context("ann", node), 1, slow)) {
-      TestPort.await(
+      await(
           () -> {
             final int before = seen.size();
             feed.poll();

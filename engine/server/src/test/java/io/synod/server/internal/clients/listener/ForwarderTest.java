@@ -1,10 +1,10 @@
 package io.synod.server.internal.clients.listener;
 
+import static io.synod.test.Await.await;
 import static io.synod.net.protocol.Service.MEMBER;
 import static io.synod.net.protocol.Service.SESSION;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
 import static io.synod.server.internal.clients.listener.TestPort.ROOMY;
-import static io.synod.server.internal.clients.listener.TestPort.await;
 import static io.synod.server.internal.clients.listener.TestPort.awaitFailure;
 import static io.synod.server.internal.clients.listener.TestPort.greet;
 import static io.synod.server.internal.clients.listener.TestPort.transfer;

@@ -1,12 +1,12 @@
 package io.synod.server.internal.clients.listener;
 
+import static io.synod.test.Await.await;
 import io.synod.test.ChildJvm;
 import static io.synod.net.protocol.Service.FEED;
 import static io.synod.net.protocol.Service.SESSION;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
 import static io.synod.server.internal.clients.listener.TestPort.ROOMY;
 import static io.synod.server.internal.clients.listener.TestPort.TIMEOUT_MS;
-import static io.synod.server.internal.clients.listener.TestPort.await;
 import static io.synod.server.internal.clients.listener.TestPort.awaitFailure;
 import static io.synod.server.internal.clients.listener.TestPort.transfer;
 import static org.junit.jupiter.api.Assertions.assertEquals;

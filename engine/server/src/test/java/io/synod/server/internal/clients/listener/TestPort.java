@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.listener;
 
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,14 +56,6 @@ public final class TestPort implements ErrorLogger, AutoCloseable {
     listener.registerMetrics(metrics);
   }
 
-  public static void await(final BooleanSupplier condition) {
-    final long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertTrue(
-          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs) < TIMEOUT_MS, "timed out");
-      LockSupport.parkNanos(200_000);
-    }
-  }
 
   /** Reads until a stream ends, and returns why it did. */
   static String awaitFailure(final SocketStream stream) {

@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.control;
 
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -162,11 +163,7 @@ class ControlServerTest {
     final Thread closer = new Thread(slow::close);
     closer.setDaemon(true);
     closer.start();
-    while (Stream.of(closer.getStackTrace())
-            .noneMatch(frame -> frame.getClassName().equals(ControlServer.class.getName()))
-        || closer.getState() != Thread.State.TIMED_WAITING) {
-      Thread.sleep(1);
-    }
+await(() -> Stream.of(closer.getStackTrace()).anyMatch(frame -> frame.getClassName().equals(ControlServer.class.getName())) && closer.getState() == Thread.State.TIMED_WAITING);
 
     mayAnswer.countDown();
 

@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.transport;
 
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.aeron.Aeron;
@@ -53,10 +54,7 @@ class DriverClocksTest {
       try (Aeron closed = Aeron.connect(clock.configure(clientContext(driver)))) {
         counter = closed.addCounter(1001, "freed with its client");
       }
-      while (observer.countersReader().getCounterState(counter.id())
-          == CountersReader.RECORD_ALLOCATED) {
-        Thread.sleep(1);
-      }
+await(() -> observer.countersReader().getCounterState(counter.id()) != CountersReader.RECORD_ALLOCATED);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import static io.synod.test.Await.await;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.read;
 import static io.synod.server.internal.storage.journal.Held.settings;
@@ -38,7 +39,6 @@ class JournalBarrierTest {
   private static final int RECORDS = 1_500;
   private static final int MAX_VALUE = 400;
   private static final int KILLS = 30;
-  private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(10);
 
   @TempDir Path temp;
 
@@ -242,11 +242,4 @@ class JournalBarrierTest {
     return settings(directory()).withDurability(durability).withBootstrap(true);
   }
 
-  private static void await(final BooleanSupplier condition) {
-    final long deadlineNs = System.nanoTime() + DEADLINE_NS;
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadlineNs < 0, "timed out");
-      Thread.onSpinWait();
-    }
-  }
 }

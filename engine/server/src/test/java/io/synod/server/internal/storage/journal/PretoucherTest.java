@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.management.ThreadMXBean;
@@ -72,9 +73,7 @@ class PretoucherTest {
     mapped.setMemory(0, LENGTH, (byte) 1);
     try (Pretoucher space = new Pretoucher(file, mapped, 0, LENGTHS, true, ThreadWorker::new)) {
       space.ensure(10 * ROUND_LENGTH, ROUND_LENGTH);
-      while (mapped.getByteVolatile(11 * ROUND_LENGTH - 1) != 0) {
-        Thread.onSpinWait();
-      }
+await(() -> mapped.getByteVolatile(11 * ROUND_LENGTH - 1) == 0);
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }
 

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import static io.synod.test.Await.await;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.read;
 import static io.synod.server.internal.storage.journal.Held.settings;
@@ -158,9 +159,7 @@ class RedoLogTest {
         final long shortVote = ++last;
         vote(journal, shortVote, BALLOT, text(shortVote).repeat(3));
         countLongVotes(journal, 1);
-        while (!isLogged(last)) {
-          Thread.onSpinWait();
-        }
+await(() -> isLogged(last));
         assertTrue(isLogged(shortVote), () -> "instance " + shortVote);
       }
     }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import static io.synod.test.Await.await;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.read;
 import static io.synod.server.internal.storage.journal.Held.reopen;
@@ -407,10 +408,7 @@ class SegmentReuseTest {
   }
 
   private static void awaitShortage(final Journal journal) {
-    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (journal.outOfSpaceReason().isEmpty() && System.nanoTime() - deadlineNs < 0) {
-      Thread.onSpinWait();
-    }
+    await("a shortage of space", () -> !journal.outOfSpaceReason().isEmpty());
   }
 
   private static Path newest(final Path directory) throws IOException {

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.journal;
 
+import static io.synod.test.Await.await;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.read;
 import static io.synod.server.internal.storage.journal.Held.settings;
@@ -54,7 +55,6 @@ class TornTailTest {
   private static final int MAX_VALUE = 1_500;
   private static final int MARKED = 50;
   private static final int LAST = 60;
-  private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(10);
   private static final String FILLER = "x".repeat(200);
 
   @TempDir Path temp;
@@ -483,11 +483,4 @@ class TornTailTest {
     return Held.opened(settings(left).withDurability(Durability.DURABLE), held);
   }
 
-  private static void await(final BooleanSupplier condition) {
-    final long deadlineNs = System.nanoTime() + DEADLINE_NS;
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadlineNs < 0, "timed out");
-      Thread.onSpinWait();
-    }
-  }
 }

@@ -1,5 +1,8 @@
 package io.synod.server.internal.storage.snapshot;
 
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -681,13 +684,10 @@ class CompactionTest {
         "room");
   }
 
-  private static void await(final BooleanSupplier condition, final String what) {
-    final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - deadlineNs < 0, () -> "timed out: " + what);
-      Thread.onSpinWait();
-    }
-  }
+private static void await(final Callable<Boolean> condition, final String what) {
+// Some mutants fail here, so the timeout is short.
+polling(1).alias(what).atMost(Duration.ofSeconds(20)).until(condition);
+}
 
   /** Reads only the names, because the preallocator renames files meanwhile. */
   private long files() {
