@@ -38,6 +38,12 @@
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
     </dependency>
+    <!-- For the state machines that the tests of other modules share. -->
+    <dependency>
+      <groupId>io.synod</groupId>
+      <artifactId>synod-api</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

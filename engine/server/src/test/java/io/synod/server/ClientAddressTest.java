@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.PublishingMachine;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -110,7 +111,7 @@ class ClientAddressTest {
 
         cluster.stop(1);
         dns.put("node", "127.0.0.2");
-        cluster.start(1, cluster.context(1).set("bind.address", "127.0.0.2"), new Publisher());
+        cluster.start(1, cluster.context(1).set("bind.address", "127.0.0.2"), new PublishingMachine());
 
         cluster.await("an accepted offer", () -> client.offer(command, 0, 8) > 0);
         cluster.await("the reply", () -> !client.hasInFlightCommands());
@@ -124,7 +125,7 @@ class ClientAddressTest {
     final TestCluster cluster =
         new TestCluster(
             directory, BASE_PORT, node -> settings.accept(node.feedMaxBytes(64 << 20)), "server");
-    cluster.start(1, true, new Publisher());
+    cluster.start(1, true, new PublishingMachine());
     return cluster;
   }
 
@@ -144,25 +145,4 @@ class ClientAddressTest {
     }
   }
 
-  private static final class Publisher implements StateMachine {
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      context.publish(buffer, offset, length);
-    }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
-
-    @Override
-    public long stateHash() {
-      return 0;
-    }
-  }
 }

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.CounterMachine;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,34 +52,13 @@ class DatagramFuzzTest {
   private long lastEvent;
 
   /** Publishes the number of each command. */
-  private static final class Counter implements StateMachine {
-    private final UnsafeBuffer count = new UnsafeBuffer(new byte[Long.BYTES]);
-
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      count.putLong(0, count.getLong(0) + 1);
-      context.publish(buffer, offset, Long.BYTES);
-    }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {
-      output.write(count, 0, Long.BYTES);
-    }
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {
-      input.read(count, 0, Long.BYTES);
-    }
-
-    @Override
-    public long stateHash() {
-      return count.getLong(0);
-    }
-  }
+private static final class Counter extends CounterMachine {
+@Override
+public void onCommand(final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
+count++;
+context.publish(buffer, offset, Long.BYTES);
+}
+}
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.StatelessMachine;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -60,13 +61,7 @@ class QueryPrincipalTest {
     return name.getStringWithoutLengthUtf8(0, name.capacity());
   }
 
-  private static final class WhoAmI implements StateMachine {
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
+  private static final class WhoAmI extends StatelessMachine {
 
     @Override
     public void onQuery(
@@ -74,11 +69,5 @@ class QueryPrincipalTest {
       final byte[] name = context.principal().getBytes(StandardCharsets.UTF_8);
       context.reply(new UnsafeBuffer(name), 0, name.length);
     }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 }

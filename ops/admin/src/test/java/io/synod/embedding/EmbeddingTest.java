@@ -1,5 +1,6 @@
 package io.synod.embedding;
 
+import io.synod.test.StatelessMachine;
 import io.synod.test.TestPorts;
 import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -210,7 +211,7 @@ class EmbeddingTest {
     }
   }
 
-  private static final class Publisher implements StateMachine {
+  private static final class Publisher extends StatelessMachine {
     @Override
     public void onCommand(
         final CommandContext context,
@@ -220,12 +221,6 @@ class EmbeddingTest {
       context.reply(buffer, offset, length);
       context.publish(buffer, offset, length);
     }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.test.CounterMachine;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -39,36 +40,22 @@ class MovingClusterTest {
   private static final int COMMAND_LENGTH = 500;
 
   /** Counts the commands, and publishes and replies with the count. */
-  private static final class Counter implements StateMachine {
-    private final UnsafeBuffer count = new UnsafeBuffer(new byte[Long.BYTES]);
+private static final class Counter extends CounterMachine {
+private final UnsafeBuffer message = new UnsafeBuffer(new byte[Long.BYTES]);
 
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      count.putLong(0, count.getLong(0) + 1);
-      context.publish(count, 0, Long.BYTES);
-      context.reply(count, 0, Long.BYTES);
-    }
+@Override
+public void onCommand(final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
+super.onCommand(context, buffer, offset, length);
+message.putLong(0, count);
+context.publish(message, 0, Long.BYTES);
+}
 
-    @Override
-    public void onQuery(
-        final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
-      context.reply(count, 0, Long.BYTES);
-    }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {
-      output.write(count, 0, Long.BYTES);
-    }
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {
-      input.read(count, 0, Long.BYTES);
-    }
-  }
+@Override
+public void onQuery(final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
+message.putLong(0, count);
+context.reply(message, 0, Long.BYTES);
+}
+}
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
 

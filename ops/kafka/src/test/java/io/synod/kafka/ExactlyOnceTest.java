@@ -1,5 +1,6 @@
 package io.synod.kafka;
 
+import io.synod.test.PublishingMachine;
 import io.synod.test.TestPorts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -132,7 +133,7 @@ class ExactlyOnceTest {
         directory,
         port,
         Map.of("feed.max.bytes", "67108864", "idle.strategy", "sleep"),
-        List.of("--application=" + Publisher.class.getName()));
+        List.of("--application=" + PublishingMachine.class.getName()));
   }
 
   private void load(final AsyncClient client) {

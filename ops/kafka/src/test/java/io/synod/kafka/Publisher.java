@@ -10,8 +10,10 @@ import java.time.Duration;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Publishes every command. */
-public final class Publisher implements StateMachine {
+/** Sends numbered commands, which a {@code PublishingMachine} turns into events. */
+final class Publisher {
+  private Publisher() {}
+
   static String payload(final long number) {
     return "event " + number;
   }
@@ -22,16 +24,4 @@ public final class Publisher implements StateMachine {
       client.call(new UnsafeBuffer(bytes), 0, bytes.length, Duration.ofMinutes(2));
     }
   }
-
-  @Override
-  public void onCommand(
-      final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
-    context.publish(buffer, offset, length);
-  }
-
-  @Override
-  public void saveSnapshot(final SnapshotOutput output) {}
-
-  @Override
-  public void loadSnapshot(final SnapshotInput input) {}
 }

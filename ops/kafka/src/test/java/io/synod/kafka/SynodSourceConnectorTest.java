@@ -1,5 +1,6 @@
 package io.synod.kafka;
 
+import io.synod.test.PublishingMachine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -115,7 +116,7 @@ class SynodSourceConnectorTest {
             principal.equals("eve") ? "not for eve" : null;
     try (LocalCluster cluster =
             LocalCluster.startWithTls(
-                1, Publisher::new, node -> node.feedMaxBytes(16 << 20).authoriser(authoriser));
+                1, PublishingMachine::new, node -> node.feedMaxBytes(16 << 20).authoriser(authoriser));
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       Publisher.publish(client, 1, 5);
       use(cluster);
@@ -148,7 +149,7 @@ class SynodSourceConnectorTest {
     final AtomicReference<Path> data = new AtomicReference<>();
     try (LocalCluster cluster =
             LocalCluster.start(
-                1, Publisher::new, node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
+                1, PublishingMachine::new, node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       use(cluster);
       Publisher.publish(client, 1, 6);
@@ -173,7 +174,7 @@ class SynodSourceConnectorTest {
     final AtomicReference<Path> data = new AtomicReference<>();
     try (LocalCluster cluster =
             LocalCluster.start(
-                1, Publisher::new, node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
+                1, PublishingMachine::new, node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       use(cluster);
       Publisher.publish(client, 1, 2);

@@ -1,5 +1,6 @@
 package io.synod.simulator;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
@@ -32,19 +33,7 @@ class SimulationPrincipalTest {
     assertTrue(principals.size() > 2, principals.toString());
   }
 
-  private final class PrincipalEcho implements StateMachine {
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
+  private final class PrincipalEcho extends StatelessMachine {
 
     @Override
     public void onQuery(

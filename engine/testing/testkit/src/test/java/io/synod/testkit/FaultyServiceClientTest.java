@@ -1,5 +1,6 @@
 package io.synod.testkit;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,7 +54,7 @@ class FaultyServiceClientTest {
     assertEquals(sequence, assertThrows(CommandFailedException.class, call::run).sequence());
   }
 
-  private static final class FirstByteEcho implements StateMachine {
+  private static final class FirstByteEcho extends StatelessMachine {
     @Override
     public void onCommand(
         final CommandContext context,
@@ -63,11 +64,5 @@ class FaultyServiceClientTest {
       assertTrue(buffer.getStringWithoutLengthAscii(offset, length).matches("(\\w|\\W)+"));
       context.reply(buffer, offset, 1);
     }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 }

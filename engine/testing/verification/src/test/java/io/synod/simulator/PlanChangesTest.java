@@ -1,5 +1,6 @@
 package io.synod.simulator;
 
+import io.synod.test.CounterMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +10,6 @@ import io.synod.simulator.internal.plan.PlanChanges;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.report.Shrinker;
-import io.synod.simulator.internal.run.CounterMachine;
 import io.synod.verification.workload.StandardWorkload;
 import java.time.Duration;
 import java.util.ArrayList;

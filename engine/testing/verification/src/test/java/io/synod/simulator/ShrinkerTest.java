@@ -1,5 +1,6 @@
 package io.synod.simulator;
 
+import io.synod.test.CounterMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.QueryContext;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.report.Shrinker;
-import io.synod.simulator.internal.run.CounterMachine;
 import io.synod.simulator.internal.run.SimulationRun;
 import io.synod.verification.workload.StandardWorkload;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.synod.acceptance.system;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,24 +56,12 @@ class StateMachineMetricsTest {
     }
   }
 
-  private static final class Misnamed implements StateMachine {
+  private static final class Misnamed extends StatelessMachine {
     @Override
     public void registerMetrics(final MetricRegistry registry) {
       registry.counter("orders", "Orders.");
     }
 
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 
   private static List<Long> values(final Map<String, Long> metrics) {

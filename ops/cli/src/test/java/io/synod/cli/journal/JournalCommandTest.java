@@ -1,5 +1,6 @@
 package io.synod.cli.journal;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -319,7 +320,7 @@ class JournalCommandTest {
   }
 
   /** Replies with the application version that each command sees. */
-  public static final class TwoVersions implements StateMachine {
+  public static final class TwoVersions extends StatelessMachine {
     @Override
     public void onCommand(
         final CommandContext context,
@@ -328,12 +329,6 @@ class JournalCommandTest {
         final int length) {
       context.reply(SumMachine.command(context.applicationVersion()), 0, 1);
     }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
 
     @Override
     public Declaration declaration() {

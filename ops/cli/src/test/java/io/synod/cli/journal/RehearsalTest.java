@@ -1,5 +1,6 @@
 package io.synod.cli.journal;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -90,7 +91,7 @@ class RehearsalTest {
   }
 
   /** Adds a step for each command. With a step of 0, its {@code stateHash} is the default. */
-  private static final class Sum implements StateMachine {
+  private static final class Sum extends StatelessMachine {
     private final int step;
     private final int version;
     private long sum;
@@ -125,12 +126,6 @@ class RehearsalTest {
     public Declaration declaration() {
       return Declaration.DEFAULT.withVersions(1, version).withEqualOutput(false);
     }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 
   private final class LogHistory implements ClusterHistory {

@@ -1,5 +1,6 @@
 package io.synod.examples.quickstart;
 
+import io.synod.test.PublishingMachine;
 import static io.synod.test.Await.await;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -28,23 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 class FeedExampleTest {
   private static final String NODE = TestPorts.endpoint();
 
-  /** Publishes every command. */
-  private static final class Publisher implements StateMachine {
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      context.publish(buffer, offset, length);
-    }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
-  }
 
   @Test
   @Timeout(120)
@@ -58,7 +42,7 @@ class FeedExampleTest {
             .dataDirectory(directory)
             .bootstrap(true)
             .feedMaxBytes(64 << 20);
-    try (SynodNode node = SynodNode.launch(context, new Publisher());
+    try (SynodNode node = SynodNode.launch(context, new PublishingMachine());
         AsyncClient client =
             AsyncClient.launch(new ClientContext().clusterId(1).ingressEndpoints(NODE))) {
       assertEquals("", node.failure());

@@ -1,5 +1,6 @@
 package io.synod.examples.quickstart;
 
+import io.synod.test.StatelessMachine;
 import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -187,7 +188,7 @@ assertTrue(reader.isAlive(), output(reader));
   }
 
   /** A node without state. As a process, it runs until its input ends. */
-  static final class Node implements StateMachine {
+  static final class Node {
     public static void main(final String[] args) throws IOException {
       final SynodNode node = launch(Path.of(args[0]), args[1]);
       System.in.readAllBytes();
@@ -207,20 +208,8 @@ assertTrue(reader.isAlive(), output(reader));
               .set("idle.strategy", "sleep")
               .set("segment.length", 65_536)
               .set("history.max.bytes", 0),
-          new Node());
+          new StatelessMachine());
     }
 
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -105,24 +106,12 @@ class ApplicationMetricsTest {
 
   private static ApplicationMetrics register(final Consumer<MetricRegistry> metrics) {
     return ApplicationMetrics.of(
-        new StateMachine() {
+        new StatelessMachine() {
           @Override
           public void registerMetrics(final MetricRegistry registry) {
             metrics.accept(registry);
           }
 
-          @Override
-          public void onCommand(
-              final CommandContext context,
-              final DirectBuffer buffer,
-              final int offset,
-              final int length) {}
-
-          @Override
-          public void saveSnapshot(final SnapshotOutput output) {}
-
-          @Override
-          public void loadSnapshot(final SnapshotInput input) {}
         });
   }
 }

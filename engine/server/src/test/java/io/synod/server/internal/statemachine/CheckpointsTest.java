@@ -1,5 +1,6 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,7 +29,7 @@ class CheckpointsTest {
   private final List<String> warnings = new ArrayList<>();
 
   /** Adds up its messages, and publishes those up to a limit. */
-  private static final class Sum implements StateMachine {
+  private static final class Sum extends StatelessMachine {
     private final long limit;
     private final int version;
     private long sum;
@@ -58,18 +59,6 @@ class CheckpointsTest {
       return Declaration.DEFAULT.withVersions(1, version);
     }
 
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 
   /** The checkpoints are instances 2 and 5. Each follows a message and precedes its record. */

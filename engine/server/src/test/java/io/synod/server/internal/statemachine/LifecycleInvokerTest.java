@@ -1,5 +1,6 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -60,7 +61,7 @@ class LifecycleInvokerTest {
     assertSame(diskFailure, assertThrows(RuntimeException.class, () -> invoker.doWork(0, 0)));
   }
 
-  private static final class Machine implements StateMachine, Lifecycle {
+  private static final class Machine extends StatelessMachine implements Lifecycle {
     final List<Boolean> roles = new ArrayList<>();
     Runnable work;
 
@@ -80,17 +81,5 @@ class LifecycleInvokerTest {
       return 0;
     }
 
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 }

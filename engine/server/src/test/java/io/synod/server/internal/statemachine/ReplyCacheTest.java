@@ -1,5 +1,6 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,7 +22,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-class ReplyCacheTest implements StateMachine, ReplySink {
+class ReplyCacheTest extends StatelessMachine implements ReplySink {
   private static final int LIMIT = 1 << 20;
   private static final int REPLY_LENGTH = 1000;
   private static final int REPLY_COST = 1024;
@@ -211,12 +212,6 @@ class ReplyCacheTest implements StateMachine, ReplySink {
     executions++;
     context.reply(payload, 0, REPLY_LENGTH);
   }
-
-  @Override
-  public void saveSnapshot(final SnapshotOutput output) {}
-
-  @Override
-  public void loadSnapshot(final SnapshotInput input) {}
 
   @Override
   public long stateHash() {

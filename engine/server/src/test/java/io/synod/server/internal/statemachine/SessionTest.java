@@ -1,5 +1,7 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.test.CounterMachine;
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -29,7 +31,7 @@ class SessionTest {
 
   private final BatchBuilder builder = new BatchBuilder(4096, 1024);
   private final UnsafeBuffer payload = new UnsafeBuffer(new byte[1024]);
-  private final Counting machine = new Counting();
+  private final CounterMachine machine = new CounterMachine();
   private final List<String> received = new ArrayList<>();
   private final List<Long> sessionEpochs = new ArrayList<>();
   private final Recorder listener = new Recorder();
@@ -53,7 +55,7 @@ class SessionTest {
     command(session, 2);
 
     assertEquals(List.of(session + "/1@2=1", session + "/2@3=2"), received);
-    assertEquals(2, machine.commands);
+    assertEquals(2, machine.count);
     assertEquals(2, applier.deduplicated());
   }
 
@@ -70,13 +72,13 @@ class SessionTest {
     apply();
 
     assertEquals(List.of(), received);
-    assertEquals(1, machine.commands);
+    assertEquals(1, machine.count);
     assertEquals(1, applier.fenced());
     assertEquals(0, applier.sessions().find(session).confirmedThrough());
 
     builder.append(session, 7, 2, 0, payload, 0, 0);
     apply();
-    assertEquals(2, machine.commands);
+    assertEquals(2, machine.count);
   }
 
   @Test
@@ -95,14 +97,14 @@ class SessionTest {
     final long session = open(1);
     command(session, 2);
     command(session, 3);
-    assertEquals(0, machine.commands);
+    assertEquals(0, machine.count);
     assertEquals(2, applier.gaps());
 
     for (int sequence = 1; sequence <= 3; sequence++) {
       command(session, sequence);
     }
 
-    assertEquals(3, machine.commands);
+    assertEquals(3, machine.count);
   }
 
   @Test
@@ -114,7 +116,7 @@ class SessionTest {
     assertNotEquals(session, open(2));
     assertEquals(2, applier.sessions().size());
     command(session, 2);
-    assertEquals(2, machine.commands);
+    assertEquals(2, machine.count);
   }
 
   @Test
@@ -157,7 +159,7 @@ class SessionTest {
     mark(EntryKind.SESSION_KEEP_ALIVE, session);
 
     assertEquals(List.of("ended " + session, "ended 77", "ended " + session), received);
-    assertEquals(0, machine.commands);
+    assertEquals(0, machine.count);
   }
 
   @Test
@@ -167,7 +169,7 @@ class SessionTest {
 
     assertNotEquals(first, open(1));
     command(first, 1);
-    assertEquals(0, machine.commands);
+    assertEquals(0, machine.count);
   }
 
   @Test
@@ -285,7 +287,7 @@ class SessionTest {
     command(session, 1);
 
     assertEquals(List.of("1@2: denied", "1@2: denied"), received);
-    assertEquals(0, machine.commands);
+    assertEquals(0, machine.count);
   }
 
   private long open(final int client) {
@@ -336,32 +338,6 @@ class SessionTest {
     };
   }
 
-  /** Replies with the number of commands so far. */
-  private static final class Counting implements StateMachine {
-    private final UnsafeBuffer reply = new UnsafeBuffer(new byte[4]);
-    private int commands;
-
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {
-      reply.putInt(0, ++commands);
-      context.reply(reply, 0, 4);
-    }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
-
-    @Override
-    public long stateHash() {
-      return commands;
-    }
-  }
 
   private final class Recorder implements ReplySink, SessionListener {
     @Override

@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.run;
 
+import io.synod.test.CounterMachine;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -227,13 +228,7 @@ class QueryApplierTest {
     }
   }
 
-  private final class Machine implements StateMachine {
-    @Override
-    public void onCommand(
-        final CommandContext context,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length) {}
+  private final class Machine extends StatelessMachine {
 
     @Override
     public void onQuery(
@@ -241,17 +236,6 @@ class QueryApplierTest {
       principals.add(context.principal());
       pausedNs += pausePerQueryNs;
       context.reply(buffer, offset, length);
-    }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
-
-    @Override
-    public long stateHash() {
-      return 0;
     }
   }
 }

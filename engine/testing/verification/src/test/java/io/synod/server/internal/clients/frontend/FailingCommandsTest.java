@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.api.CommandContext;
@@ -83,7 +84,7 @@ class FailingCommandsTest {
     return sent + ScriptedNode.WINDOW;
   }
 
-  private static final class FirstByteMachine implements StateMachine {
+  private static final class FirstByteMachine extends StatelessMachine {
     @Override
     public void onCommand(
         final CommandContext context,
@@ -92,11 +93,5 @@ class FailingCommandsTest {
         final int length) {
       buffer.getByte(offset);
     }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 }

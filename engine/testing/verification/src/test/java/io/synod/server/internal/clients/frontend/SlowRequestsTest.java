@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.frontend;
 
+import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -303,7 +304,7 @@ class SlowRequestsTest {
     slowCalls += Integer.signum(ms);
   }
 
-  private final class SlowMachine implements StateMachine {
+  private final class SlowMachine extends StatelessMachine {
     @Override
     public void onCommand(
         final CommandContext context, final DirectBuffer buffer, final int at, final int length) {
@@ -326,11 +327,5 @@ class SlowRequestsTest {
         final EventContext context, final long id, final SessionCloseReason reason) {
       spend(sessionCallMs);
     }
-
-    @Override
-    public void saveSnapshot(final SnapshotOutput output) {}
-
-    @Override
-    public void loadSnapshot(final SnapshotInput input) {}
   }
 }

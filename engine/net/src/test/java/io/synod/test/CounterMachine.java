@@ -1,4 +1,4 @@
-package io.synod.simulator.internal.run;
+package io.synod.test;
 
 import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
