@@ -65,7 +65,7 @@ class ArchiveTest {
 
   @Test
   void shouldBeReadableByAServiceUserAndWritableOnlyByItsOwner() throws Exception {
-    final String listing = new Shell(directory).run("tar -tvzf '" + HOME + ".tar.gz'");
+    final String listing = new Terminal(directory).run("tar -tvzf '" + HOME + ".tar.gz'");
     final String root = " " + HOME.getFileName() + "/";
 
     listing
@@ -100,21 +100,21 @@ class ArchiveTest {
 
   @Test
   void shouldKeepTheBenchmarksOutOfLibAndRunThemWithoutJmh() throws Exception {
-    final Shell shell = new Shell(directory);
-    shell.export("SYNOD_TOOL_OPTS", "-XX:TieredStopAtLevel=1");
+    final Terminal terminal = new Terminal(directory);
+    terminal.export("SYNOD_TOOL_OPTS", "-XX:TieredStopAtLevel=1");
     final String synod = "'" + HOME + "/bin/synod' ";
 
-    assertFalse(shell.run("ls '" + HOME + "/lib'").matches("(?s).*(bench|xchart|commonmark).*"));
-    assertTrue(shell.run(synod + "bench").contains("  compare "));
-    assertTrue(shell.run(2, synod + "bench codec").contains("in a source checkout"));
+    assertFalse(terminal.run("ls '" + HOME + "/lib'").matches("(?s).*(bench|xchart|commonmark).*"));
+    assertTrue(terminal.run(synod + "bench").contains("  compare "));
+    assertTrue(terminal.run(2, synod + "bench codec").contains("in a source checkout"));
   }
 
   @Test
   void shouldRunTheFixGatewayWithLibrariesThatNodesDoNotLoad() throws Exception {
-    final Shell shell = new Shell(directory);
-    shell.export("SYNOD_TOOL_OPTS", "-XX:TieredStopAtLevel=1");
-    final Shell.Job gateway =
-        shell.start(
+    final Terminal terminal = new Terminal(directory);
+    terminal.export("SYNOD_TOOL_OPTS", "-XX:TieredStopAtLevel=1");
+    final Terminal.Job gateway =
+        terminal.start(
             "exec '"
                 + HOME
                 + "/bin/synod' exchange gateway --nodes 127.0.0.1:9 --store s --port 0");
@@ -130,7 +130,7 @@ assertTrue(gateway.process().isAlive(), gateway.output());
       gateway.process().destroy();
     }
     gateway.awaitExit();
-    assertFalse(shell.run("ls '" + HOME + "/lib'").matches("(?s).*(quickfix|mina-).*"));
+    assertFalse(terminal.run("ls '" + HOME + "/lib'").matches("(?s).*(quickfix|mina-).*"));
   }
 
   @Test
@@ -140,7 +140,7 @@ assertTrue(gateway.process().isAlive(), gateway.output());
             + " _complete_synod 2>/dev/null; echo ${COMPREPLY[@]}";
     assertEquals(
         "--hosts\n",
-        new Shell(directory).run("bash -c '" + script + "' '" + HOME + "/completion/synod.bash'"));
+        new Terminal(directory).run("bash -c '" + script + "' '" + HOME + "/completion/synod.bash'"));
   }
 
   /** A stand-in for java prints its arguments. The small profile is the one with a heap limit. */
@@ -193,7 +193,7 @@ assertTrue(gateway.process().isAlive(), gateway.output());
         Files.createSymbolicLink(directory.resolve("synod"), HOME.resolve("bin/synod"));
 
     final String arguments =
-        new Shell(directory).run("export JAVA_HOME=\"$PWD/a jre\" PATH=$PWD:$PATH; " + command);
+        new Terminal(directory).run("export JAVA_HOME=\"$PWD/a jre\" PATH=$PWD:$PATH; " + command);
     Files.delete(link);
 
     assertTrue(arguments.contains("<--add-exports=java.base/sun.nio.ch=ALL-UNNAMED>"), arguments);

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
-import io.synod.dist.Shell.Job;
+import io.synod.dist.Terminal.Job;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,10 +54,10 @@ class OperatorTest {
 
   @Test
   void shouldRunASecuredClusterFromTheArchive() throws Exception {
-    final Shell shell = install();
+    final Terminal terminal = install();
     final String init = "synod init 'my cluster' --example --hosts " + String.join(",", NODES);
     final List<String> commands =
-        shell
+        terminal
             .run(init + " --set profile=small --set election.timeout.ms=1s")
             .lines()
             .filter(line -> line.startsWith("  synod "))
@@ -65,21 +65,21 @@ class OperatorTest {
     assertEquals(NODES.size() + 1, commands.size(), commands.toString());
 
     // Kubernetes sets the first variable. The second one must override the file.
-    shell.export("SYNOD_PORT", "tcp://10.0.0.1:9000");
+    terminal.export("SYNOD_PORT", "tcp://10.0.0.1:9000");
     for (int i = 0; i < NODES.size(); i++) {
       final String command = commands.get(i).replaceFirst(" &$", "");
-      nodes.add(shell.start((i == 0 ? "SYNOD_DATA_DIR=other " : "") + "exec" + command));
+      nodes.add(terminal.start((i == 0 ? "SYNOD_DATA_DIR=other " : "") + "exec" + command));
     }
-    awaitSuccess(shell, commands.get(NODES.size()));
+    awaitSuccess(terminal, commands.get(NODES.size()));
     assertTrue(Files.exists(directory.resolve("other/manifest")));
     assertTrue(Files.exists(directory.resolve("my cluster/data/node-2/manifest")));
     sendCommand(directory.resolve("my cluster/client-app"));
 
-    assertContains("node 3", awaitSuccess(shell, "synod leader transfer --to 3" + CLUSTER));
+    assertContains("node 3", awaitSuccess(terminal, "synod leader transfer --to 3" + CLUSTER));
     assertContains(
-        "lease.ms=100", awaitSuccess(shell, "synod settings set lease.ms=0.1s --config" + CLUSTER));
+        "lease.ms=100", awaitSuccess(terminal, "synod settings set lease.ms=0.1s --config" + CLUSTER));
     assertContains(
-        "did you mean SYNOD_MEMBERS?", shell.run(1, "SYNOD_MEMBER=x synod status" + CLUSTER));
+        "did you mean SYNOD_MEMBERS?", terminal.run(1, "SYNOD_MEMBER=x synod status" + CLUSTER));
 
     // The signal reaches the JVM only if the launcher has replaced itself with it.
     for (final Job node : nodes) {
@@ -92,19 +92,19 @@ class OperatorTest {
   }
 
   /** Unpacks the archive to a path with a space, and puts a chain of links to it on PATH. */
-  private Shell install() throws Exception {
-    final Shell shell = new Shell(directory);
+  private Terminal install() throws Exception {
+    final Terminal terminal = new Terminal(directory);
     final String jlink =
         Files.readAllLines(PAGE).stream().filter(line -> line.startsWith("jlink ")).findAny().get();
-    shell.run("'" + System.getProperty("java.home") + "/bin/'" + jlink.replace("/opt/", ""));
-    shell.run("mkdir 'o p t' bin && tar -xzf '" + HOME + ".tar.gz' -C 'o p t'");
-    shell.run("ln -s 'o p t/" + HOME.getFileName() + "/bin/synod' link && ln -s ../link bin/synod");
-    shell.export("JAVA_HOME", directory.resolve("jre").toString());
-    shell.export("PATH", directory.resolve("bin") + ":/usr/bin:/bin");
-    shell.export("SYNOD_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
-    shell.export("SYNOD_TOOL_OPTS", "-XX:TieredStopAtLevel=1");
+    terminal.run("'" + System.getProperty("java.home") + "/bin/'" + jlink.replace("/opt/", ""));
+    terminal.run("mkdir 'o p t' bin && tar -xzf '" + HOME + ".tar.gz' -C 'o p t'");
+    terminal.run("ln -s 'o p t/" + HOME.getFileName() + "/bin/synod' link && ln -s ../link bin/synod");
+    terminal.export("JAVA_HOME", directory.resolve("jre").toString());
+    terminal.export("PATH", directory.resolve("bin") + ":/usr/bin:/bin");
+    terminal.export("SYNOD_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    terminal.export("SYNOD_TOOL_OPTS", "-XX:TieredStopAtLevel=1");
     assertFalse(Files.exists(directory.resolve("jre/bin/javac")));
-    return shell;
+    return terminal;
   }
 
   /** The exchange answers an empty command with a rejection, after it has been committed. */
@@ -125,10 +125,10 @@ class OperatorTest {
   }
 
   /** Repeats a command while the cluster starts or elects a leader, and returns its output. */
-  private String awaitSuccess(final Shell shell, final String command) {
+  private String awaitSuccess(final Terminal terminal, final String command) {
 final AtomicReference<String> output = new AtomicReference<>();
 await(polling(1_000), output::get, () -> {
-final Job job = shell.start(command);
+final Job job = terminal.start(command);
 final boolean hasSucceeded = job.awaitExit() == 0;
 output.set(job.output());
 for (final Job node : nodes) {

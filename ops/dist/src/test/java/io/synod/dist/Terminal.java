@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs command lines with {@code sh} in one directory, as an operator types them. */
-final class Shell {
+final class Terminal {
   private final Path directory;
   private final Map<String, String> variables = new HashMap<>();
 
@@ -31,7 +31,7 @@ final class Shell {
     }
   }
 
-  Shell(final Path directory) {
+  Terminal(final Path directory) {
     this.directory = directory;
   }
 
