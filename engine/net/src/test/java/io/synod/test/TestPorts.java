@@ -19,7 +19,10 @@ import org.agrona.CloseHelper;
  * server's {@code PortRange} takes the same locks, so a {@code LocalCluster} stays out too.
  */
 public final class TestPorts {
-  /** The block that the frozen data directories record. Use it only with {@link #lockRecorded}. */
+  /** The port of a node that runs without settings. Use it only with {@link #lock}. */
+  public static final int DEFAULT = 20_000;
+
+  /** The block that the frozen data directories record. Use it only with {@link #lock}. */
   public static final int RECORDED = 25_200;
 
   private static final int BLOCK = 100;
@@ -78,12 +81,12 @@ public final class TestPorts {
     throw new IllegalStateException("earlier tests have left their nodes running");
   }
 
-  /** Waits until no other JVM uses the block at {@link #RECORDED}, and returns its lock. */
-  public static Closeable lockRecorded() {
+  /** Waits until no other JVM uses {@link #DEFAULT} or {@link #RECORDED}, and returns its lock. */
+  public static Closeable lock(final int fixed) {
     return Await.polling(100)
-        .alias("the lock on port " + (RECORDED + USABLE))
+        .alias("the lock on port " + (fixed + USABLE))
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> listen(RECORDED + USABLE), ServerSocket::isBound);
+        .until(() -> listen(fixed + USABLE), ServerSocket::isBound);
   }
 
   /** Searches downwards, because a {@code LocalCluster} can use only the lowest blocks. */
@@ -97,7 +100,7 @@ public final class TestPorts {
   }
 
   private static boolean tryLock(final int first, final int end) {
-    if (first <= RECORDED && RECORDED < end) {
+    if (IntStream.of(DEFAULT, RECORDED).anyMatch(fixed -> first <= fixed && fixed < end)) {
       return false;
     }
     final List<ServerSocket> locks = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.synod.cli;
 
+import java.io.Closeable;
 import static io.synod.test.Await.polling;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +13,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,14 +151,17 @@ class UserApplicationTest {
   /** The sample is not public. */
   @Test
   void shouldTryAClusteredServiceWithoutSettings() throws Exception {
+    final Closeable lock = TestPorts.lock(TestPorts.DEFAULT);
     final Node node = new Node("--application=io.aeron.samples.cluster.EchoService");
     final CommandRun run;
     try (SynodClient client =
-        SynodClient.connect(new ClientContext().clusterId(1).ingressEndpoints("127.0.0.1:20000"))) {
+        SynodClient.connect(new ClientContext().clusterId(1).ingressEndpoints("127.0.0.1:" + TestPorts.DEFAULT))) {
       assertEquals(
           7, client.call(SumMachine.command(7), 0, Long.BYTES, Duration.ofSeconds(60)).getLong(0));
     } finally {
-      run = node.stop();
+      try (lock) {
+        run = node.stop();
+      }
     }
     assertContains(run.err(), "this is a trial");
   }
@@ -319,7 +323,7 @@ class UserApplicationTest {
 
   private static void awaitStatus(final String endpoint, final Predicate<String> condition)
       throws InterruptedException {
-polling(100).until(() -> CommandRun.of("status", "--nodes=" + endpoint).out(), condition);
+    polling(100).until(() -> CommandRun.of("status", "--nodes=" + endpoint).out(), condition);
   }
 
   private static SynodClient connect(final String endpoint) {

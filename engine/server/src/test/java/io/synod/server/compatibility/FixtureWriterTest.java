@@ -1,8 +1,5 @@
 package io.synod.server.compatibility;
 
-import io.synod.test.TestPorts;
-import org.junit.jupiter.api.AutoClose;
-import java.io.Closeable;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.synod.client.SynodClient;
@@ -12,6 +9,8 @@ import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +28,7 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -58,7 +58,7 @@ class FixtureWriterTest {
   private final Map<String, Object> facts = new TreeMap<>();
   private final FixtureMachine machine = new FixtureMachine();
 
-  @AutoClose private final Closeable ports = TestPorts.lockRecorded();
+  @AutoClose final Closeable ports = TestPorts.lock(TestPorts.RECORDED);
   @TempDir private Path scratch;
   @TempDir private Path written;
 

@@ -1,9 +1,9 @@
 package io.synod.server.compatibility;
 
-import io.synod.test.TestPorts;
 import io.synod.server.NodeContext;
 import io.synod.server.TestCluster;
 import io.synod.server.common.IdleStrategyType;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -51,7 +51,7 @@ record Fixtures(Path directory) {
   /**
    * Returns the cluster of one server that owns the data directories. Its wall clock starts at a
    * fixed time, so no session expires and no timer fires however old the fixtures are. The
-   * directories record its port, so the caller must hold {@link TestPorts#lockRecorded}.
+   * directories record its port, so the caller must hold its {@link TestPorts#lock}.
    *
    * @param minutes how long after that time the clock starts.
    */

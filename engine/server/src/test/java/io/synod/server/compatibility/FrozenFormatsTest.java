@@ -1,8 +1,5 @@
 package io.synod.server.compatibility;
 
-import io.synod.test.TestPorts;
-import org.junit.jupiter.api.AutoClose;
-import java.io.Closeable;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +14,8 @@ import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.node.startup.RestoreSource;
 import io.synod.server.internal.node.startup.RestoredData;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,7 +47,7 @@ class FrozenFormatsTest {
   private static final String FORMATS = "engine/server/src/test/formats";
   private static final String ARCHIVES = "ops/archive/src/test/resources/io/synod/archive";
 
-  @AutoClose private final Closeable ports = TestPorts.lockRecorded();
+  @AutoClose final Closeable ports = TestPorts.lock(TestPorts.RECORDED);
   @TempDir private Path directory;
 
   @Test
