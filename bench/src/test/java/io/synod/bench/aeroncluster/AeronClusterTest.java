@@ -1,6 +1,5 @@
 package io.synod.bench.aeroncluster;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +9,7 @@ import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadGenerator;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SomeCommands;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,7 @@
 package io.synod.bench.aeroncluster;
 
-import static io.synod.test.Await.await;
-import io.synod.test.TestPorts;
 import static io.synod.aeron.AuctionHouse.text;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -21,6 +20,7 @@ import io.synod.cli.Synod;
 import io.synod.client.ClientContext;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,7 +1,6 @@
 package io.synod.bench.aeroncluster;
 
 import static io.synod.test.Await.await;
-import io.synod.test.TestPorts;
 
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.service.ClusteredService;
@@ -11,6 +10,7 @@ import io.synod.aeron.internal.MemberActivity;
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.baseline.BaselineSettings;
 import io.synod.bench.load.Idle;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +22,10 @@ import org.agrona.DirectBuffer;
 /** Three members of Aeron Cluster in this process. */
 final class OnAeron extends EngineUnderTest {
   private static final AeronClusterSettings SETTINGS =
-      new AeronClusterSettings(BaselineSettings.of(TestPorts.reserve(AeronClusterSettings.PORT_COUNT), Idle.BACK_OFF), Threads.INVOKER, 0);
+      new AeronClusterSettings(
+          BaselineSettings.of(TestPorts.reserve(AeronClusterSettings.PORT_COUNT), Idle.BACK_OFF),
+          Threads.INVOKER,
+          0);
 
   private final Path directory;
   private final Supplier<ClusteredService> services;

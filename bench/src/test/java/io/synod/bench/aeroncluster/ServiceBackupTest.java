@@ -1,9 +1,8 @@
 package io.synod.bench.aeroncluster;
 
-import static io.synod.test.Await.await;
-import io.synod.test.TestPorts;
 import static io.synod.aeron.AuctionHouse.text;
 import static io.synod.bench.aeroncluster.MigrationTest.synod;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -16,6 +15,7 @@ import io.synod.cli.ChildProcess;
 import io.synod.client.ClientContext;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
+import io.synod.test.TestPorts;
 import io.synod.testkit.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;

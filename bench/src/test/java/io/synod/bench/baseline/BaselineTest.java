@@ -1,6 +1,5 @@
 package io.synod.bench.baseline;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +7,7 @@ import io.synod.bench.load.Idle;
 import io.synod.bench.load.LoadGenerator;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.load.SomeCommands;
+import io.synod.test.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("essential")
 class BaselineTest {
-  private static final BaselineSettings SETTINGS = BaselineSettings.of(TestPorts.reserve(BaselineSettings.PORT_COUNT), Idle.YIELD);
+  private static final BaselineSettings SETTINGS =
+      BaselineSettings.of(TestPorts.reserve(BaselineSettings.PORT_COUNT), Idle.YIELD);
   private static final int COMMANDS = 500;
   private static final long TIMEOUT_S = 60;
 

@@ -1,6 +1,5 @@
 package io.synod.bench.compare;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +7,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.synod.cli.CommandRun;
 import io.synod.cli.Json;
+import io.synod.bench.process.Hosts;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

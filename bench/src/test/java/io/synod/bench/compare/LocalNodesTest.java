@@ -1,6 +1,5 @@
 package io.synod.bench.compare;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,6 +8,10 @@ import io.synod.bench.process.Hosts;
 import io.synod.bench.process.Shell;
 import io.synod.cli.CommandRun;
 import io.synod.cli.JvmFlags;
+import io.synod.cli.JvmFlags;
+import io.synod.bench.process.Hosts;
+import io.synod.bench.process.Shell;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

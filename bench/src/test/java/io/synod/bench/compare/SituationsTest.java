@@ -1,6 +1,5 @@
 package io.synod.bench.compare;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +12,7 @@ import io.synod.bench.report.HostInfo;
 import io.synod.cli.CommandRun;
 import io.synod.cli.Json;
 import io.synod.cli.UserException;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

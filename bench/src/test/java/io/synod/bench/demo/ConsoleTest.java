@@ -1,6 +1,5 @@
 package io.synod.bench.demo;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,8 +10,12 @@ import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.process.Shell;
 import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
+import io.synod.cli.ChildProcess;
+import io.synod.bench.process.LoopbackCluster;
+import io.synod.bench.process.Shell;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,8 +1,6 @@
 package io.synod.bench.demo;
 
 import static io.synod.test.Await.polling;
-import static io.synod.test.Await.await;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,13 +10,11 @@ import com.google.gson.JsonParser;
 import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
 import io.synod.server.internal.runtime.OwnedDirectory;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,7 +94,9 @@ class DemoTest {
     final ChildProcess demo = start(log);
     final List<ProcessHandle> nodes = awaitNodes(demo, log);
     demo.kill();
-    polling(20).alias("the nodes end").until( () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
+    polling(20)
+        .alias("the nodes end")
+        .until(() -> nodes.stream().noneMatch(ProcessHandle::isAlive));
     assertTrue(Files.exists(dataOf(log)), "it had no time to remove its data");
     OwnedDirectory.unique(directory, "next").close();
     assertTrue(Files.notExists(dataOf(log)), "data is left in " + dataOf(log));
@@ -113,11 +111,13 @@ class DemoTest {
   }
 
   private static List<ProcessHandle> awaitNodes(final ChildProcess demo, final Path log) {
-    polling(20).alias("a leader").until(
-        () -> {
-          demo.checkAlive();
-          return read(log).contains(" leads;");
-        });
+    polling(20)
+        .alias("a leader")
+        .until(
+            () -> {
+              demo.checkAlive();
+              return read(log).contains(" leads;");
+            });
     final List<ProcessHandle> nodes =
         ProcessHandle.of(demo.pid()).orElseThrow().children().toList();
     assertEquals(NODES, nodes.size());
@@ -138,5 +138,4 @@ class DemoTest {
       return "";
     }
   }
-
 }

@@ -1,6 +1,5 @@
 package io.synod.bench.demo;
 
-import io.synod.test.TestPorts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -9,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.bench.load.Await;
 import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
+import io.synod.cli.ChildProcess;
+import io.synod.test.TestPorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,17 +1,18 @@
 package io.synod.bench.demo;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.AdminClient;
 import io.synod.cli.CommandRun;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.status.NodeStatus;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.net.protocol.Endpoint;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

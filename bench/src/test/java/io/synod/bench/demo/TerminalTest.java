@@ -1,17 +1,16 @@
 package io.synod.bench.demo;
 
 import static io.synod.test.Await.polling;
-import io.synod.test.Await;
-import io.synod.test.TestPorts;
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.synod.cli.CommandRun;
 import io.synod.cli.JvmFlags;
 import io.synod.cli.Synod;
+import io.synod.test.Await;
+import io.synod.test.ChildJvm;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,12 +79,15 @@ class TerminalTest {
 
   private static void await(final Process process, final Path screen, final String text)
       throws IOException {
-    Await.await(polling(20), () -> Files.readString(screen), () -> {
- final boolean isDone = Files.readString(screen).contains(text);
- if (!isDone) {
-assertTrue(process.isAlive(), Files.readString(screen));
-}
- return isDone;
-});
+    Await.await(
+        polling(20),
+        () -> Files.readString(screen),
+        () -> {
+          final boolean isDone = Files.readString(screen).contains(text);
+          if (!isDone) {
+            assertTrue(process.isAlive(), Files.readString(screen));
+          }
+          return isDone;
+        });
   }
 }

@@ -1,6 +1,5 @@
 package io.synod.bench.latency;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +10,7 @@ import com.google.gson.JsonParser;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
 import io.synod.net.protocol.Endpoint;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.synod.bench.run;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import io.synod.cli.CommandRun;
 import io.synod.cli.IdentityOption;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.Identity.Role;
+import io.synod.test.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

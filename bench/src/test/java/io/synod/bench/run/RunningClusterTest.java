@@ -1,7 +1,6 @@
 package io.synod.bench.run;
 
 import static io.synod.test.Await.polling;
-import io.synod.test.TestPorts;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +10,7 @@ import com.google.gson.JsonParser;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
 import io.synod.net.protocol.Endpoint;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -164,6 +164,7 @@ class RunningClusterTest {
   }
 
   private static CommandRun awaitStatus(final int exitCode, final String nodes) {
- return polling(100).until(() -> CommandRun.of("status", "--nodes", nodes), run -> run.exitCode() == exitCode);
-}
+    return polling(100)
+        .until(() -> CommandRun.of("status", "--nodes", nodes), run -> run.exitCode() == exitCode);
+  }
 }

@@ -8,9 +8,6 @@ import io.aeron.cluster.codecs.EventCode;
 import io.aeron.logbuffer.Header;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 
 /** Collects a client's messages and events as text, with one character for each byte. */
@@ -18,7 +15,6 @@ public final class Inbox implements EgressListener {
   public final Queue<String> messages = new ArrayDeque<>();
   public final Queue<String> events = new ArrayDeque<>();
   public int newLeaders;
-
 
   /** Polls until there is a message, and removes it. */
   public String next(final Runnable poll) {

@@ -1,8 +1,8 @@
 package io.synod.aeron;
 
-import static io.synod.test.Await.await;
 import static io.aeron.cluster.client.AeronCluster.SESSION_HEADER_LENGTH;
 import static io.synod.aeron.AuctionHouse.text;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

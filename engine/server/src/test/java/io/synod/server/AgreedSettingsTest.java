@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.StoredMembership;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import io.synod.server.internal.storage.journal.tools.UnsafeRecovery;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

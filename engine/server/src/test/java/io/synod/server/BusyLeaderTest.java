@@ -1,10 +1,10 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

@@ -1,24 +1,19 @@
 package io.synod.server;
 
-import io.synod.test.PublishingMachine;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.net.socket.TestDns;
+import io.synod.test.PublishingMachine;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,7 +106,8 @@ class ClientAddressTest {
 
         cluster.stop(1);
         dns.put("node", "127.0.0.2");
-        cluster.start(1, cluster.context(1).set("bind.address", "127.0.0.2"), new PublishingMachine());
+        cluster.start(
+            1, cluster.context(1).set("bind.address", "127.0.0.2"), new PublishingMachine());
 
         cluster.await("an accepted offer", () -> client.offer(command, 0, 8) > 0);
         cluster.await("the reply", () -> !client.hasInFlightCommands());
@@ -144,5 +140,4 @@ class ClientAddressTest {
           });
     }
   }
-
 }

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -18,6 +17,7 @@ import io.synod.server.common.StateHash;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

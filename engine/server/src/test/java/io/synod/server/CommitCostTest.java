@@ -1,11 +1,11 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
 import io.synod.server.internal.peers.transport.DriverTuning;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,19 +1,16 @@
 package io.synod.server;
 
-import io.synod.test.CounterMachine;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.server.common.DriverMode;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.CounterMachine;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,13 +49,17 @@ class DatagramFuzzTest {
   private long lastEvent;
 
   /** Publishes the number of each command. */
-private static final class Counter extends CounterMachine {
-@Override
-public void onCommand(final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
-count++;
-context.publish(buffer, offset, Long.BYTES);
-}
-}
+  private static final class Counter extends CounterMachine {
+    @Override
+    public void onCommand(
+        final CommandContext context,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      count++;
+      context.publish(buffer, offset, Long.BYTES);
+    }
+  }
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.Await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -14,6 +13,7 @@ import io.synod.client.OutcomeUnknownException;
 import io.synod.client.SessionEndedException;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.Await;
 import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -20,6 +19,7 @@ import io.synod.net.socket.TestDns;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

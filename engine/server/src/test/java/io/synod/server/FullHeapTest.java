@@ -1,12 +1,12 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster;
+import io.synod.test.ChildJvm;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -102,8 +102,7 @@ class FullHeapTest {
         List.of("-Xmx128m", "-XX:MaxDirectMemorySize=1g", "-XX:+UseSerialGC");
     final String[] arguments = {folder.toString(), Integer.toString(BASE_PORT), driverMode};
 
-    final String output =
-        ChildJvm.run(ChildJvm.command(options, Service.class, arguments), folder);
+    final String output = ChildJvm.run(ChildJvm.command(options, Service.class, arguments), folder);
 
     assertTrue(output.contains("survived"), output);
   }

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import io.synod.client.ReplyListener;
 import io.synod.client.SynodClient;
 import io.synod.server.common.IdleStrategyType;
 import io.synod.test.ChildJvm;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

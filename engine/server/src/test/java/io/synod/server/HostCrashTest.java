@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +9,7 @@ import io.synod.server.common.StateHash;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import io.synod.server.internal.storage.journal.tools.UnsafeRecovery;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,9 +21,10 @@ import io.synod.server.internal.config.NetworkTap;
 import io.synod.server.internal.peers.transport.DriverGuard;
 import io.synod.server.internal.peers.transport.DriverTuning;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.ChildJvm;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class HostResourcesTest {
   private static final int BASE_PORT = TestPorts.reserve();
-  private static final String CHANNEL = "aeron:udp?term-length=64k|endpoint=127.0.0.1:" + TestPorts.reserve(1);
+  private static final String CHANNEL =
+      "aeron:udp?term-length=64k|endpoint=127.0.0.1:" + TestPorts.reserve(1);
   private static final int COMMANDS = 16;
 
   @TempDir private Path directory;
@@ -210,7 +210,9 @@ class HostResourcesTest {
   private String runChild(final List<String> prefix, final String setUp, final String scenario)
       throws IOException, InterruptedException {
     final List<String> command = new ArrayList<>(prefix);
-    command.addAll(ChildJvm.after(setUp, ChildJvm.command(List.of(), getClass(), scenario, directory.toString())));
+    command.addAll(
+        ChildJvm.after(
+            setUp, ChildJvm.command(List.of(), getClass(), scenario, directory.toString())));
     final boolean hasSucceeded = succeeds(command);
     final String output = Files.readString(directory.resolve("output"));
     assertTrue(hasSucceeded, output);

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
@@ -10,6 +9,7 @@ import io.synod.codec.client.MessageHeaderEncoder;
 import io.synod.codec.client.QueriesEncoder;
 import io.synod.codec.frame.CommandEntry;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,12 +1,12 @@
 package io.synod.server;
 
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.socket.HostLookup;
 import io.synod.server.internal.config.HostNames;
+import io.synod.test.ChildJvm;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,9 @@ class HostsFileTest {
     final String mount = "mount --bind " + hosts + " /etc/hosts";
     final String output =
         ChildJvm.run(
-            ChildJvm.withMounts(mount, ChildJvm.command(List.of(), HostsFileTest.class, hosts.toString())), directory);
+            ChildJvm.withMounts(
+                mount, ChildJvm.command(List.of(), HostsFileTest.class, hosts.toString())),
+            directory);
 
     assertTrue(output.contains("done"), output);
   }

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.runtime.ThreadWorker;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +10,7 @@ import io.synod.server.internal.storage.journal.tools.JournalCorruption;
 import io.synod.server.internal.storage.journal.tools.JournalReader;
 import io.synod.server.internal.storage.journal.tools.JournalRecord;
 import io.synod.server.internal.storage.journal.tools.JournalVisitor;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import io.synod.server.internal.latency.LatencyEvent;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.latency.Stage;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.CncFileDescriptor;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;

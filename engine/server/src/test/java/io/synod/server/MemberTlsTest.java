@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -32,6 +31,7 @@ import io.synod.server.internal.peers.control.TestService;
 import io.synod.server.internal.replica.membership.Introductions;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.StoredMembership;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.common.Membership;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +25,7 @@ class MembershipChangeTest {
   @Tag("essential")
   void shouldTakeBothStepsOfAReplacementInOneCall(@TempDir final Path directory) {
     // Node 2 is lost. Node 1 is the only voter, so it leads however long the host pauses.
-    try (TestCluster cluster =
-        new TestCluster(
-            directory,
-            BASE_PORT,
-            "server",
-            "proposer")) {
+    try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server", "proposer")) {
       final SynodNode leader = cluster.start(1, true, new EchoMachine());
       final int lostId = 2;
       cluster.start(lostId, true, new EchoMachine());

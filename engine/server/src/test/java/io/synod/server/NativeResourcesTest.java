@@ -1,10 +1,10 @@
 package io.synod.server;
 
 import static io.synod.test.Await.await;
-import io.synod.test.TestPorts;
+
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.NativeMemory;
-import io.synod.server.internal.clients.listener.TestPort;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -1,9 +1,9 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.peers.transport.UdpRelay;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

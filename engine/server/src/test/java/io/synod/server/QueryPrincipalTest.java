@@ -1,17 +1,13 @@
 package io.synod.server;
 
-import io.synod.test.StatelessMachine;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.synod.api.CommandContext;
 import io.synod.api.QueryContext;
 import io.synod.api.ReadConsistency;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.net.tls.Identity.Role;
+import io.synod.test.StatelessMachine;
+import io.synod.test.TestPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

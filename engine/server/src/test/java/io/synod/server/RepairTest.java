@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +12,7 @@ import io.synod.server.internal.storage.journal.tools.JournalCorruption;
 import io.synod.server.internal.storage.journal.tools.JournalReader;
 import io.synod.server.internal.storage.journal.tools.JournalRecord;
 import io.synod.server.internal.storage.journal.tools.JournalVisitor;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,10 +1,10 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

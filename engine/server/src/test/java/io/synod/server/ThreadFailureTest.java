@@ -1,10 +1,10 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -1,6 +1,5 @@
 package io.synod.warmup;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,6 +18,7 @@ import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.OwnedDirectory;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.statemachine.SnapshotHash;
+import io.synod.test.TestPorts;
 import io.synod.warmup.internal.EchoWorkload;
 import java.io.IOException;
 import java.nio.file.Files;

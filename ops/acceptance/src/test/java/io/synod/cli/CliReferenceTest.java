@@ -1,8 +1,8 @@
 package io.synod.cli;
 
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.synod.test.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ class CliReferenceTest {
   void shouldGenerateTheSamePageOnAnotherHost(@TempDir final Path directory) throws Exception {
     final Path file = directory.resolve("cli.md");
     final List<String> options = new ArrayList<>(JvmFlags.current());
- options.addAll(
+    options.addAll(
         List.of(
             "-XX:ActiveProcessorCount=" + (Runtime.getRuntime().availableProcessors() + 5),
             "-Xmx300m",
@@ -66,7 +66,8 @@ class CliReferenceTest {
             "-Djava.io.tmpdir=" + directory,
             "-Dpicocli.ansi=true",
             "-Dpicocli.usage.width=60"));
- final List<String> command = ChildJvm.bareCommand(options, CliReferenceTest.class, file.toString());
+    final List<String> command =
+        ChildJvm.bareCommand(options, CliReferenceTest.class, file.toString());
     final ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectErrorStream(true)

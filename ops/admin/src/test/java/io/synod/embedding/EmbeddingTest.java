@@ -1,16 +1,11 @@
 package io.synod.embedding;
 
-import io.synod.test.StatelessMachine;
-import io.synod.test.TestPorts;
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.admin.internal.AdminServer;
 import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.codec.frame.DropReason;
@@ -19,6 +14,9 @@ import io.synod.net.tls.Identity.Role;
 import io.synod.paxos.Replica;
 import io.synod.server.SynodNode;
 import io.synod.server.TestCluster;
+import io.synod.test.ChildJvm;
+import io.synod.test.StatelessMachine;
+import io.synod.test.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -271,7 +269,7 @@ class EmbeddingTest {
     final List<String> command = ChildJvm.java();
     // A node warns of a large heap with a stop-the-world collector.
     command.add("-Xmx1g");
- command.add("-D" + HostApplication.PORT + "=" + TestPorts.reserve(3));
+    command.add("-D" + HostApplication.PORT + "=" + TestPorts.reserve(3));
     command.addAll(arguments);
     command.add(directory.toString());
     return ChildJvm.run(command, directory);

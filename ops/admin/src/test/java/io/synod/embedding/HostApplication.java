@@ -43,7 +43,8 @@ public final class HostApplication {
 
   private static final int FIRST_PORT = Integer.getInteger(PORT, 0);
   private static final String ENDPOINT = "localhost:" + FIRST_PORT;
-  private static final String CHANNEL = "aeron:udp?term-length=64k|endpoint=127.0.0.1:" + (FIRST_PORT + 2);
+  private static final String CHANNEL =
+      "aeron:udp?term-length=64k|endpoint=127.0.0.1:" + (FIRST_PORT + 2);
 
   private HostApplication() {}
 

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +16,7 @@ import io.synod.net.tls.TlsContext;
 import io.synod.server.common.DriverMode;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;

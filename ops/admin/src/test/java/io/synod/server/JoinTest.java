@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +10,7 @@ import io.synod.server.common.NodeRemovedException;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.StoredMembership;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

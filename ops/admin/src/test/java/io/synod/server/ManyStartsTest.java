@@ -1,9 +1,9 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
+import io.synod.test.TestPorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

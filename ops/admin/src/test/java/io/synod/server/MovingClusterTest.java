@@ -1,7 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.CounterMachine;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,13 +7,12 @@ import io.synod.admin.internal.TestSecrets;
 import io.synod.api.CommandContext;
 import io.synod.api.QueryContext;
 import io.synod.api.ReadConsistency;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.CounterMachine;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,22 +37,27 @@ class MovingClusterTest {
   private static final int COMMAND_LENGTH = 500;
 
   /** Counts the commands, and publishes and replies with the count. */
-private static final class Counter extends CounterMachine {
-private final UnsafeBuffer message = new UnsafeBuffer(new byte[Long.BYTES]);
+  private static final class Counter extends CounterMachine {
+    private final UnsafeBuffer message = new UnsafeBuffer(new byte[Long.BYTES]);
 
-@Override
-public void onCommand(final CommandContext context, final DirectBuffer buffer, final int offset, final int length) {
-super.onCommand(context, buffer, offset, length);
-message.putLong(0, count);
-context.publish(message, 0, Long.BYTES);
-}
+    @Override
+    public void onCommand(
+        final CommandContext context,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      super.onCommand(context, buffer, offset, length);
+      message.putLong(0, count);
+      context.publish(message, 0, Long.BYTES);
+    }
 
-@Override
-public void onQuery(final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
-message.putLong(0, count);
-context.reply(message, 0, Long.BYTES);
-}
-}
+    @Override
+    public void onQuery(
+        final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
+      message.putLong(0, count);
+      context.reply(message, 0, Long.BYTES);
+    }
+  }
 
   private final UnsafeBuffer command = new UnsafeBuffer(new byte[COMMAND_LENGTH]);
 

@@ -1,6 +1,5 @@
 package io.synod.server;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,6 +12,7 @@ import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.runtime.metrics.CountersFile;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -171,7 +171,9 @@ class StatusTest {
   @ValueSource(strings = {"192.0.2.1", "no.such.host.invalid"})
   void shouldServeOnAllInterfacesIfItsAdvertisedHostIsNotLocal(final String host) throws Exception {
     final NodeContext context =
-        context().bootstrap(true).members("7=" + host + ":" + PORT + ",8=no.such.host.invalid:22410");
+        context()
+            .bootstrap(true)
+            .members("7=" + host + ":" + PORT + ",8=no.such.host.invalid:22410");
     try (SynodNode node = SynodNode.launch(context, new EchoMachine())) {
       assertEquals("", node.failure());
       assertEquals(200, get("/v1/status").statusCode());

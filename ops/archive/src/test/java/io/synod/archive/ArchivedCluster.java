@@ -2,7 +2,6 @@ package io.synod.archive;
 
 import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
@@ -20,8 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -154,15 +151,17 @@ final class ArchivedCluster implements AutoCloseable {
     }
   }
 
-void await(final BooleanSupplier condition) {
-polling(50).until(() -> {
- final boolean isDone = condition.getAsBoolean();
- if (!isDone) {
-archivers.forEach(archiver -> archiver.end().getNow(null));
-}
- return isDone;
-});
-}
+  void await(final BooleanSupplier condition) {
+    polling(50)
+        .until(
+            () -> {
+              final boolean isDone = condition.getAsBoolean();
+              if (!isDone) {
+                archivers.forEach(archiver -> archiver.end().getNow(null));
+              }
+              return isDone;
+            });
+  }
 
   @Override
   public void close() {

@@ -3,7 +3,6 @@ package io.synod.archive;
 import io.synod.test.TestPorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -153,5 +151,4 @@ public final class SeaweedFs implements AutoCloseable {
 
     PROPERTIES.keySet().forEach(System::clearProperty);
   }
-
 }

@@ -1,12 +1,7 @@
 package io.synod.cli;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.stream.IntStream;
 
 /** The exit code and the output of one run of the {@code synod} command. */
 public record CommandRun(int exitCode, String out, String err) {
@@ -18,6 +13,4 @@ public record CommandRun(int exitCode, String out, String err) {
         Synod.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
     return new CommandRun(exitCode, out.toString(), err.toString());
   }
-
-
 }

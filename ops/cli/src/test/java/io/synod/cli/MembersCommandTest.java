@@ -1,6 +1,5 @@
 package io.synod.cli;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.PrivateFile;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.replica.membership.Edit;
+import io.synod.test.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

@@ -1,6 +1,5 @@
 package io.synod.cli;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -12,6 +11,7 @@ import io.synod.api.StateMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.NodeApplication;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

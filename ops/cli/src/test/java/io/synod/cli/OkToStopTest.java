@@ -1,10 +1,10 @@
 package io.synod.cli;
 
 import static io.synod.test.Await.polling;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.test.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,7 +41,7 @@ class OkToStopTest {
     assertRun(0, "node 1 leads", "leader transfer --to 1");
 
     IoUtil.delete(temp.resolve("aeron-3").toFile(), false);
-polling(10).until(() -> cluster.runner(3).notReadyReason().contains("Aeron directory"));
+    polling(10).until(() -> cluster.runner(3).notReadyReason().contains("Aeron directory"));
 
     assertRun(1, "node 3 has lost its Aeron directory", "members ok-to-stop 1");
     assertRun(1, "node 3 has lost its Aeron directory", "members wait --timeout 100ms");
@@ -59,7 +59,7 @@ polling(10).until(() -> cluster.runner(3).notReadyReason().contains("Aeron direc
             + ",2=127.0.0.2:1,3=127.0.0.3:1\n");
     final CommandRun own = CommandRun.of("members", "ok-to-stop", "--config", config.toString());
     assertTrue(own.err().contains("do not stop node 2"), own.err());
-polling(10).until(() -> cluster.runner(3).metric("synod_can_take_over", -1) == 0);
+    polling(10).until(() -> cluster.runner(3).metric("synod_can_take_over", -1) == 0);
   }
 
   private void assertRun(final int exitCode, final String text, final String command) {

@@ -1,6 +1,5 @@
 package io.synod.cli;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +7,7 @@ import io.synod.api.StateMachine;
 import io.synod.net.protocol.Endpoint;
 import io.synod.server.internal.node.host.NodeRunner;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;

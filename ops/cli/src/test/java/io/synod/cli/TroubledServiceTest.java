@@ -1,6 +1,5 @@
 package io.synod.cli;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +14,7 @@ import io.synod.client.CommandFailedException;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.storage.datadir.SafetyStop;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.synod.cli;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.net.tls.Identity;
 import io.synod.pki.TemporaryAuthority;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -1,6 +1,5 @@
 package io.synod.cli;
 
-import java.io.Closeable;
 import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +13,7 @@ import io.synod.client.SynodClient;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.test.TestPorts;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,7 +155,8 @@ class UserApplicationTest {
     final Node node = new Node("--application=io.aeron.samples.cluster.EchoService");
     final CommandRun run;
     try (SynodClient client =
-        SynodClient.connect(new ClientContext().clusterId(1).ingressEndpoints("127.0.0.1:" + TestPorts.DEFAULT))) {
+        SynodClient.connect(
+            new ClientContext().clusterId(1).ingressEndpoints("127.0.0.1:" + TestPorts.DEFAULT))) {
       assertEquals(
           7, client.call(SumMachine.command(7), 0, Long.BYTES, Duration.ofSeconds(60)).getLong(0));
     } finally {

@@ -1,7 +1,7 @@
 package io.synod.dist;
 
-import static io.synod.test.Await.polling;
 import static io.synod.test.Await.await;
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -119,13 +119,16 @@ class ArchiveTest {
                 + HOME
                 + "/bin/synod' exchange gateway --nodes 127.0.0.1:9 --store s --port 0");
     try {
-await(polling(20), gateway::output, () -> {
- final boolean isDone = gateway.output().contains("SenderCompID=CLIENT");
- if (!isDone) {
-assertTrue(gateway.process().isAlive(), gateway.output());
-}
- return isDone;
-});
+      await(
+          polling(20),
+          gateway::output,
+          () -> {
+            final boolean isDone = gateway.output().contains("SenderCompID=CLIENT");
+            if (!isDone) {
+              assertTrue(gateway.process().isAlive(), gateway.output());
+            }
+            return isDone;
+          });
     } finally {
       gateway.process().destroy();
     }
@@ -140,7 +143,8 @@ assertTrue(gateway.process().isAlive(), gateway.output());
             + " _complete_synod 2>/dev/null; echo ${COMPREPLY[@]}";
     assertEquals(
         "--hosts\n",
-        new Terminal(directory).run("bash -c '" + script + "' '" + HOME + "/completion/synod.bash'"));
+        new Terminal(directory)
+            .run("bash -c '" + script + "' '" + HOME + "/completion/synod.bash'"));
   }
 
   /** A stand-in for java prints its arguments. The small profile is the one with a heap limit. */

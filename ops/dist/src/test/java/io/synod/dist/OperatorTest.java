@@ -1,9 +1,7 @@
 package io.synod.dist;
 
-import java.util.concurrent.atomic.AtomicReference;
-import static io.synod.test.Await.polling;
 import static io.synod.test.Await.await;
-import io.synod.test.TestPorts;
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.dist.Terminal.Job;
+import io.synod.test.TestPorts;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -77,7 +76,8 @@ class OperatorTest {
 
     assertContains("node 3", awaitSuccess(terminal, "synod leader transfer --to 3" + CLUSTER));
     assertContains(
-        "lease.ms=100", awaitSuccess(terminal, "synod settings set lease.ms=0.1s --config" + CLUSTER));
+        "lease.ms=100",
+        awaitSuccess(terminal, "synod settings set lease.ms=0.1s --config" + CLUSTER));
     assertContains(
         "did you mean SYNOD_MEMBERS?", terminal.run(1, "SYNOD_MEMBER=x synod status" + CLUSTER));
 
@@ -98,7 +98,8 @@ class OperatorTest {
         Files.readAllLines(PAGE).stream().filter(line -> line.startsWith("jlink ")).findAny().get();
     terminal.run("'" + System.getProperty("java.home") + "/bin/'" + jlink.replace("/opt/", ""));
     terminal.run("mkdir 'o p t' bin && tar -xzf '" + HOME + ".tar.gz' -C 'o p t'");
-    terminal.run("ln -s 'o p t/" + HOME.getFileName() + "/bin/synod' link && ln -s ../link bin/synod");
+    terminal.run(
+        "ln -s 'o p t/" + HOME.getFileName() + "/bin/synod' link && ln -s ../link bin/synod");
     terminal.export("JAVA_HOME", directory.resolve("jre").toString());
     terminal.export("PATH", directory.resolve("bin") + ":/usr/bin:/bin");
     terminal.export("SYNOD_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
@@ -126,18 +127,21 @@ class OperatorTest {
 
   /** Repeats a command while the cluster starts or elects a leader, and returns its output. */
   private String awaitSuccess(final Terminal terminal, final String command) {
-final AtomicReference<String> output = new AtomicReference<>();
-await(polling(1_000), output::get, () -> {
-final Job job = terminal.start(command);
-final boolean hasSucceeded = job.awaitExit() == 0;
-output.set(job.output());
-for (final Job node : nodes) {
-assertTrue(hasSucceeded || node.process().isAlive(), node.output());
-}
-return hasSucceeded;
-});
-return output.get();
-}
+    final AtomicReference<String> output = new AtomicReference<>();
+    await(
+        polling(1_000),
+        output::get,
+        () -> {
+          final Job job = terminal.start(command);
+          final boolean hasSucceeded = job.awaitExit() == 0;
+          output.set(job.output());
+          for (final Job node : nodes) {
+            assertTrue(hasSucceeded || node.process().isAlive(), node.output());
+          }
+          return hasSucceeded;
+        });
+    return output.get();
+  }
 
   private static void assertContains(final String expected, final String text) {
     assertTrue(text.contains(expected), text);

@@ -1,7 +1,5 @@
 package io.synod.kafka;
 
-import io.synod.test.PublishingMachine;
-import io.synod.test.TestPorts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,9 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.bench.process.Hosts;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
+import io.synod.bench.process.Hosts;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.client.AsyncClient;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.PublishingMachine;
+import io.synod.test.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,12 +1,11 @@
 package io.synod.kafka;
 
-import java.util.concurrent.Callable;
 import static io.synod.test.Await.polling;
-import io.synod.test.Await;
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.test.Await;
+import io.synod.test.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -15,11 +14,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -47,7 +45,7 @@ final class KafkaCluster implements AutoCloseable {
   /** Returns a small JVM without the flags that Synod needs. */
   static ProcessBuilder java(final String classPath, final String... arguments) {
     final List<String> command = ChildJvm.java();
- command.addAll(List.of("-XX:+UseSerialGC", "-Xmx512m", "-cp", classPath));
+    command.addAll(List.of("-XX:+UseSerialGC", "-Xmx512m", "-cp", classPath));
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command).redirectErrorStream(true);
   }
@@ -150,17 +148,21 @@ final class KafkaCluster implements AutoCloseable {
     return last.get();
   }
 
-
-void await(final Supplier<String> what, final Callable<Boolean> condition) {
-final Supplier<String> state = () -> what.get() + "; see the logs in " + directory;
-Await.await(polling(100), state::get, () -> {
- final boolean isDone = condition.call();
- if (!isDone) {
-assertTrue(processes.stream().allMatch(Process::isAlive), () -> "a process ended while waiting for " + state.get());
-}
- return isDone;
-});
-}
+  void await(final Supplier<String> what, final Callable<Boolean> condition) {
+    final Supplier<String> state = () -> what.get() + "; see the logs in " + directory;
+    Await.await(
+        polling(100),
+        state::get,
+        () -> {
+          final boolean isDone = condition.call();
+          if (!isDone) {
+            assertTrue(
+                processes.stream().allMatch(Process::isAlive),
+                () -> "a process ended while waiting for " + state.get());
+          }
+          return isDone;
+        });
+  }
 
   KafkaConsumer<String, String> consumer(final String topic, final String isolationLevel) {
     final KafkaConsumer<String, String> consumer =

@@ -1,13 +1,8 @@
 package io.synod.kafka;
 
-import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Sends numbered commands, which a {@code PublishingMachine} turns into events. */

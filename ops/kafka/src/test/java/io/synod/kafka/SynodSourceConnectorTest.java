@@ -1,6 +1,5 @@
 package io.synod.kafka;
 
-import io.synod.test.PublishingMachine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Authoriser;
 import io.synod.client.AsyncClient;
+import io.synod.test.PublishingMachine;
 import io.synod.testkit.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,7 +116,9 @@ class SynodSourceConnectorTest {
             principal.equals("eve") ? "not for eve" : null;
     try (LocalCluster cluster =
             LocalCluster.startWithTls(
-                1, PublishingMachine::new, node -> node.feedMaxBytes(16 << 20).authoriser(authoriser));
+                1,
+                PublishingMachine::new,
+                node -> node.feedMaxBytes(16 << 20).authoriser(authoriser));
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       Publisher.publish(client, 1, 5);
       use(cluster);
@@ -149,7 +151,9 @@ class SynodSourceConnectorTest {
     final AtomicReference<Path> data = new AtomicReference<>();
     try (LocalCluster cluster =
             LocalCluster.start(
-                1, PublishingMachine::new, node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
+                1,
+                PublishingMachine::new,
+                node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       use(cluster);
       Publisher.publish(client, 1, 6);
@@ -174,7 +178,9 @@ class SynodSourceConnectorTest {
     final AtomicReference<Path> data = new AtomicReference<>();
     try (LocalCluster cluster =
             LocalCluster.start(
-                1, PublishingMachine::new, node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
+                1,
+                PublishingMachine::new,
+                node -> data.set(node.feedMaxBytes(16 << 20).dataDirectory()));
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       use(cluster);
       Publisher.publish(client, 1, 2);

@@ -1,6 +1,5 @@
 package io.synod.server.compatibility;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -23,6 +22,7 @@ import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
+import io.synod.test.TestPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteOrder;

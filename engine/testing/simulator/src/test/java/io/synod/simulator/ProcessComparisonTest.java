@@ -1,10 +1,10 @@
 package io.synod.simulator;
 
-import io.synod.test.CounterMachine;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.simulator.internal.plan.Fault;
+import io.synod.test.CounterMachine;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,13 +1,9 @@
 package io.synod.simulator;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.CommandContext;
 import io.synod.api.QueryContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
+import io.synod.test.StatelessMachine;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;

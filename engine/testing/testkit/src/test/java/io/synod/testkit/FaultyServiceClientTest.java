@@ -1,17 +1,14 @@
 package io.synod.testkit;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.client.CommandFailedException;
 import io.synod.client.SynodClient;
+import io.synod.test.StatelessMachine;
 import java.time.Duration;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,8 +1,6 @@
 package io.synod.testkit;
 
-import java.util.concurrent.Callable;
 import static io.synod.test.Await.polling;
-import io.synod.test.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,18 +10,18 @@ import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
 import io.synod.client.SynodClient;
 import io.synod.server.SynodNode;
+import io.synod.test.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
@@ -248,9 +246,9 @@ class NodeLogTest {
     await("node " + id + " to be ready", () -> cluster.node(id).notReadyReason().isEmpty());
   }
 
-private void await(final String what, final Callable<Boolean> condition) {
-Await.await(polling(10), () -> what + ": " + log(), condition);
-}
+  private void await(final String what, final Callable<Boolean> condition) {
+    Await.await(polling(10), () -> what + ": " + log(), condition);
+  }
 
   private String log() {
     return err.toString(UTF_8);

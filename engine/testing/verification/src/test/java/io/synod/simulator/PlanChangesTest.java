@@ -1,6 +1,5 @@
 package io.synod.simulator;
 
-import io.synod.test.CounterMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +9,7 @@ import io.synod.simulator.internal.plan.PlanChanges;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.report.Shrinker;
+import io.synod.test.CounterMachine;
 import io.synod.verification.workload.StandardWorkload;
 import java.time.Duration;
 import java.util.ArrayList;

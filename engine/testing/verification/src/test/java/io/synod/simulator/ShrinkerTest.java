@@ -1,6 +1,5 @@
 package io.synod.simulator;
 
-import io.synod.test.CounterMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +8,7 @@ import io.synod.api.QueryContext;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.report.Shrinker;
 import io.synod.simulator.internal.run.SimulationRun;
+import io.synod.test.CounterMachine;
 import io.synod.verification.workload.StandardWorkload;
 import java.time.Duration;
 import java.util.ArrayList;

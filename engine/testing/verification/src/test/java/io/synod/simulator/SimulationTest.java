@@ -1,6 +1,5 @@
 package io.synod.simulator;
 
-import io.synod.test.CounterMachine;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,6 +13,7 @@ import io.synod.examples.upgrade.AccountV2;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.PlanChanges;
 import io.synod.simulator.internal.plan.SimulationPlan;
+import io.synod.test.CounterMachine;
 import io.synod.verification.workload.KeyValueMachine;
 import io.synod.verification.workload.StandardWorkload;
 import java.nio.ByteBuffer;

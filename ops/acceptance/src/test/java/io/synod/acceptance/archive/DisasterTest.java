@@ -3,6 +3,8 @@ package io.synod.acceptance.archive;
 import static io.synod.test.Await.polling;
 import io.synod.test.TestPorts;
 import static io.synod.bench.process.LoopbackCluster.IDS;
+import static io.synod.bench.process.LoopbackCluster.IDS;
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +25,7 @@ import io.synod.client.SynodClient;
 import io.synod.net.tls.Identity.Role;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -329,18 +332,22 @@ class DisasterTest {
     return index;
   }
 
-private void await(final String what, final BooleanSupplier condition) {
-polling(100).alias(what).atMost(TIMEOUT).until(() -> {
- final boolean isDone = condition.getAsBoolean();
- if (!isDone) {
-cluster.checkAlive();
-if (archiver != null) {
-archiver.checkAlive();
-}
-}
- return isDone;
-});
-}
+  private void await(final String what, final BooleanSupplier condition) {
+    polling(100)
+        .alias(what)
+        .atMost(TIMEOUT)
+        .until(
+            () -> {
+              final boolean isDone = condition.getAsBoolean();
+              if (!isDone) {
+                cluster.checkAlive();
+                if (archiver != null) {
+                  archiver.checkAlive();
+                }
+              }
+              return isDone;
+            });
+  }
 
   private String synod(final String... arguments) {
     final List<String> all = new ArrayList<>(List.of(arguments));

@@ -37,7 +37,7 @@ class SyncDelayTest {
     assertFalse(delay.hasDelayed());
     final FutureTask<Void> sync = new FutureTask<>(() -> sync(delay, call));
     new Thread(sync).start();
-await(() -> delay.hasDelayed() || sync.isDone());
+    await(() -> delay.hasDelayed() || sync.isDone());
     assertThrows(TimeoutException.class, () -> sync.get(50, TimeUnit.MILLISECONDS));
 
     delay.set(0);

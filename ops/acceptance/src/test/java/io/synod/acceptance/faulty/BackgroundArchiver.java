@@ -58,13 +58,15 @@ public final class BackgroundArchiver implements AutoCloseable {
   }
 
   private void await(final Predicate<Archive> condition) throws InterruptedException {
-polling(50).until(() -> {
- final boolean isDone = Archive.isArchive(destination) && holds(condition);
- if (!isDone) {
-assertTrue(thread.isAlive(), "the archiver has ended");
-}
- return isDone;
-});
+    polling(50)
+        .until(
+            () -> {
+              final boolean isDone = Archive.isArchive(destination) && holds(condition);
+              if (!isDone) {
+                assertTrue(thread.isAlive(), "the archiver has ended");
+              }
+              return isDone;
+            });
   }
 
   private boolean holds(final Predicate<Archive> condition) {

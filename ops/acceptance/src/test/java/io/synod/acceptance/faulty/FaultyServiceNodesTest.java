@@ -1,6 +1,5 @@
 package io.synod.acceptance.faulty;
 
-import io.synod.test.TestPorts;
 import static io.synod.acceptance.faulty.FaultyLedger.AUDIT;
 import static io.synod.acceptance.faulty.SimulatedLedgers.FOUNDERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +13,7 @@ import io.synod.cli.CommandRun;
 import io.synod.cli.SumCluster;
 import io.synod.cli.journal.Rehearsal;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

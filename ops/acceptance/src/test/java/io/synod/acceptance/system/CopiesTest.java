@@ -1,6 +1,5 @@
 package io.synod.acceptance.system;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,6 +10,7 @@ import io.synod.cli.CommandRun;
 import io.synod.cli.JvmFlags;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package io.synod.acceptance.system;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
@@ -20,6 +20,7 @@ import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.Messages;
 import io.synod.net.protocol.Endpoint;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.synod.acceptance.system;
 
-import io.synod.test.TestPorts;
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.JvmSetup;
 import io.synod.cli.Synod;
+import io.synod.test.ChildJvm;
+import io.synod.test.TestPorts;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,12 +64,10 @@ class JvmSetupTest {
                 "bootstrap=true",
                 "data.dir=" + directory.resolve("data")));
     final List<String> command =
-        ChildJvm.withMounts(mounts, ChildJvm.command(
-            List.of(options),
-            Synod.class,
-            "node",
-            "--application=echo",
-            settings.toString()));
+        ChildJvm.withMounts(
+            mounts,
+            ChildJvm.command(
+                List.of(options), Synod.class, "node", "--application=echo", settings.toString()));
     final Process node =
         new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
     try (BufferedReader reader = node.inputReader(StandardCharsets.UTF_8)) {

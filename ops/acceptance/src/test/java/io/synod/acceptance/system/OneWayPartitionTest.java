@@ -1,6 +1,5 @@
 package io.synod.acceptance.system;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,9 +14,11 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.client.AsyncClient;
 import io.synod.client.ConnectionListener;
 import io.synod.paxos.Ballot;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.synod.acceptance.system;
 
 import static io.synod.test.Await.polling;
-import io.synod.test.Await;
-import io.synod.test.TestPorts;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,11 +23,11 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Greeting;
 import io.synod.server.SynodNode;
 import io.synod.server.internal.node.export.ExportClient;
+import io.synod.test.Await;
+import io.synod.test.TestPorts;
 import io.synod.testkit.LocalCluster;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -45,7 +43,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -292,9 +289,12 @@ class PrometheusTest {
         HttpResponse.BodyHandlers.ofString());
   }
 
-private void await(final String goal, final Callable<Boolean> condition) {
-Await.await(polling(100).ignoreExceptionsInstanceOf(IOException.class), () -> goal + "\n" + Files.readString(directory.resolve("prometheus.log")), condition);
-}
+  private void await(final String goal, final Callable<Boolean> condition) {
+    Await.await(
+        polling(100).ignoreExceptionsInstanceOf(IOException.class),
+        () -> goal + "\n" + Files.readString(directory.resolve("prometheus.log")),
+        condition);
+  }
 
   private void promtool(final String input, final String... arguments) throws Exception {
     final List<String> command = new ArrayList<>(List.of(program("promtool")));

@@ -1,8 +1,6 @@
 package io.synod.acceptance.system;
 
-import java.time.Duration;
 import static io.synod.test.Await.polling;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,11 +14,13 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,10 +32,10 @@ import org.agrona.CloseHelper;
 
 /**
  * The hosts on which {@link RunbookTest} executes commands. They have the settings and certificates
- * of {@code synod init}. An address such as 10.0.0.1:9000 stands for 127.0.0.1 and a free port, and /etc and
- * /var for directories of the host. {@code synod node} starts a process in the background, and
- * {@code systemctl} starts and stops that process. Other {@code synod} commands run in this JVM,
- * and all remaining commands in a shell. A host runs the account example, unless its synod.env
+ * of {@code synod init}. An address such as 10.0.0.1:9000 stands for 127.0.0.1 and a free port, and
+ * /etc and /var for directories of the host. {@code synod node} starts a process in the background,
+ * and {@code systemctl} starts and stops that process. Other {@code synod} commands run in this
+ * JVM, and all remaining commands in a shell. A host runs the account example, unless its synod.env
  * names a class path.
  */
 final class RunbookHosts extends ProcessCluster {
@@ -217,7 +217,9 @@ final class RunbookHosts extends ProcessCluster {
   void awaitFailure(final String host, final String error)
       throws IOException, InterruptedException {
     allowExit(id(host));
-polling(100).atMost(Duration.ofMinutes(10)).until(() -> Files.readString(directory.resolve(host + ".log")).contains(error));
+    polling(100)
+        .atMost(Duration.ofMinutes(10))
+        .until(() -> Files.readString(directory.resolve(host + ".log")).contains(error));
   }
 
   void awaitMembers() throws IOException, InterruptedException {
@@ -293,7 +295,10 @@ polling(100).atMost(Duration.ofMinutes(10)).until(() -> Files.readString(directo
   }
 
   private String translate(final String host, final String text) {
-    final String local = ADDRESS.matcher(text).replaceAll(address -> "127$1:" + (basePort + Integer.parseInt(address.group(2))));
+    final String local =
+        ADDRESS
+            .matcher(text)
+            .replaceAll(address -> "127$1:" + (basePort + Integer.parseInt(address.group(2))));
     return DIRECTORY.matcher(local).replaceAll(directory.resolve(host) + "/");
   }
 

@@ -48,15 +48,16 @@ final class RunbookLoad implements AutoCloseable {
       new Thread(task, "runbook-load").start();
     }
     final long target = deposits.get() + 1 + commands.size();
-polling(PAUSE_MS).atMost(Duration.ofMinutes(10)).until(() -> {
- final boolean isDone = deposits.get() >= target;
- if (!isDone) {
-if (task.isDone()) {
-stop();
-}
-}
- return isDone;
-});
+    polling(PAUSE_MS)
+        .atMost(Duration.ofMinutes(10))
+        .until(
+            () -> {
+              final boolean isDone = deposits.get() >= target;
+              if (!isDone && task.isDone()) {
+                stop();
+              }
+              return isDone;
+            });
   }
 
   void assertVersion(final int expected) {

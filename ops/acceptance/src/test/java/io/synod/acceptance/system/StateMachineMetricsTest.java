@@ -1,25 +1,20 @@
 package io.synod.acceptance.system;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.CommandContext;
 import io.synod.api.MetricRegistry;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.examples.exchange.Trader;
 import io.synod.examples.exchange.Venue;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.server.NodeContext;
 import io.synod.simulator.Simulation;
+import io.synod.test.StatelessMachine;
 import io.synod.testkit.LocalCluster;
 import io.synod.testkit.StateMachineHarness;
 import java.util.List;
 import java.util.Map;
-import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -61,7 +56,6 @@ class StateMachineMetricsTest {
     public void registerMetrics(final MetricRegistry registry) {
       registry.counter("orders", "Orders.");
     }
-
   }
 
   private static List<Long> values(final Map<String, Long> metrics) {

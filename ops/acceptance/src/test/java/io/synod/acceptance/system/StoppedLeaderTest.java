@@ -1,12 +1,12 @@
 package io.synod.acceptance.system;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.CommandRun;
+import io.synod.bench.process.LoopbackCluster;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
@@ -15,6 +15,7 @@ import io.synod.examples.exchange.codec.AccountStateDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.net.protocol.Endpoint;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -40,7 +40,7 @@ class WarmUpQuorumTest implements WarmUpWorkload {
       cluster.awaitLeader();
       cluster.stop(1);
       cluster.awaitLeader();
-polling(10).until(() -> cluster.node(2).notReadyReason().isEmpty());
+      polling(10).until(() -> cluster.node(2).notReadyReason().isEmpty());
 
       // The warm-up is too slow to complete, so only the loss of node 3 can end it.
       victim = cluster.node(3);

@@ -1,7 +1,6 @@
 package io.synod.acceptance.system;
 
 import static io.synod.test.Await.polling;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +24,7 @@ import io.synod.examples.exchange.protocol.Messages;
 import io.synod.examples.exchange.protocol.Symbols;
 import io.synod.net.tls.Identity.Role;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -200,13 +200,16 @@ class WholeDayTest {
     cluster.kill(leader);
     cluster.awaitExit(leader);
     cluster.start(leader);
-polling(1_000).forever().until(() -> {
- final boolean isDone = cluster.isReady(leader);
- if (!isDone) {
-cluster.checkAlive();
-}
- return isDone;
-});
+    polling(1_000)
+        .forever()
+        .until(
+            () -> {
+              final boolean isDone = cluster.isReady(leader);
+              if (!isDone) {
+                cluster.checkAlive();
+              }
+              return isDone;
+            });
     return leader;
   }
 

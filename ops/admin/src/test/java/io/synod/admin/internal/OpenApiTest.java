@@ -1,6 +1,5 @@
 package io.synod.admin.internal;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
 import io.synod.server.TestCluster;
 import io.synod.server.internal.replica.membership.ChangeRequest;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

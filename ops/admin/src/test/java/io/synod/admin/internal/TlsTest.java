@@ -1,6 +1,5 @@
 package io.synod.admin.internal;
 
-import io.synod.test.TestPorts;
 import static io.synod.net.tls.Identity.Role.ARCHIVER;
 import static io.synod.net.tls.Identity.Role.CLIENT;
 import static io.synod.net.tls.Identity.Role.MEMBER;
@@ -24,6 +23,7 @@ import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.common.Membership;
 import io.synod.server.internal.replica.membership.Memberships;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -1,7 +1,6 @@
 package io.synod.cli.archive;
 
 import static io.synod.test.Await.polling;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +14,7 @@ import io.synod.cli.SumMachine;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.test.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,13 +152,17 @@ class ArchiveCommandTest {
   private void addAndAwait(final ChildProcess archiver) throws InterruptedException {
     add(10);
     final long applied = cluster.runner(1).stateHash().join().appliedThrough();
-polling(50).atMost(Duration.ofMinutes(5)).until(() -> {
- final boolean isDone = Files.exists(archive.resolve("synod-archive")) && lastInstance() >= applied;
- if (!isDone) {
-archiver.checkAlive();
-}
- return isDone;
-});
+    polling(50)
+        .atMost(Duration.ofMinutes(5))
+        .until(
+            () -> {
+              final boolean isDone =
+                  Files.exists(archive.resolve("synod-archive")) && lastInstance() >= applied;
+              if (!isDone) {
+                archiver.checkAlive();
+              }
+              return isDone;
+            });
   }
 
   private long lastInstance() {

@@ -1,6 +1,5 @@
 package io.synod.cli.archive;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +12,7 @@ import io.synod.cli.SumCluster;
 import io.synod.cli.SumMachine;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.NodeRunner;
+import io.synod.test.TestPorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

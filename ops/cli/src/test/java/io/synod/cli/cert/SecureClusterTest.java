@@ -1,6 +1,5 @@
 package io.synod.cli.cert;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +19,7 @@ import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.synod.cli.journal;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,9 +8,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.cli.CommandRun;
 import io.synod.cli.SumMachine;
 import io.synod.cli.TestJournal;
@@ -31,6 +27,7 @@ import io.synod.server.internal.storage.journal.tools.JournalVisitor;
 import io.synod.server.internal.storage.journal.tools.UnsafeRecovery;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.test.StatelessMachine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -1,6 +1,5 @@
 package io.synod.cli.journal;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,8 +8,6 @@ import io.synod.api.Application;
 import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
 import io.synod.api.EventContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.archive.ValueVisitor;
 import io.synod.cli.UserException;
@@ -19,6 +16,7 @@ import io.synod.paxos.StateOrigin;
 import io.synod.server.internal.statemachine.BatchBuilder;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.ReplySink;
+import io.synod.test.StatelessMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,5 @@
 package io.synod.cli.node;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,6 +12,7 @@ import io.synod.net.tls.KeyUpdateLimit;
 import io.synod.pki.TemporaryAuthority;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.StoredMembership;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.nio.file.Files;

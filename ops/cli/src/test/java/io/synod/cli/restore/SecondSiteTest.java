@@ -1,6 +1,5 @@
 package io.synod.cli.restore;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +13,7 @@ import io.synod.net.tls.Identity;
 import io.synod.server.MembershipChange;
 import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

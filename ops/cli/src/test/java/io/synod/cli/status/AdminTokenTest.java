@@ -1,7 +1,6 @@
 package io.synod.cli.status;
 
 import static io.synod.test.Await.await;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,12 +11,12 @@ import io.synod.cli.SumMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +33,7 @@ class AdminTokenTest {
     final Path token = tokenFile("token", "0123456789abcdef");
     final Path wrong = tokenFile("wrong", "fedcba9876543210");
     try (SynodNode node = SynodNode.launch(context(token), new SumMachine())) {
-await("the election", () -> node.metric(Metric.APPLIED_INSTANCE.key(), 0) != 0);
+      await("the election", () -> node.metric(Metric.APPLIED_INSTANCE.key(), 0) != 0);
       final CommandRun without = CommandRun.of("snapshot", "take", endpoint);
       assertEquals(1, without.exitCode());
       assertTrue(without.err().contains("--token"), without.err());
@@ -64,7 +63,7 @@ await("the election", () -> node.metric(Metric.APPLIED_INSTANCE.key(), 0) != 0);
     final String read = "--token=" + secure.get("admin.read.token.file");
 
     try (SynodNode node = SynodNode.launch(context, new SumMachine())) {
-await("the election", () -> node.metric(Metric.APPLIED_INSTANCE.key(), 0) != 0);
+      await("the election", () -> node.metric(Metric.APPLIED_INSTANCE.key(), 0) != 0);
       final CommandRun change =
           CommandRun.of("members", "add", "127.0.0.1:1", "--config=" + config);
       assertEquals(0, change.exitCode(), change.err());

@@ -1,7 +1,6 @@
 package io.synod.cli.status;
 
 import static io.synod.test.Await.polling;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.synod.api.StateMachine;
@@ -10,6 +9,7 @@ import io.synod.cli.CommandRun;
 import io.synod.cli.SumMachine;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
@@ -51,11 +51,16 @@ class WarmUpStatusTest implements WarmUpWorkload {
     launcher.start();
     try {
       final Set<String> counts = new HashSet<>();
-polling(500).until(() -> {
-assertFalse(start.isDone(), "the start has ended");
-PROGRESS.matcher(CommandRun.of("status", "--nodes=" + endpoint).out()).results().forEach(result -> counts.add(result.group(1)));
-return counts.size() >= 2;
-});
+      polling(500)
+          .until(
+              () -> {
+                assertFalse(start.isDone(), "the start has ended");
+                PROGRESS
+                    .matcher(CommandRun.of("status", "--nodes=" + endpoint).out())
+                    .results()
+                    .forEach(result -> counts.add(result.group(1)));
+                return counts.size() >= 2;
+              });
     } finally {
       launcher.interrupt();
       launcher.join();

@@ -1,6 +1,5 @@
 package io.synod.examples.guide;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +12,7 @@ import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.SynodClient;
 import io.synod.examples.guide.ResumingDeposits.Checkpoint;
+import io.synod.test.TestPorts;
 import io.synod.testkit.LocalCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,7 +75,8 @@ class ClientSamplesTest {
       gate.release();
       assertEquals(BLOCKING_AMOUNT + 205, lateReply.join());
     }
-    try (AsyncClient client = AsyncClient.launch(context().ingressEndpoints(TestPorts.endpoint()))) {
+    try (AsyncClient client =
+        AsyncClient.launch(context().ingressEndpoints(TestPorts.endpoint()))) {
       assertEquals("failed", AsyncDeposits.deposit(client, command(5), Duration.ofMillis(50)));
     }
   }

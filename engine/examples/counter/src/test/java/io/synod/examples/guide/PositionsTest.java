@@ -1,6 +1,5 @@
 package io.synod.examples.guide;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +10,7 @@ import io.synod.client.RejectedException;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.server.internal.statemachine.SnapshotBytes;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.agrona.DirectBuffer;

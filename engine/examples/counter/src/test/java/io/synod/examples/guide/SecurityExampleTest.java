@@ -1,6 +1,5 @@
 package io.synod.examples.guide;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import io.synod.net.tls.Identity.Role;
 import io.synod.pki.TemporaryAuthority;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.agrona.concurrent.UnsafeBuffer;

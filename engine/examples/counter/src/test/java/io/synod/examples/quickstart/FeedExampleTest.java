@@ -1,26 +1,21 @@
 package io.synod.examples.quickstart;
 
-import io.synod.test.PublishingMachine;
 import static io.synod.test.Await.await;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
+import io.synod.test.PublishingMachine;
+import io.synod.test.TestPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FeedExampleTest {
   private static final String NODE = TestPorts.endpoint();
-
 
   @Test
   @Timeout(120)
@@ -68,7 +62,9 @@ class FeedExampleTest {
     final Thread thread = new Thread(example);
     try {
       thread.start();
-await(() -> !thread.isAlive() || lines(printed).stream().anyMatch(line -> line.startsWith(last)));
+      await(
+          () ->
+              !thread.isAlive() || lines(printed).stream().anyMatch(line -> line.startsWith(last)));
     } finally {
       thread.interrupt();
       thread.join();

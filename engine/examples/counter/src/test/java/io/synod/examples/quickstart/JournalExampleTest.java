@@ -1,21 +1,17 @@
 package io.synod.examples.quickstart;
 
-import io.synod.test.StatelessMachine;
 import static io.synod.test.Await.polling;
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.server.NodeContext;
 import io.synod.server.SynodNode;
 import io.synod.test.ChildJvm;
+import io.synod.test.StatelessMachine;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +23,6 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import net.openhft.chronicle.queue.ChronicleReaderMain;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -137,13 +132,15 @@ class JournalExampleTest {
   }
 
   private void await(final Process reader, final Callable<Boolean> condition) throws Exception {
-polling(100).until(() -> {
- final boolean isDone = condition.call();
- if (!isDone) {
-assertTrue(reader.isAlive(), output(reader));
-}
- return isDone;
-});
+    polling(100)
+        .until(
+            () -> {
+              final boolean isDone = condition.call();
+              if (!isDone) {
+                assertTrue(reader.isAlive(), output(reader));
+              }
+              return isDone;
+            });
   }
 
   /** Ignores repetitions, because a restarted node votes again for its last instances. */
@@ -210,6 +207,5 @@ assertTrue(reader.isAlive(), output(reader));
               .set("history.max.bytes", 0),
           new StatelessMachine());
     }
-
   }
 }

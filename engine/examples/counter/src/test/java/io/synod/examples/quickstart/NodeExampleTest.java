@@ -1,10 +1,10 @@
 package io.synod.examples.quickstart;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

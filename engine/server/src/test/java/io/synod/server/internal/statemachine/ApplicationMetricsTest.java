@@ -1,22 +1,17 @@
 package io.synod.server.internal.statemachine;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.synod.api.CommandContext;
 import io.synod.api.MetricRegistry;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.server.internal.runtime.metrics.Metrics;
+import io.synod.test.StatelessMachine;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,7 +106,6 @@ class ApplicationMetricsTest {
           public void registerMetrics(final MetricRegistry registry) {
             metrics.accept(registry);
           }
-
         });
   }
 }

@@ -1,17 +1,14 @@
 package io.synod.server.internal.statemachine;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
 import io.synod.api.EventContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
 import io.synod.paxos.StateOrigin;
+import io.synod.test.StatelessMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -58,7 +55,6 @@ class CheckpointsTest {
     public Declaration declaration() {
       return Declaration.DEFAULT.withVersions(1, version);
     }
-
   }
 
   /** The checkpoints are instances 2 and 5. Each follows a message and precedes its record. */

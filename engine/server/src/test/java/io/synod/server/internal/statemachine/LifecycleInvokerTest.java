@@ -1,15 +1,11 @@
 package io.synod.server.internal.statemachine;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.synod.api.CommandContext;
 import io.synod.api.Lifecycle;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
+import io.synod.test.StatelessMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +76,5 @@ class LifecycleInvokerTest {
       work.run();
       return 0;
     }
-
   }
 }

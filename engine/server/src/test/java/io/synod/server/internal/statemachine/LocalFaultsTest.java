@@ -1,8 +1,8 @@
 package io.synod.server.internal.statemachine;
 
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.test.ChildJvm;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,15 +1,12 @@
 package io.synod.server.internal.statemachine;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.codec.snapshot.Outcome;
+import io.synod.test.StatelessMachine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

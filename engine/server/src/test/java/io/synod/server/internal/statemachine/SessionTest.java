@@ -1,18 +1,14 @@
 package io.synod.server.internal.statemachine;
 
-import io.synod.test.CounterMachine;
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.synod.api.CommandContext;
 import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.codec.frame.CommandEntry;
 import io.synod.codec.log.EntryKind;
+import io.synod.test.CounterMachine;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -337,7 +333,6 @@ class SessionTest {
       at[0] += length;
     };
   }
-
 
   private final class Recorder implements ReplySink, SessionListener {
     @Override

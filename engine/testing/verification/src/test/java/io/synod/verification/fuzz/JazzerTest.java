@@ -1,17 +1,15 @@
 package io.synod.verification.fuzz;
 
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.test.ChildJvm;
 import io.synod.test.FuzzTarget;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -98,7 +96,7 @@ class JazzerTest {
   private List<String> command(final String targets, final Path results) throws IOException {
     final Path corpus = Files.createDirectories(results.resolve("corpus"));
     final List<String> command = ChildJvm.java();
- command.addAll(ChildJvm.flags());
+    command.addAll(ChildJvm.flags());
     command.addAll(
         List.of(
             "-ea",

@@ -1,8 +1,8 @@
 package io.synod.verification.tla;
 
-import io.synod.test.ChildJvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.synod.test.ChildJvm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

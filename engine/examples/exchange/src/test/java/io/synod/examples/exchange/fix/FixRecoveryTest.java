@@ -1,8 +1,7 @@
 package io.synod.examples.exchange.fix;
 
-import static io.synod.test.Await.polling;
 import static io.synod.test.Await.await;
-import io.synod.test.ChildJvm;
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,13 +9,12 @@ import io.synod.client.AsyncClient;
 import io.synod.examples.exchange.cli.ExchangeCommand;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.codec.Side;
+import io.synod.test.ChildJvm;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -322,13 +320,15 @@ class FixRecoveryTest {
             .redirectOutput(log.toFile())
             .redirectError(errors.toFile())
             .start();
-polling(10).until(() -> {
- final boolean isDone = Files.readString(log).contains("LogonTag");
- if (!isDone) {
-assertTrue(process.isAlive(), Files.readString(errors));
-}
- return isDone;
-});
+    polling(10)
+        .until(
+            () -> {
+              final boolean isDone = Files.readString(log).contains("LogonTag");
+              if (!isDone) {
+                assertTrue(process.isAlive(), Files.readString(errors));
+              }
+              return isDone;
+            });
     return process;
   }
 }

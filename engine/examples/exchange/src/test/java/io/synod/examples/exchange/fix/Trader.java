@@ -15,8 +15,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import quickfix.ApplicationAdapter;
 import quickfix.ConfigError;
 import quickfix.MemoryStoreFactory;
@@ -52,7 +50,6 @@ final class Trader extends ApplicationAdapter implements AutoCloseable {
     initiator.start();
     await(() -> session().isLoggedOn());
   }
-
 
   /** Asserts that a message has the given {@code tag=value} pairs, which spaces separate. */
   static Message check(final Message message, final String fields) {

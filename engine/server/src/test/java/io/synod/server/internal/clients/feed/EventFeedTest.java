@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
@@ -345,7 +344,6 @@ class EventFeedTest {
   private void log(final String message, final Throwable thrown) {
     logged.add(message);
   }
-
 
   private static void publish(final EventSink events, final long from, final long through) {
     final UnsafeBuffer event = new UnsafeBuffer(new byte[LENGTH]);

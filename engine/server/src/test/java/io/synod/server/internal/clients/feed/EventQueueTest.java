@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.feed;
 
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
+import io.synod.test.ChildJvm;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;

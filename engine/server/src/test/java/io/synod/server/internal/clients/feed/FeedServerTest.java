@@ -1,9 +1,8 @@
 package io.synod.server.internal.clients.feed;
 
-import static io.synod.test.Await.await;
-import io.synod.test.TestPorts;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
 import static io.synod.server.internal.clients.listener.TestPort.TIMEOUT_MS;
+import static io.synod.test.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,6 +27,7 @@ import io.synod.server.EchoMachine;
 import io.synod.server.TcpProxy;
 import io.synod.server.internal.clients.listener.TestPort;
 import io.synod.server.internal.statemachine.UserCode;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

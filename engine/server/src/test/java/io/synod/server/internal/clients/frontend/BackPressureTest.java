@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.journal.FailingJournals;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.listener;
 
-import static io.synod.test.Await.await;
 import static io.synod.net.protocol.Service.MEMBER;
 import static io.synod.net.protocol.Service.SESSION;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
@@ -8,6 +7,7 @@ import static io.synod.server.internal.clients.listener.TestPort.ROOMY;
 import static io.synod.server.internal.clients.listener.TestPort.awaitFailure;
 import static io.synod.server.internal.clients.listener.TestPort.greet;
 import static io.synod.server.internal.clients.listener.TestPort.transfer;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,7 +1,5 @@
 package io.synod.server.internal.clients.listener;
 
-import static io.synod.test.Await.await;
-import io.synod.test.ChildJvm;
 import static io.synod.net.protocol.Service.MEMBER;
 import static io.synod.net.protocol.Service.SESSION;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
@@ -9,6 +7,7 @@ import static io.synod.server.internal.clients.listener.TestPort.ROOMY;
 import static io.synod.server.internal.clients.listener.TestPort.awaitFailure;
 import static io.synod.server.internal.clients.listener.TestPort.greet;
 import static io.synod.server.internal.clients.listener.TestPort.transfer;
+import static io.synod.test.Await.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,6 +27,7 @@ import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
 import io.synod.server.SynodNode;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.ChildJvm;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.AccessibleObject;

@@ -1,7 +1,5 @@
 package io.synod.server.internal.clients.listener;
 
-import static io.synod.test.Await.await;
-import io.synod.test.ChildJvm;
 import static io.synod.net.protocol.Service.FEED;
 import static io.synod.net.protocol.Service.SESSION;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
@@ -9,6 +7,7 @@ import static io.synod.server.internal.clients.listener.TestPort.ROOMY;
 import static io.synod.server.internal.clients.listener.TestPort.TIMEOUT_MS;
 import static io.synod.server.internal.clients.listener.TestPort.awaitFailure;
 import static io.synod.server.internal.clients.listener.TestPort.transfer;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -25,6 +24,7 @@ import io.synod.net.socket.TestDns;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
+import io.synod.test.ChildJvm;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -114,8 +114,7 @@ class SocketStreamTest {
   void shouldEndIfAWriteLacksMemory() throws Exception {
     final List<String> options = List.of("-XX:MaxDirectMemorySize=1m");
 
-    final String output =
-        ChildJvm.run(ChildJvm.command(options, LargeWrite.class), directory);
+    final String output = ChildJvm.run(ChildJvm.command(options, LargeWrite.class), directory);
 
     assumeFalse(output.contains("ended: null"), "newer JDKs do not limit the memory of that copy");
     assertTrue(output.contains("ended: this JVM ran out of memory during a write"), output);

@@ -24,8 +24,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.agrona.CloseHelper;
@@ -55,7 +53,6 @@ public final class TestPort implements ErrorLogger, AutoCloseable {
     listener.serve(Service.MEMBER, stream -> accepted.add(own(stream)));
     listener.registerMetrics(metrics);
   }
-
 
   /** Reads until a stream ends, and returns why it did. */
   static String awaitFailure(final SocketStream stream) {

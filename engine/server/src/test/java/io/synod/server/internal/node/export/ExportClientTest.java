@@ -1,6 +1,5 @@
 package io.synod.server.internal.node.export;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -31,6 +30,7 @@ import io.synod.server.internal.peers.control.ControlMessage.Describe;
 import io.synod.server.internal.replica.group.LogReaders;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.ServerSocket;

@@ -1,10 +1,10 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.synod.api.StateMachine;
+import io.synod.test.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

@@ -1,7 +1,5 @@
 package io.synod.server.internal.node.host;
 
-import io.synod.test.TestPorts;
-import io.synod.test.ChildJvm;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +13,8 @@ import io.synod.server.internal.node.startup.RestoreSource;
 import io.synod.server.internal.node.startup.RestoredData;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.SafetyStop;
+import io.synod.test.ChildJvm;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -124,7 +124,8 @@ class UnusualHostTest {
   private String run(final Class<?> main, final String mounts, final String... flags)
       throws IOException, InterruptedException {
     return ChildJvm.run(
-        ChildJvm.withMounts(mounts, ChildJvm.command(List.of(flags), main, directory.toString())), directory);
+        ChildJvm.withMounts(mounts, ChildJvm.command(List.of(flags), main, directory.toString())),
+        directory);
   }
 
   /** Bootstraps a node, takes a snapshot, and restores that into the directory "volume". */

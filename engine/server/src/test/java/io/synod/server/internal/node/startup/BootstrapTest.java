@@ -1,6 +1,5 @@
 package io.synod.server.internal.node.startup;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,6 +13,7 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.peers.control.ControlMessage.Bootstrap;
 import io.synod.server.internal.peers.control.ControlMessage.Ticket;
 import io.synod.server.internal.peers.control.TestService;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.node.startup;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -21,6 +20,7 @@ import io.synod.server.internal.peers.control.TestService;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;

@@ -163,7 +163,11 @@ class ControlServerTest {
     final Thread closer = new Thread(slow::close);
     closer.setDaemon(true);
     closer.start();
-await(() -> Stream.of(closer.getStackTrace()).anyMatch(frame -> frame.getClassName().equals(ControlServer.class.getName())) && closer.getState() == Thread.State.TIMED_WAITING);
+    await(
+        () ->
+            Stream.of(closer.getStackTrace())
+                    .anyMatch(frame -> frame.getClassName().equals(ControlServer.class.getName()))
+                && closer.getState() == Thread.State.TIMED_WAITING);
 
     mayAnswer.countDown();
 

@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +10,7 @@ import io.aeron.driver.ThreadingMode;
 import io.synod.net.protocol.Endpoint;
 import io.synod.paxos.PeerSender;
 import io.synod.server.common.DriverMode;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

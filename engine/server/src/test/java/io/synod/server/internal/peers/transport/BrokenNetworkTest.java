@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +14,7 @@ import io.synod.server.common.DriverMode;
 import io.synod.server.internal.config.HostNames;
 import io.synod.server.internal.peers.wire.MessageKind;
 import io.synod.server.internal.peers.wire.PeerStream;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -50,9 +50,7 @@ class DatagramReaderTest {
         final DatagramChannel sender = i % 2 == 0 ? one : other;
         sender.send(ByteBuffer.allocate(i % 50), target);
         final long before = threads.getCurrentThreadAllocatedBytes();
-        while (!reader.read(bytes)) {
-          Thread.onSpinWait();
-        }
+        await(() -> reader.read(bytes));
         final InetSocketAddress source = reader.source();
         if (threads.getCurrentThreadAllocatedBytes() > before) {
           allocatingReads++;

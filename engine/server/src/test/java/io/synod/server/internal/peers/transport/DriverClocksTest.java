@@ -54,7 +54,10 @@ class DriverClocksTest {
       try (Aeron closed = Aeron.connect(clock.configure(clientContext(driver)))) {
         counter = closed.addCounter(1001, "freed with its client");
       }
-await(() -> observer.countersReader().getCounterState(counter.id()) != CountersReader.RECORD_ALLOCATED);
+      await(
+          () ->
+              observer.countersReader().getCounterState(counter.id())
+                  != CountersReader.RECORD_ALLOCATED);
     }
   }
 

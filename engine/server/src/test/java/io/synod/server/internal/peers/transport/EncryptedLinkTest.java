@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -24,6 +23,7 @@ import io.synod.server.internal.peers.control.ControlMessage.Link;
 import io.synod.server.internal.peers.control.TestService;
 import io.synod.server.internal.peers.wire.PeerNetwork;
 import io.synod.server.internal.peers.wire.PeerStream;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.test.TestPorts;
 import io.synod.net.protocol.Endpoint;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
@@ -18,6 +17,7 @@ import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.peers.control.TestService;
 import io.synod.server.internal.peers.wire.PeerDecoder;
 import io.synod.server.internal.peers.wire.PeerEncoder;
+import io.synod.test.TestPorts;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.transport;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.synod.server.internal.config.NetworkTap;
+import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a driver that sends to itself. The caller's clock is frozen unless a test advances it. */
 @Timeout(60)
 class TunedDutyCycleTest implements Agent {
-  private static final String CHANNEL = "aeron:udp?endpoint=127.0.0.1:" + TestPorts.reserve(1) + "|term-length=1m";
+  private static final String CHANNEL =
+      "aeron:udp?endpoint=127.0.0.1:" + TestPorts.reserve(1) + "|term-length=1m";
   private static final int LENGTH = 1200;
 
   private final UnsafeBuffer message = new UnsafeBuffer(new byte[LENGTH]);

@@ -1,6 +1,5 @@
 package io.synod.server.internal.replica.group;
 
-import io.synod.test.TestPorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +10,7 @@ import io.synod.server.TestCluster;
 import io.synod.server.internal.node.host.InProcessCluster.Mode;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.datadir.NodeManifest;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

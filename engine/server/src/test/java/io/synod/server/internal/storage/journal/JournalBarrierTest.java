@@ -1,11 +1,11 @@
 package io.synod.server.internal.storage.journal;
 
-import static io.synod.test.Await.await;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.read;
 import static io.synod.server.internal.storage.journal.Held.settings;
 import static io.synod.server.internal.storage.journal.Held.value;
 import static io.synod.server.internal.storage.journal.Held.vote;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,8 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -241,5 +239,4 @@ class JournalBarrierTest {
   private TestSettings bootstrap(final Durability durability) {
     return settings(directory()).withDurability(durability).withBootstrap(true);
   }
-
 }

@@ -1,7 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.test.ChildJvm;
 import io.synod.paxos.Ballot;
+import io.synod.test.ChildJvm;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
@@ -33,8 +33,14 @@ final class JournalChild {
       final List<String> flags)
       throws IOException {
     final List<String> options = new ArrayList<>(flags);
- options.add("-Xmx256m");
- final List<String> command = ChildJvm.bareCommand(options, JournalChild.class, directory.toString(), Long.toString(firstInstance), Long.toString(instances));
+    options.add("-Xmx256m");
+    final List<String> command =
+        ChildJvm.bareCommand(
+            options,
+            JournalChild.class,
+            directory.toString(),
+            Long.toString(firstInstance),
+            Long.toString(instances));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 

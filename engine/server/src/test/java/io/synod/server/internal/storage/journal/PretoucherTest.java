@@ -73,7 +73,7 @@ class PretoucherTest {
     mapped.setMemory(0, LENGTH, (byte) 1);
     try (Pretoucher space = new Pretoucher(file, mapped, 0, LENGTHS, true, ThreadWorker::new)) {
       space.ensure(10 * ROUND_LENGTH, ROUND_LENGTH);
-await(() -> mapped.getByteVolatile(11 * ROUND_LENGTH - 1) == 0);
+      await(() -> mapped.getByteVolatile(11 * ROUND_LENGTH - 1) == 0);
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }
 

@@ -1,10 +1,10 @@
 package io.synod.server.internal.storage.journal;
 
-import static io.synod.test.Await.await;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.read;
 import static io.synod.server.internal.storage.journal.Held.settings;
 import static io.synod.server.internal.storage.journal.Held.vote;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -159,7 +159,7 @@ class RedoLogTest {
         final long shortVote = ++last;
         vote(journal, shortVote, BALLOT, text(shortVote).repeat(3));
         countLongVotes(journal, 1);
-await(() -> isLogged(last));
+        await(() -> isLogged(last));
         assertTrue(isLogged(shortVote), () -> "instance " + shortVote);
       }
     }

@@ -1,12 +1,12 @@
 package io.synod.server.internal.storage.journal;
 
-import static io.synod.test.Await.await;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.read;
 import static io.synod.server.internal.storage.journal.Held.reopen;
 import static io.synod.server.internal.storage.journal.Held.settings;
 import static io.synod.server.internal.storage.journal.Held.value;
 import static io.synod.server.internal.storage.journal.Held.vote;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.storage.journal;
 
-import static io.synod.test.Await.await;
 import static io.synod.server.internal.storage.journal.Held.BALLOT;
 import static io.synod.server.internal.storage.journal.Held.read;
 import static io.synod.server.internal.storage.journal.Held.settings;
@@ -10,6 +9,7 @@ import static io.synod.server.internal.storage.journal.JournalFiles.flip;
 import static io.synod.server.internal.storage.journal.JournalFiles.offsetOf;
 import static io.synod.server.internal.storage.journal.JournalFiles.segments;
 import static io.synod.server.internal.storage.journal.JournalFiles.write;
+import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -34,8 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -482,5 +480,4 @@ class TornTailTest {
   private static Journal reopen(final Path left, final Held held) {
     return Held.opened(settings(left).withDurability(Durability.DURABLE), held);
   }
-
 }

@@ -1,15 +1,13 @@
 package io.synod.server.internal.storage.journal;
 
-import io.synod.test.ChildJvm;
 import io.synod.paxos.Ballot;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
+import io.synod.test.ChildJvm;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -26,7 +24,12 @@ final class TruncationChild {
   private TruncationChild() {}
 
   static Process start(final Path directory, final long firstInstance) throws IOException {
-    final List<String> command = ChildJvm.command(List.of("-Xmx256m"), TruncationChild.class, directory.toString(), Long.toString(firstInstance));
+    final List<String> command =
+        ChildJvm.command(
+            List.of("-Xmx256m"),
+            TruncationChild.class,
+            directory.toString(),
+            Long.toString(firstInstance));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 

@@ -1,7 +1,5 @@
 package io.synod.server.internal.storage.snapshot;
 
-import java.time.Duration;
-import java.util.concurrent.Callable;
 import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -31,15 +29,16 @@ import io.synod.server.internal.storage.journal.TestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
@@ -684,10 +683,10 @@ class CompactionTest {
         "room");
   }
 
-private static void await(final Callable<Boolean> condition, final String what) {
-// Some mutants fail here, so the timeout is short.
-polling(1).alias(what).atMost(Duration.ofSeconds(20)).until(condition);
-}
+  private static void await(final Callable<Boolean> condition, final String what) {
+    // Some mutants fail here, so the timeout is short.
+    polling(1).alias(what).atMost(Duration.ofSeconds(20)).until(condition);
+  }
 
   /** Reads only the names, because the preallocator renames files meanwhile. */
   private long files() {

@@ -11,6 +11,7 @@ import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaListener;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.ReplicaTracer;
+import io.synod.paxos.SilentSender;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
 import io.synod.server.internal.runtime.NodeThread;
@@ -21,7 +22,6 @@ import io.synod.server.internal.statemachine.SystemState;
 import java.util.Random;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import io.synod.paxos.SilentSender;
 
 /** The collaborators of a {@link SnapshotManager} that its tests share. */
 final class SnapshotFixtures {

@@ -1,6 +1,5 @@
 package io.synod.simulator.internal.run;
 
-import io.synod.test.CounterMachine;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.QueryContext;
 import io.synod.simulator.Simulation;
 import io.synod.simulator.SimulationFailure;
+import io.synod.test.CounterMachine;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;

@@ -1,15 +1,10 @@
 package io.synod.server.internal.statemachine;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.CommandContext;
 import io.synod.api.QueryContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.codec.client.QueryConsistency;
 import io.synod.net.protocol.BufferBudget;
 import io.synod.paxos.Configuration;
@@ -17,6 +12,7 @@ import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.test.StatelessMachine;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;

@@ -1,14 +1,11 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.api.CommandContext;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.test.StatelessMachine;
 import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;

@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.test.StatelessMachine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,11 +11,9 @@ import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.ReadConsistency;
 import io.synod.api.SessionCloseReason;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.StateMachine;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
 import io.synod.server.internal.statemachine.ClientSession;
+import io.synod.test.StatelessMachine;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;

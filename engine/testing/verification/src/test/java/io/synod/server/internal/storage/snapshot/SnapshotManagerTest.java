@@ -1,21 +1,11 @@
 package io.synod.server.internal.storage.snapshot;
 
-import io.synod.server.internal.storage.snapshot.SnapshotFixtures.NoReplies;
-import io.synod.server.internal.storage.snapshot.SnapshotFixtures.Counter;
-import io.synod.server.internal.storage.snapshot.SnapshotFixtures.Tasks;
-import static io.synod.server.internal.storage.snapshot.SnapshotFixtures.save;
 import static io.synod.server.internal.storage.snapshot.SnapshotFixtures.CLUSTER;
+import static io.synod.server.internal.storage.snapshot.SnapshotFixtures.save;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.api.CommandContext;
-import io.synod.api.Declaration;
-import io.synod.api.SnapshotInput;
-import io.synod.api.SnapshotOutput;
-import io.synod.api.SnapshotPolicy;
-import io.synod.api.StateMachine;
-import io.synod.codec.peer.Durability;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
@@ -23,23 +13,14 @@ import io.synod.paxos.Member;
 import io.synod.paxos.MemoryVoteStore;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Replica;
-import io.synod.paxos.ReplicaListener;
-import io.synod.paxos.ReplicaSettings;
-import io.synod.paxos.ReplicaTracer;
 import io.synod.paxos.Role;
-import io.synod.paxos.ValueView;
-import io.synod.paxos.VoteStore;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.peers.wire.PeerEncoder;
-import io.synod.server.internal.peers.wire.PeerStream;
-import io.synod.server.internal.peers.wire.WireConfig;
 import io.synod.server.internal.runtime.ErrorLogger;
-import io.synod.server.internal.runtime.NodeThread;
-import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.statemachine.CommandApplier;
-import io.synod.server.internal.statemachine.ReplySink;
-import io.synod.server.internal.statemachine.SystemState;
 import io.synod.server.internal.storage.journal.LogSpace;
+import io.synod.server.internal.storage.snapshot.SnapshotFixtures.Counter;
+import io.synod.server.internal.storage.snapshot.SnapshotFixtures.NoReplies;
+import io.synod.server.internal.storage.snapshot.SnapshotFixtures.Tasks;
 import io.synod.simulator.internal.cluster.SimulatedStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,10 +29,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -518,15 +497,9 @@ class SnapshotManagerTest {
     return new SnapshotDirectory(temp.resolve(name), CLUSTER, kept);
   }
 
-
-
   private static Replica replica() {
     return SnapshotFixtures.replica(CONFIGURATION, new SimulatedStore(false));
   }
-
-
-
-
 
   private static final class Warnings extends Failing {
     private int count;
