@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.agrona.CloseHelper;
@@ -57,7 +58,13 @@ public final class TestPort implements ErrorLogger, AutoCloseable {
   /** Reads until a stream ends, and returns why it did. */
   static String awaitFailure(final SocketStream stream) {
     final ByteBuffer ignored = ByteBuffer.allocate(1 << 16);
-    await(() -> stream.read(ignored.clear()) == SocketStream.END);
+    final long startNs = System.nanoTime();
+    // Awaitility allocates, and ListenerTest measures the allocation of this loop.
+    while (stream.read(ignored.clear()) != SocketStream.END) {
+      assertTrue(
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs) < TIMEOUT_MS, "timed out");
+      LockSupport.parkNanos(200_000);
+    }
     return stream.failure();
   }
 

@@ -50,7 +50,9 @@ class DatagramReaderTest {
         final DatagramChannel sender = i % 2 == 0 ? one : other;
         sender.send(ByteBuffer.allocate(i % 50), target);
         final long before = threads.getCurrentThreadAllocatedBytes();
-        await(() -> reader.read(bytes));
+        while (!reader.read(bytes)) {
+          Thread.onSpinWait();
+        }
         final InetSocketAddress source = reader.source();
         if (threads.getCurrentThreadAllocatedBytes() > before) {
           allocatingReads++;
