@@ -33,7 +33,7 @@ final class SnapshotMutants {
               .edit("SnapshotSaver", " || awaitsOperator()", "")
               .failsTest(COMPACTION_TEST, "shouldNotSaveUnaskedEvenIfTheJournalIsFull"),
           mutant("events not synced", "the events that a snapshot covers are on disk")
-              .edit("SnapshotManager", "applier.events().sync();", "")
+              .edit("SnapshotDirectory", "events.sync();", "")
               .failsTest(
                   COMPACTION_TEST, "shouldSyncTheEventsBeforeASavedOrAFetchedSnapshotCounts"),
           mutant("applied twice after a snapshot", "applying resumes after the snapshot")

@@ -188,7 +188,10 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     isAnswerUnstored = false;
   }
 
-  /** Pauses or resumes all reports and responses. Commands, such as cancels, are still sent. */
+  /**
+   * Pauses or resumes all reports and responses. Orders and cancels are still sent, unless they
+   * follow a request that the gateway must answer itself.
+   */
   void pauseOutput(final boolean isPaused) {
     isOutputPaused = isPaused;
     client.pauseReports(isPaused);

@@ -75,7 +75,7 @@ public final class EventFeed implements AutoCloseable {
   private final RuntimeException tornWrite =
       new IllegalStateException("the heap was full while a file was being written");
 
-  private Throwable fault;
+  private volatile Throwable fault;
   private EventQueue queue;
   private volatile EventOrder order;
   private volatile FeedServer server;
@@ -102,7 +102,8 @@ public final class EventFeed implements AutoCloseable {
         listener,
         admission,
         directory -> {
-          makeRoom.accept(settings.maxBytes() / EventQueue.FILES);
+          // The queue needs room for one file, and the spill for more than that.
+          makeRoom.accept((EventSpill.KEPT_FILES + 1) * (settings.maxBytes() / EventQueue.FILES));
           return FreeSpaceProbe.SYSTEM.freeBytes(directory);
         },
         Disk.SYSTEM,
@@ -125,7 +126,7 @@ public final class EventFeed implements AutoCloseable {
             List.of(),
             new FeedAccess((node, id) -> listener.connect(node, Service.FEED), "", true));
     requests = new EventRequests(sources);
-    spill = new EventSpill(settings, freeSpace);
+    spill = new EventSpill(settings, freeSpace, () -> queue.deleteOldest());
     buffer = new EventBuffer(this::lacks, this::sync, spill);
     members = settings.members();
     storage =
@@ -200,7 +201,10 @@ public final class EventFeed implements AutoCloseable {
     if (server != null && server.isStuck()) {
       return "serves no subscribers of its event feed: take a thread dump to see where synod-feed-server is blocked";
     }
-    return order == null ? storage.problem() : problem;
+    if (order == null) {
+      return storage.problem();
+    }
+    return problem.isEmpty() ? spill.problem() : problem;
   }
 
   public void registerMetrics(final Metrics metrics) {
@@ -234,12 +238,15 @@ public final class EventFeed implements AutoCloseable {
     if (order == null) {
       return;
     }
-    while (!isStored.getAsBoolean() && !hasEnded) {
-      final String reason = problem;
-      if (isWaitingForSpace && !reason.isEmpty()) {
-        throw new UncheckedIOException(reason, new IOException(reason));
-      }
+    while (!isStored.getAsBoolean() && !hasEnded && !isWaitingForSpace) {
       LockSupport.parkNanos(SYNC_POLL_NS);
+    }
+    if (!isStored.getAsBoolean() && fault == null) {
+      final String reason =
+          hasEnded
+              ? "the node is stopping"
+              : "there is not enough free disk space; free some, or lower feed.max.bytes";
+      throw new UncheckedIOException(reason, new IOException(reason));
     }
     try {
       queue.sync(disk);
@@ -324,8 +331,8 @@ public final class EventFeed implements AutoCloseable {
   private void onOutOfSpace(final OutOfSpaceException e) {
     outOfSpaceNs = System.nanoTime();
     if (!isWaitingForSpace) {
-      isWaitingForSpace = true;
       problem = "the event feed is paused: " + e.getMessage();
+      isWaitingForSpace = true;
       logger.onWarning(problem);
     }
   }

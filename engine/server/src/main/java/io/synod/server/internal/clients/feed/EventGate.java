@@ -77,9 +77,11 @@ final class EventGate {
     final int passed =
         spill.isEmpty() ? readRing(limit) : spill.read(passer, SPILL_READ_FACTOR * limit);
     final boolean blocksRing = hasGap || isHolding() || (passed > 0 && !spill.isEmpty());
-    return blocksRing && ring.size() > ring.capacity() / 2
-        ? passed + ring.controlledRead(spiller, limit)
-        : passed;
+    if (blocksRing && ring.size() > ring.capacity() / 2) {
+      return passed + ring.controlledRead(spiller, limit);
+    }
+    spill.clearProblem();
+    return passed;
   }
 
   /** Skipping the padding at the ring's end counts as work, because messages follow it. */

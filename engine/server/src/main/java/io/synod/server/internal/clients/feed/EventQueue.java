@@ -275,8 +275,8 @@ final class EventQueue implements AutoCloseable {
       next = event.number();
     }
     final long available = settings.maxBytes() - OVERHEAD_BYTES - tail - event.length();
-    while (earlierBytes > available && cycles.size() > 1) {
-      deleteOldest();
+    while (earlierBytes > available && deleteOldest()) {
+      // Delete until the files are within the limit.
     }
   }
 
@@ -485,8 +485,8 @@ final class EventQueue implements AutoCloseable {
 
   private void freeSpace() {
     earlierBytes = cycles.values().stream().mapToLong(this::diskBytes).sum();
-    while (!hasCapacity() && cycles.size() > 1) {
-      deleteOldest();
+    while (!hasCapacity() && deleteOldest()) {
+      // Delete until there is room for another file.
     }
     if (!hasCapacity()) {
       throw new OutOfSpaceException(
@@ -526,7 +526,11 @@ final class EventQueue implements AutoCloseable {
     }
   }
 
-  private void deleteOldest() {
+  /** Deletes the oldest file. Returns false instead if there is no other. */
+  boolean deleteOldest() {
+    if (cycles.size() <= 1) {
+      return false;
+    }
     final Map.Entry<Long, Integer> oldest = cycles.pollFirstEntry();
     earlierBytes -= diskBytes(oldest.getValue());
     try {
@@ -534,7 +538,10 @@ final class EventQueue implements AutoCloseable {
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
     }
-    queue.refreshDirectoryListing();
+    if (!isInDoubt()) {
+      queue.refreshDirectoryListing();
+    }
+    return true;
   }
 
   private static int currentCycle() {

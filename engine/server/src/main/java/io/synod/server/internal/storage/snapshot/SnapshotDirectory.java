@@ -1,8 +1,10 @@
 package io.synod.server.internal.storage.snapshot;
 
 import io.synod.api.SnapshotOutput;
+import io.synod.server.internal.statemachine.EventSink;
 import io.synod.server.internal.storage.journal.HistoryFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -282,6 +284,21 @@ public final class SnapshotDirectory {
       CloseHelper.quietClose(() -> disk.delete(part));
       throw failed(part, ex);
     }
+  }
+
+  /**
+   * Syncs the events that a snapshot covers, and then calls {@link #admit}. If the events cannot be
+   * stored, the snapshot is deleted, because it may occupy the space that they need.
+   */
+  SnapshotMetadata admitWithEvents(final Path part, final long instance, final EventSink events) {
+    try {
+      events.sync();
+    } catch (final UncheckedIOException ex) {
+      CloseHelper.quietClose(() -> disk.delete(part));
+      throw new SnapshotException(
+          "a snapshot was discarded because its events are not stored: " + ex.getMessage(), ex);
+    }
+    return admit(part, instance);
   }
 
   SnapshotDisk disk() {

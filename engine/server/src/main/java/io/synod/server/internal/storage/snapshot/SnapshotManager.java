@@ -388,8 +388,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
 
   /** A restart does not publish the events of the newest snapshot again, so they are synced. */
   private SnapshotMetadata admit(final Path file, final long instance) {
-    applier.events().sync();
-    return directory.admit(file, instance);
+    return directory.admitWithEvents(file, instance, applier.events());
   }
 
   private void onStored(final Stored latest) {

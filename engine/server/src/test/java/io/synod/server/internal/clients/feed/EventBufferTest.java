@@ -23,6 +23,7 @@ class EventBufferTest {
   @AutoClose private EventSpill spill;
   private EventBuffer buffer;
   private long freeBytes = 1L << 40;
+  private long oldEventBytes;
   private long published;
 
   @BeforeEach
@@ -30,7 +31,7 @@ class EventBufferTest {
     final FeedMembers members = new FeedMembers(1, Map.of(), Map.of());
     final FeedSettings settings =
         new FeedSettings(1, directory, MAX_BYTES, RESERVE_BYTES, 8, members);
-    spill = new EventSpill(settings, ignored -> freeBytes);
+    spill = new EventSpill(settings, ignored -> freeBytes, this::deleteOldEvents);
     buffer = new EventBuffer(number -> true, isStored -> {}, spill);
     buffer.hasReader(true);
     while (buffer.hasRoom()) {
@@ -82,9 +83,21 @@ class EventBufferTest {
     freeBytes = 0;
     read(false);
     assertFalse(buffer.hasRoom());
+    assertTrue(spill.problem().contains("free some, or lower feed.max.bytes"), spill::problem);
 
     freeBytes = 1L << 40;
     read(false);
+    assertTrue(buffer.hasRoom());
+    assertEquals("", spill.problem());
+  }
+
+  @Test
+  void shouldDeleteOldEventsToMakeRoomForHeldOnes() {
+    buffer.holdAfter(0);
+    freeBytes = RESERVE_BYTES;
+    oldEventBytes = MAX_BYTES;
+    read(false);
+
     assertTrue(buffer.hasRoom());
   }
 
@@ -94,6 +107,13 @@ class EventBufferTest {
     read(true);
 
     assertFalse(buffer.hasRoom());
+  }
+
+  private boolean deleteOldEvents() {
+    final long fileLength = Math.min(oldEventBytes, MAX_BYTES / EventQueue.FILES);
+    oldEventBytes -= fileLength;
+    freeBytes += fileLength;
+    return fileLength > 0;
   }
 
   private void publish() {

@@ -224,7 +224,6 @@ class EventFeedTest {
                   Disk.SYSTEM,
                   errorLog(this::log))) {
             publish(feed.events(), 1, 10);
-            feed.events().sync();
           }
           return ThreadSupervisor.current();
         });
@@ -278,6 +277,17 @@ class EventFeedTest {
     }
     assertEquals(1, logged.size(), logged::toString);
     assertEquals(LongStream.rangeClosed(1, MANY).boxed().toList(), tail());
+  }
+
+  /** A node closes its feed before its snapshots' worker. */
+  @Test
+  void shouldRefuseASnapshotWhoseEventsWereNotStoredBeforeTheStop() {
+    final EventFeed feed = feed(settings(), ignored -> 0);
+    try (feed) {
+      publish(feed.events(), 1, 10);
+    }
+
+    assertThrows(UncheckedIOException.class, feed.events()::sync);
   }
 
   /** The copies stand for what a crash of the host leaves: each file as of its last sync. */

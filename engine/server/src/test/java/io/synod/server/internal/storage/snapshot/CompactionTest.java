@@ -27,6 +27,7 @@ import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.LogSpace;
 import io.synod.server.internal.storage.journal.TestSettings;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -89,6 +91,7 @@ class CompactionTest {
   private CompletableFuture<Long> question;
   private boolean isAsked;
   private boolean isSegmentLate;
+  private boolean isFeedFull;
   private long extraJournalBytes;
   private long lagBytes;
   private long historyBytes;
@@ -498,6 +501,20 @@ class CompactionTest {
   }
 
   @Test
+  void shouldDeleteASnapshotWhoseEventsHaveNoRoom() {
+    start(SERVERS, 0, 1, 0);
+    followThrough(10);
+    isFeedFull = true;
+    assertThrows(CompletionException.class, this::take);
+    assertEquals(0, directory.newestInstance());
+    assertFalse(Files.exists(directory.outgoing()));
+    assertTrue(errors.remove(0).contains("its events are not stored"));
+
+    isFeedFull = false;
+    assertEquals(10, take());
+  }
+
+  @Test
   void shouldSaveNothingUntilItsReplayIsOver() {
     start(SERVERS, INTERVAL, 1, 0);
     replay.phase = ReplayPhase.REPLAYING;
@@ -749,6 +766,9 @@ class CompactionTest {
     @Override
     public void sync() {
       newestAtSyncs.add(directory.newestInstance());
+      if (isFeedFull) {
+        throw new UncheckedIOException(new IOException("expected"));
+      }
     }
   }
 
