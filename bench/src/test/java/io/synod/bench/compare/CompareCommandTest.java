@@ -7,7 +7,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.synod.cli.CommandRun;
 import io.synod.cli.Json;
-import io.synod.bench.process.Hosts;
 import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -12,6 +12,7 @@ import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
 import io.synod.cli.Synod;
 import io.synod.cli.UserException;
+import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +99,7 @@ class RemoteShellTest {
     final RemoteShell shell = logIn(hosts.node(0));
     shell.start(
         new Deployment(
-            SystemUnderTest.ROUND_TRIP, Trials.SETUP, Trials.TUNING, CommandRun.freePort(), hosts),
+            SystemUnderTest.ROUND_TRIP, Trials.SETUP, Trials.TUNING, TestPorts.cluster(), hosts),
         1);
     assertEquals("", failure(shell));
     return shell;

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.bench.load.Await;
 import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
-import io.synod.cli.ChildProcess;
 import io.synod.test.TestPorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

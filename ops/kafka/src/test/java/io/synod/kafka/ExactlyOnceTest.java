@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.process.Hosts;
 import io.synod.bench.process.LoopbackCluster;
-import io.synod.cli.CommandRun;
-import io.synod.bench.process.Hosts;
-import io.synod.bench.process.LoopbackCluster;
 import io.synod.client.AsyncClient;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.runtime.metrics.Metric;

@@ -1,8 +1,5 @@
 package io.synod.acceptance.archive;
 
-import static io.synod.test.Await.polling;
-import io.synod.test.TestPorts;
-import static io.synod.bench.process.LoopbackCluster.IDS;
 import static io.synod.bench.process.LoopbackCluster.IDS;
 import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.bench.process.Hosts;
 import io.synod.bench.process.LoopbackCluster;
-import io.synod.cli.CommandRun;
 import io.synod.cli.JvmFlags;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
 import io.synod.bench.process.LoopbackCluster;
-import io.synod.cli.CommandRun;
-import io.synod.bench.process.LoopbackCluster;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;

@@ -13,8 +13,6 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.synod.bench.process.LoopbackCluster;
-import io.synod.cli.CommandRun;
-import io.synod.bench.process.LoopbackCluster;
 import io.synod.client.AsyncClient;
 import io.synod.client.ConnectionListener;
 import io.synod.paxos.Ballot;

@@ -144,7 +144,8 @@ class VerdictTest {
   }
 
   private static NodeStatus silent(final int id, final String problem, final Answer answer) {
-    return new NodeStatus(endpoint(id), problem, "", Map.of(), Map.of(), List.of(), "", false, answer);
+    return new NodeStatus(
+        endpoint(id), problem, "", Map.of(), Map.of(), List.of(), "", false, answer);
   }
 
   private static Endpoint endpoint(final int id) {
