@@ -82,7 +82,6 @@
     <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-bench</artifactId>
-      <scope>runtime</scope>
       <exclusions>
         <exclusion>
           <groupId>io.aeron</groupId>
