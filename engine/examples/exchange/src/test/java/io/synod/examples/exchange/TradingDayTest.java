@@ -84,7 +84,7 @@ class TradingDayTest {
   @Test
   void shouldLetOnlyTheOperatorRaiseTheCapacity() {
     useUpShare(ann);
-    assertEquals(99, capacity().usedPercent());
+    assertEquals(100, capacity().usedPercent());
     assertEquals(Reason.NOT_AUTHORISED, ann.send(c -> c.setCapacity(8 << 20)));
     assertEquals(Reason.NOT_AUTHORISED, ann.refusal(c -> c.capacityQuery()));
     assertEquals(Reason.INVALID_ARGUMENT, venue.operator.send(c -> c.setCapacity(4 << 20)));
@@ -162,7 +162,9 @@ class TradingDayTest {
     assertTrue(warning().contains("open orders"));
     IntStream.range(0, 45_000).forEach(i -> ann.buy("i" + i, 1, 1, TradingDayTest::ioc));
     assertEquals(Reason.NONE, ann.result().reason());
-    assertTrue(warning().contains("order ids"));
+    assertTrue(warning().contains("over half of the room for the day's order ids"));
+    useUpShare(bob);
+    assertTrue(warning().contains("refuses the new orders"));
     venue.operator.send(c -> c.setCapacity(1L << 40));
     assertTrue(warning().contains("too little heap"));
   }

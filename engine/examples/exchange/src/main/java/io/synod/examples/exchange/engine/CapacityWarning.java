@@ -39,7 +39,11 @@ final class CapacityWarning implements Lifecycle {
     if (exchange.heapBytes > initialHeapBytes && !JvmHeap.holds(jvmHeapBytes, exchange.heapBytes)) {
       return "has too little heap for the exchange: restart it with the -Xmx that synod exchange capacity names";
     }
-    if (exchange.orders.quota.usedPercent() >= 50) {
+    final int usedPercent = exchange.orders.quota.usedPercent();
+    if (usedPercent >= 100) {
+      return "refuses the new orders of busy accounts, because the room for the day's order ids is used up: raise it with synod exchange capacity";
+    }
+    if (usedPercent >= 50) {
       return "has used over half of the room for the day's order ids: raise it with synod exchange capacity";
     }
     if (exchange.orders.open.count() > exchange.orders.open.capacity() / 2) {

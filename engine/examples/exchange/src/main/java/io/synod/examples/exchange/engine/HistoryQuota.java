@@ -76,8 +76,12 @@ final class HistoryQuota {
   /** Returns the use as a percentage of the level from which a busy account is refused. */
   int usedPercent() {
     final long ofPool = 150 * heldBytes / Math.max(1, poolBytes());
-    return (int)
-        Math.max(ofPool, largest == null ? 0 : 100 * largest.heldBytes / MAX_ACCOUNT_BYTES);
+    if (largest == null) {
+      return (int) ofPool;
+    }
+    // An account is refused as soon as one more order would not fit, which is just below the level.
+    final long ofLargest = hasRoom(largest) ? 100 * largest.heldBytes / MAX_ACCOUNT_BYTES : 100;
+    return (int) Math.max(ofPool, ofLargest);
   }
 
   /** Moves bytes of an account's history to the reserve, or back if the number is negative. */
