@@ -297,11 +297,13 @@ final class SimulatedFiles implements AutoCloseable {
 
   /**
    * Whether the file is rewritten from scratch. A file that is written in place keeps its old
-   * bytes.
+   * bytes. A segment has another name in the history and in the pool, from where it may be reused.
    */
   private static boolean isReplaced(final Path file) {
     final String name = file.getFileName().toString();
     return !name.endsWith(".cq4")
+        && !name.startsWith("segment-")
+        && !name.endsWith(".spare")
         && !name.equals("sync-watermark")
         && !name.equals("redo")
         && !name.equals("seal");

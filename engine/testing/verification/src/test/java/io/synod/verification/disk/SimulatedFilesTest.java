@@ -13,6 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the simulated disk loses unsynced data and nothing else. */
 class SimulatedFilesTest {
@@ -56,6 +58,19 @@ class SimulatedFilesTest {
 
     assertEquals("old", read(files.afterHost(temp.resolve("lost"), Loss.ALL, 1), "manifest"));
     assertEquals("new", read(files.afterHost(temp.resolve("kept"), Loss.NONE, 1), "manifest"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"segment-0000000004-1-after-50", "19700101-000004.cq4.spare"})
+  void shouldNeverTruncateASegmentThatWasFirstSeenUnderAnotherName(final String former)
+      throws IOException {
+    write(former, "synced");
+    sync(former);
+    Files.move(path(former), path(FILE));
+    syncNames();
+    write(FILE, "synced, and more");
+
+    assertEquals("synced, and more", read(files.afterHost(temp.resolve("second"), Loss.NONE, 1), FILE));
   }
 
   @Test
