@@ -17,6 +17,8 @@ final class ClientCoreMutants {
               .edit("CommandStream", "|| sequence < firstUnsent", ""),
           mutant("unreceived replies confirmed", "a client confirms only the replies it has")
               .edit("CommandStream", "first, inFlight.first() - 1,", "first, first - 1,"),
+          mutant("window of the session ignored", "the leader limits the commands in flight")
+              .edit("CommandStream", "inFlight.window(response.window());", ""),
           mutant("query sent as stale", "a query keeps its consistency")
               .edit(
                   "QueryStream",

@@ -268,6 +268,9 @@ final class JournalMutants {
                   "syncer.synced() : state.nextRecord - 1",
                   "syncer.synced() + 1 : state.nextRecord")
               .caughtBy("a record cannot be durable before it is appended"),
+          mutant("sync stops one record short", "a sync covers all appended records")
+              .edit("Journal", "syncer.await(wantedPosition)", "syncer.await(wantedPosition - 1)")
+              .caughtBy("a sync must cover exactly the appended records"),
           mutant("roll skips a segment number", "segment numbers are consecutive")
               .failsTest(JOURNAL + "TruncationTest", "shouldKeepTheMarkInAHostCrash")
               .edit("SegmentPreallocator", "wanted = segment;", "wanted = segment + 1;"),
