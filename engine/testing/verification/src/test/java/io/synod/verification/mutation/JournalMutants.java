@@ -199,6 +199,11 @@ final class JournalMutants {
                   JOURNAL + "TruncationTest",
                   "shouldSyncTheMarkBeforeFinishingAnInterruptedDeletion")
               .edit("JournalDirectory", "disk.sync(directory);", ""),
+          mutant("old name of a segment not synced", "a reused file has no second name on disk")
+              .failsTest(
+                  JOURNAL + "TruncationTest",
+                  "shouldSyncTheDirectoryThatAnInterruptedCompactionHasEmptied")
+              .edit("JournalDirectory", "disk.sync(incarnation);", ""),
           mutant("lost pages trusted", "pages are rewritten after a failed fsync")
               .failsTest(
                   JOURNAL + "FsyncFailureTest",

@@ -61,6 +61,7 @@ public final class JournalDirectory implements AutoCloseable {
     history = new HistoryDirectory(settings, host, truncated);
     history.makeRoom(0);
     deleteTruncated();
+    syncReleasedNames();
     final boolean mayHaveLostVotes =
         previous.mayHaveLostVotes()
             || (hasHostCrashed(previous, bootId) && previous.durability() == Durability.REPLICATED);
@@ -430,5 +431,22 @@ public final class JournalDirectory implements AutoCloseable {
     final List<Path> files = old.stream().map(Segment::file).toList();
     history.addSegments(files, truncated.through());
     Truncation.delete(files);
+  }
+
+  /**
+   * A process may have died after it moved a segment to the history, and before it synced the
+   * directory that the segment left. A host crash could then bring the old name back, although the
+   * file has since been reused for a new segment.
+   */
+  private void syncReleasedNames() throws IOException {
+    if (truncated.firstSegment() == 0) {
+      return;
+    }
+    final long oldestLive = segments.isEmpty() ? Long.MAX_VALUE : segments.get(0).incarnation();
+    for (final Path incarnation : DataDirectory.incarnations(directory)) {
+      if (DataDirectory.incarnationOf(incarnation) <= oldestLive) {
+        disk.sync(incarnation);
+      }
+    }
   }
 }

@@ -185,6 +185,35 @@ class TruncationTest {
   }
 
   @Test
+  void shouldSyncTheDirectoryThatAnInterruptedCompactionHasEmptied() throws IOException {
+    final Path directory = temp.resolve("d");
+    bootstrap(directory).close();
+    final Path emptied = segments(directory).get(0).getParent();
+    try (Journal journal = reopen(directory, new Held())) {
+      journal.promise(BALLOT);
+      votes(journal, 1, 300, BALLOT);
+      journal.chosenThrough(300);
+      journal.truncate(200).run();
+    }
+    Files.createDirectory(emptied);
+    final List<Path> synced = new ArrayList<>();
+    final Disk disk =
+        new Disk() {
+          @Override
+          public void sync(final Path file, final FileChannel channel) {}
+
+          @Override
+          public void sync(final Path path) {
+            synced.add(path);
+          }
+        };
+
+    new Journal(Held.settings(directory).build(), RecoveryProgress.NONE, disk).close();
+
+    assertTrue(synced.contains(emptied), synced::toString);
+  }
+
+  @Test
   void shouldRetainTheOnlyEvidenceOfUnrepairedCorruption() throws IOException {
     final Path directory = temp.resolve("d");
     try (Journal journal = bootstrap(directory)) {
