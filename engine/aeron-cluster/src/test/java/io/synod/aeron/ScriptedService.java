@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /** Records its callbacks and runs a test's code in them. One instance can serve every start. */
-final class ScriptedService implements ClusteredService {
+class ScriptedService implements ClusteredService {
   final List<String> calls = new ArrayList<>();
   Cluster cluster;
   Consumer<ClientSession> onMessage = session -> {};

@@ -13,11 +13,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.DirectBufferVector;
 import io.aeron.Publication;
 import io.aeron.cluster.client.ClusterException;
+import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.BufferClaim;
+import io.aeron.logbuffer.Header;
 import io.synod.server.common.RestartRequiredException;
 import io.synod.testkit.LocalCluster;
-import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -303,16 +305,21 @@ class SynodClusterTest {
     return cluster.node(nodeId).metrics().get("service_mismatches_total");
   }
 
-  /** Returns Aeron's own sample, which is not public. */
   private static ClusteredService newEchoService() {
-    try {
-      final Constructor<?> constructor =
-          Class.forName("io.aeron.samples.cluster.EchoService").getDeclaredConstructor();
-      constructor.setAccessible(true);
-      return (ClusteredService) constructor.newInstance();
-    } catch (final ReflectiveOperationException e) {
-      throw new LinkageError(e.getMessage(), e);
-    }
+    return new ScriptedService() {
+      @Override
+      public void onSessionMessage(
+          final ClientSession session,
+          final long timestamp,
+          final DirectBuffer buffer,
+          final int offset,
+          final int length,
+          final Header header) {
+        while (session.offer(buffer, offset, length) < 0) {
+          cluster.idleStrategy().idle();
+        }
+      }
+    };
   }
 
   private SynodCluster connect(final LocalCluster cluster) {

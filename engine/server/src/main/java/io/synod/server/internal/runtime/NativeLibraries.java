@@ -1,7 +1,5 @@
 package io.synod.server.internal.runtime;
 
-import java.text.DecimalFormatSymbols;
-import java.util.Locale;
 import jnr.ffi.LastError;
 import jnr.ffi.LibraryLoader;
 
@@ -51,13 +49,6 @@ public final class NativeLibraries {
   }
 
   private static String remedy() {
-    final Locale locale = Locale.getDefault(Locale.Category.FORMAT);
-    if (DecimalFormatSymbols.getInstance(locale).getZeroDigit() != '0') {
-      // JNR formats the version in the name of its stub with the default locale.
-      return "It needs a default locale with ASCII digits, and "
-          + locale
-          + " has others: start the JVM with -Duser.extensions=u-nu-latn";
-    }
     return "It needs a directory that is writable and not mounted noexec: tried "
         + System.getProperty(DIRECTORY_PROPERTY, System.getProperty("java.io.tmpdir"))
         + "; name another with -D"

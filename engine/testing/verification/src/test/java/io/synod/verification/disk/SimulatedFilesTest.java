@@ -70,7 +70,8 @@ class SimulatedFilesTest {
     syncNames();
     write(FILE, "synced, and more");
 
-    assertEquals("synced, and more", read(files.afterHost(temp.resolve("second"), Loss.NONE, 1), FILE));
+    assertEquals(
+        "synced, and more", read(files.afterHost(temp.resolve("second"), Loss.NONE, 1), FILE));
   }
 
   @Test

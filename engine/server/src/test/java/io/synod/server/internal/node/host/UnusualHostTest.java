@@ -29,20 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs nodes in JVMs of their own, because native libraries are loaded once per process. */
 class UnusualHostTest {
   private static final int BASE_PORT = TestPorts.reserve();
-  private static final String LATIN_DIGITS = "-Duser.extensions=u-nu-latn";
   private static final String DONE = "the child has passed all its checks";
 
   @TempDir private Path directory;
-
-  @Test
-  @Tag("slow")
-  @Tag("essential")
-  void shouldNameTheFlagForALocaleWithOtherDigits() throws Exception {
-    final String output = run(Lifecycle.class, null, "-Duser.language=fa", "-Duser.country=IR");
-
-    assertTrue(output.contains("start the JVM with " + LATIN_DIGITS), output);
-    assertFalse(Files.exists(directory.resolve("node-1")));
-  }
 
   @Test
   @Tag("slow")
@@ -54,7 +43,6 @@ class UnusualHostTest {
             null,
             "-Duser.language=fa",
             "-Duser.country=IR",
-            LATIN_DIGITS,
             "-Djava.io.tmpdir=/proc",
             "-Djffi.extract.dir=" + directory,
             "-Djna.tmpdir=" + directory);
