@@ -3,6 +3,7 @@ package io.synod.archive;
 import static io.synod.archive.Histories.names;
 import static io.synod.archive.Histories.verify;
 import static io.synod.archive.Histories.write;
+import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -260,8 +261,9 @@ class ArchiverTest {
       cluster.commit(20);
       final CompletableFuture<Void> end = cluster.archiver(() -> store).end();
 
-      cluster.await(() -> cluster.nodes.node(1).metric("synod_archive_lag_instances", 0) >= 20);
-      cluster.await(() -> end.isDone() == (kind == ArchiveException.Kind.FATAL));
+      // The cluster's own wait would fail if the archiver ended before the metric showed the lag.
+      polling(50).until(() -> cluster.nodes.node(1).metric("synod_archive_lag_instances", 0) >= 20);
+      polling(50).until(() -> end.isDone() == (kind == ArchiveException.Kind.FATAL));
     }
   }
 
