@@ -63,9 +63,10 @@ final class DivergenceMutants {
               .edit("ReplicaGroup", "|| replay.holdsQueries()", "")
               .caughtBy("answered a query"),
           mutant("stalled replay trusted", "only a recorded hash confirms a stalled replay")
-              .needs(Fault.CHANGED_CODE, Fault.CRASH, Fault.PARTITION)
               .edit("ReplayGuard", "isConfirmed() || !expectsHashes()", "true")
-              .caughtBy("contradicts a recorded hash"),
+              .failsTest(
+                  "simulator.internal.run.SlowServiceTest",
+                  "shouldNotTrustAStalledReplayWhoseLastCommandHasNoRecordedHash"),
           mutant("leader records its hash alone", "a faulty leader cannot stop its followers")
               .needs(Fault.DIVERGED_NODE)
               .edit("HashRecorder", "agreement != Agreement.NONE", "true")

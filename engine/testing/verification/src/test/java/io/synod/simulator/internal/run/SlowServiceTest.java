@@ -118,6 +118,17 @@ class SlowServiceTest {
   }
 
   @Test
+  void shouldNotTrustAStalledReplayWhoseLastCommandHasNoRecordedHash() {
+    client.supply(1_000_000);
+    cluster.runFor(200 * MILLISECOND);
+    cluster.nodes().forEach(node -> cluster.crash(node.id()));
+    cluster.start(leader.id());
+    cluster.runFor(30 * SECOND);
+
+    assertEquals(ReplayPhase.STALLED_UNCONFIRMED, group(leader).replayPhase());
+  }
+
+  @Test
   void shouldKeepTheLeaderIfAllNodesAreSlow() {
     cluster.nodes().forEach(node -> node.callbackNs(() -> 300 * MILLISECOND));
 
