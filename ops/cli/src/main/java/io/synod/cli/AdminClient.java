@@ -8,6 +8,8 @@ import io.synod.net.protocol.Endpoint;
 import io.synod.net.socket.HostLookup;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
+import io.synod.net.tls.TlsRefusal;
+import io.synod.net.tls.TlsRefusal.Alert;
 import io.synod.server.internal.node.admin.AdminSource;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import java.io.IOException;
@@ -20,8 +22,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -208,8 +212,8 @@ public final class AdminClient {
   /** Describes why a request to a node failed. */
   public static String describe(final IOException error) {
     final Throwable cause = nameOrTlsFailure(error);
-    if (cause instanceof SSLException) {
-      return describeTls(String.valueOf(cause.getMessage()));
+    if (cause instanceof SSLException failure) {
+      return describeTls(failure);
     }
     if (cause != null) {
       return "unknown host";
@@ -232,12 +236,13 @@ public final class AdminClient {
     return null;
   }
 
-  private static String describeTls(final String reason) {
-    if (reason.contains("fatal alert")) {
-      return "it refuses this command's certificate: "
-          + (reason.contains("certificate") ? TlsContext.explainAlert(reason) : reason);
+  private static String describeTls(final SSLException failure) {
+    final Optional<Alert> alert = TlsRefusal.alertOf(failure);
+    if (alert.isPresent()) {
+      return "it refuses this command's certificate: " + alert.get().explainCertificate();
     }
-    return reason.contains("certificate")
+    final String reason = String.valueOf(failure.getMessage());
+    return failure.getCause() instanceof CertificateException
         ? reason
         : "TLS failed ("
             + reason

@@ -6,6 +6,8 @@ import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
+import io.synod.net.tls.TlsRefusal;
+import io.synod.net.tls.TlsRefusal.Alert;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -388,18 +390,18 @@ public final class SocketStream implements ByteStream {
   }
 
   private String explain(final SSLException fault) {
-    final String text = String.valueOf(fault.getMessage());
-    if (text.matches(".*application.(layer )?protocol.*")) {
+    final Alert alert = TlsRefusal.alertOf(fault).orElse(null);
+    if (alert == null) {
+      return "TLS failed: " + fault.getMessage();
+    }
+    if (alert == Alert.NO_APPLICATION_PROTOCOL) {
       return "TLS does not confirm the greeting "
           + applicationProtocol
           + ", so the other side may belong to another cluster; check the proxies on the path";
     }
-    if (!text.contains("fatal alert") || !text.matches(".*(certificate|unknown_ca).*")) {
-      return "TLS failed: " + text;
-    }
     final String refusal = hello == null ? "its own error names the cause" : tlsContext.refusal();
     return "the other side rejects this side's certificate: "
-        + (refusal.isEmpty() ? TlsContext.explainAlert(text) : refusal);
+        + (refusal.isEmpty() ? alert.explainCertificate() : refusal);
   }
 
   private void end(final String reason, final boolean isRefusal) {

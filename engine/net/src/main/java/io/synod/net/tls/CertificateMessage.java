@@ -23,8 +23,8 @@ import java.util.Arrays;
 final class CertificateMessage {
   static final int TYPE = 11;
 
-  /** The offset of the byte with the length of the request context, which must be 0. */
-  static final int CONTEXT_OFFSET = 4;
+  /** The length of a handshake message's type and length. */
+  static final int HEADER_LENGTH = 4;
 
   /** The JDK's default limit. */
   private static final int MAX_CERTIFICATES = 10;
@@ -37,7 +37,7 @@ final class CertificateMessage {
   /** Throws a {@link CertificateException} unless the message is cheap to decode. */
   static void check(final byte[] message) throws CertificateException {
     final ByteBuffer fields =
-        ByteBuffer.wrap(message, CONTEXT_OFFSET, message.length - CONTEXT_OFFSET);
+        ByteBuffer.wrap(message, HEADER_LENGTH, message.length - HEADER_LENGTH);
     try {
       vector(fields, 1);
       final ByteBuffer entries = ByteBuffer.wrap(vector(fields, 3));

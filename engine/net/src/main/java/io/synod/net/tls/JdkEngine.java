@@ -4,6 +4,7 @@ import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_TASK;
 import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_UNWRAP;
 import static javax.net.ssl.SSLEngineResult.HandshakeStatus.NEED_WRAP;
 
+import io.synod.net.tls.TlsRefusal.Alert;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -83,7 +84,7 @@ final class JdkEngine implements TlsEngine {
     }
     if (peer == null && status != NEED_UNWRAP && !engine.isOutboundDone()) {
       if (!applicationProtocol.equals(engine.getApplicationProtocol())) {
-        throw new SSLHandshakeException("no application protocol was agreed");
+        throw new TlsRefusal(Alert.NO_APPLICATION_PROTOCOL, "no application protocol was agreed");
       }
       peer = TlsContext.peer(engine);
     }

@@ -40,6 +40,7 @@ public interface OpenSsl {
     private static final long INIT_NO_ATEXIT = 0x80000;
 
     private static OpenSsl library;
+    private static long contextWithoutAlgorithms;
 
     private Loader() {}
 
@@ -50,7 +51,9 @@ public interface OpenSsl {
      */
     public static synchronized OpenSsl load() throws SSLException {
       try {
-        library = library == null ? bind() : library;
+        if (library == null) {
+          library = bind();
+        }
         return library;
       } catch (final NoClassDefFoundError e) {
         throw new SSLException("JNR cannot be loaded: add com.github.jnr:jnr-ffi", e);
@@ -62,6 +65,21 @@ public interface OpenSsl {
                 : "JNR cannot load its own library: allow programs to run from java.io.tmpdir";
         throw new SSLException(problem + "; reason=" + reason, e);
       }
+    }
+
+    /** Returns an {@code OSSL_LIB_CTX} that can decode no key. It lasts as long as the process. */
+    static synchronized long contextWithoutAlgorithms() throws SSLException {
+      if (contextWithoutAlgorithms == 0) {
+        final long created = load().OSSL_LIB_CTX_new();
+        // A context without any provider would load the default one.
+        if (created == 0 || library.OSSL_PROVIDER_load(created, "null") == 0) {
+          library.OSSL_LIB_CTX_free(created);
+          library.ERR_clear_error();
+          throw new SSLException("OpenSSL cannot load its null provider");
+        }
+        contextWithoutAlgorithms = created;
+      }
+      return contextWithoutAlgorithms;
     }
 
     private static OpenSsl bind() {
@@ -78,6 +96,14 @@ public interface OpenSsl {
   int OPENSSL_init_crypto(long options, long settings);
 
   String OpenSSL_version(int kind);
+
+  long OSSL_LIB_CTX_new();
+
+  void OSSL_LIB_CTX_free(long context);
+
+  long OSSL_LIB_CTX_set0_default(long context);
+
+  long OSSL_PROVIDER_load(long context, String name);
 
   int OPENSSL_sk_num(long stack);
 

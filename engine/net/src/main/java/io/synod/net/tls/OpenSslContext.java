@@ -2,6 +2,7 @@ package io.synod.net.tls;
 
 import java.lang.ref.Reference;
 import java.security.PrivateKey;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -33,6 +34,7 @@ final class OpenSslContext implements AutoCloseable {
 
   private final OpenSsl library;
   private final PeerVerifier verifier;
+  private final long contextWithoutAlgorithms;
   private final long context;
   private final NativeMemory memory;
 
@@ -43,11 +45,12 @@ final class OpenSslContext implements AutoCloseable {
    */
   OpenSslContext(
       final PrivateKey key,
-      final List<X509Certificate> chain,
+      final List<? extends Certificate> chain,
       final List<X509Certificate> authorities,
       final PeerVerifier verifier)
       throws SSLException {
     final OpenSsl openSsl = OpenSsl.Loader.load();
+    contextWithoutAlgorithms = OpenSsl.Loader.contextWithoutAlgorithms();
     final long created = openSsl.SSL_CTX_new(openSsl.TLS_method());
     library = openSsl;
     context = created;
@@ -84,12 +87,12 @@ final class OpenSslContext implements AutoCloseable {
 
   private void use(
       final PrivateKey key,
-      final List<X509Certificate> chain,
+      final List<? extends Certificate> chain,
       final List<X509Certificate> authorities)
       throws SSLException {
     use(chain.get(0), own -> library.SSL_CTX_use_certificate(context, own));
     use(key);
-    for (final X509Certificate issuer : chain.subList(1, chain.size())) {
+    for (final Certificate issuer : chain.subList(1, chain.size())) {
       use(issuer, each -> library.SSL_CTX_ctrl(context, CTRL_CHAIN_CERT, 1, each));
     }
     for (final X509Certificate authority : authorities) {
@@ -109,7 +112,8 @@ final class OpenSslContext implements AutoCloseable {
       // The connection holds a counted reference to the context from now on.
       final long ssl = library.SSL_new(context);
       check(ssl);
-      return new OpenSslEngine(library, ssl, verifier, isClient, protocol, bytesPerKey);
+      return new OpenSslEngine(
+          library, contextWithoutAlgorithms, ssl, verifier, isClient, protocol, bytesPerKey);
     } finally {
       Reference.reachabilityFence(this);
     }
@@ -121,7 +125,7 @@ final class OpenSslContext implements AutoCloseable {
     memory.close();
   }
 
-  private void use(final X509Certificate certificate, final LongUnaryOperator call)
+  private void use(final Certificate certificate, final LongUnaryOperator call)
       throws SSLException {
     try {
       final long decoded = decode(certificate.getEncoded(), bio -> library.d2i_X509_bio(bio, 0));

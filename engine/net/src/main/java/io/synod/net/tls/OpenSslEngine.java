@@ -1,5 +1,6 @@
 package io.synod.net.tls;
 
+import io.synod.net.tls.TlsRefusal.Alert;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +17,8 @@ import org.agrona.BufferUtil;
 /**
  * OpenSSL's TLS, between two memory BIOs. It allocates nothing after the handshake. The {@link
  * PeerVerifier} checks certificates, so both engines accept the same peers.
+ *
+ * <p>The architecture page says why no existing binding of OpenSSL or BoringSSL is used.
  *
  * <p>The methods are synchronized, so that {@link #close} never frees memory that is in use.
  */
@@ -36,7 +39,7 @@ final class OpenSslEngine implements TlsEngine {
       (isSent, version, type, message, length, ssl, argument) -> {
         if (isSent == 0
             && type == HANDSHAKE_RECORD
-            && length > CertificateMessage.CONTEXT_OFFSET
+            && length > CertificateMessage.HEADER_LENGTH
             && message.getByte(0) == CertificateMessage.TYPE) {
           CALLER.get().screen(message, (int) length);
         }
@@ -49,11 +52,20 @@ final class OpenSslEngine implements TlsEngine {
   private static final int EXTENSION_OK = 0;
   private static final int EXTENSION_FATAL = 2;
 
+  /** The error codes of libssl are this number plus a reason, as in {@code ERR_PACK}. */
+  private static final long SSL_ERRORS = 20L << 23;
+
+  private static final int REASON_NO_APPLICATION_PROTOCOL = 235;
+
+  /** The reason for an alert that the peer has sent is this number plus the alert's code. */
+  private static final int REASON_ALERTS = 1000;
+
   /** OpenSSL cannot use an array, so data passes through this buffer if it is on the heap. */
   private static final ThreadLocal<ByteBuffer> DATA =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(MAX_DATA_LENGTH));
 
   private final OpenSsl library;
+  private final long contextWithoutAlgorithms;
   private final PeerVerifier verifier;
   private final boolean isClient;
   private final byte[] protocol;
@@ -72,6 +84,7 @@ final class OpenSslEngine implements TlsEngine {
   /** Takes over a new {@code SSL}. */
   OpenSslEngine(
       final OpenSsl library,
+      final long contextWithoutAlgorithms,
       final long ssl,
       final PeerVerifier verifier,
       final boolean isClient,
@@ -79,6 +92,7 @@ final class OpenSslEngine implements TlsEngine {
       final long bytesPerKey)
       throws SSLException {
     this.library = library;
+    this.contextWithoutAlgorithms = contextWithoutAlgorithms;
     this.ssl = ssl;
     this.verifier = verifier;
     this.isClient = isClient;
@@ -153,7 +167,9 @@ final class OpenSslEngine implements TlsEngine {
         source.isDirect() ? source : DATA.get().clear().put(0, source, source.position(), length);
     // Unlike the JDK, OpenSSL does not change a key that has reached its limit (RFC 8446, 5.5).
     if (bytesOfKey >= bytesPerKey) {
-      bytesOfKey = library.SSL_key_update(ssl, 0) == 1 ? 0 : bytesOfKey;
+      if (library.SSL_key_update(ssl, 0) == 1) {
+        bytesOfKey = 0;
+      }
       library.ERR_clear_error();
     }
     final int consumed = check(library.SSL_write(ssl, addressOf(data), length));
@@ -189,6 +205,8 @@ final class OpenSslEngine implements TlsEngine {
   }
 
   private void handshake() throws IOException {
+    // With the argument 0, this call only returns the thread's library context.
+    final long usualContext = library.OSSL_LIB_CTX_set0_default(0);
     CALLER.set(this);
     try {
       if (check(library.SSL_do_handshake(ssl)) == 0) {
@@ -196,12 +214,13 @@ final class OpenSslEngine implements TlsEngine {
       }
     } finally {
       CALLER.remove();
+      library.OSSL_LIB_CTX_set0_default(usualContext);
     }
     if (peer == null) {
       throw new SSLHandshakeException("the peer has not been verified");
     }
     if (!Arrays.equals(protocol, agreedProtocol())) {
-      throw new SSLHandshakeException("no application protocol was agreed");
+      throw new TlsRefusal(Alert.NO_APPLICATION_PROTOCOL, "no application protocol was agreed");
     }
     library.SSL_set_msg_callback(ssl, 0);
     isHandshaking = false;
@@ -215,17 +234,15 @@ final class OpenSslEngine implements TlsEngine {
   }
 
   /**
-   * This callback cannot fail, and JNR ignores its errors. It therefore spoils the field that
-   * OpenSSL checks first, and restores that field only if the message is accepted.
+   * This callback cannot end the handshake, and OpenSSL decodes the chain as soon as it returns.
+   * Unless the chain is accepted, the thread therefore continues in a library context without
+   * algorithms, in which OpenSSL leaves the keys undecoded. {@link #verify} then refuses the peer.
    */
   private void screen(final Pointer message, final int length) {
-    final byte context = message.getByte(CertificateMessage.CONTEXT_OFFSET);
-    message.putByte(CertificateMessage.CONTEXT_OFFSET, (byte) -1);
+    final long usualContext = library.OSSL_LIB_CTX_set0_default(contextWithoutAlgorithms);
     try {
-      final byte[] copy = bytesAt(message, length);
-      copy[CertificateMessage.CONTEXT_OFFSET] = context;
-      CertificateMessage.check(copy);
-      message.putByte(CertificateMessage.CONTEXT_OFFSET, context);
+      CertificateMessage.check(bytesAt(message, length));
+      library.OSSL_LIB_CTX_set0_default(usualContext);
     } catch (final CertificateException | RuntimeException e) {
       refusal = e;
     }
@@ -233,6 +250,9 @@ final class OpenSslEngine implements TlsEngine {
 
   /** A refusal without an error code sends certificate_unknown, as the JDK does. */
   private int verify(final long store) {
+    if (refusal != null) {
+      return 0;
+    }
     try {
       final long stack = library.X509_STORE_CTX_get0_untrusted(store);
       final X509Certificate[] chain = new X509Certificate[library.OPENSSL_sk_num(stack)];
@@ -297,20 +317,24 @@ final class OpenSslEngine implements TlsEngine {
     };
   }
 
-  /** Reports a failure with the exception and the words that the JDK would use. */
+  /** Ends the connection, and returns the first error that OpenSSL has recorded. */
   private SSLException failure() {
     hasEnded = true;
-    final String reason = String.valueOf(library.ERR_reason_error_string(library.ERR_peek_error()));
+    final long error = library.ERR_peek_error();
     library.ERR_clear_error();
-    final String[] alert = reason.split(" alert ", 2);
-    final String text =
-        alert.length > 1 ? "Received fatal alert: " + alert[1].replace(' ', '_') : reason;
     if (refusal != null) {
       return new SSLHandshakeException(String.valueOf(refusal.getMessage()));
     }
-    return isHandshaking || text.matches(".*alert.*(certificate|unknown_ca).*")
-        ? new SSLHandshakeException(text)
-        : new SSLException(text);
+    final String text = String.valueOf(library.ERR_reason_error_string(error));
+    if (error == SSL_ERRORS + REASON_NO_APPLICATION_PROTOCOL) {
+      return new TlsRefusal(Alert.NO_APPLICATION_PROTOCOL, text);
+    }
+    for (final Alert alert : Alert.values()) {
+      if (error == SSL_ERRORS + REASON_ALERTS + alert.code) {
+        return new TlsRefusal(alert, text);
+      }
+    }
+    return isHandshaking ? new SSLHandshakeException(text) : new SSLException(text);
   }
 
   private static byte[] bytesAt(final Pointer address, final int length) {

@@ -340,17 +340,6 @@ public final class TlsContext {
     }
   }
 
-  /**
-   * Explains a node's alert about a certificate that has no {@link #refusal}. The JDK does not let
-   * a server choose its alert: it sends certificate_unknown for every certificate that it rejects.
-   * The other alerts mean that none was sent, because the node has asked for other authorities.
-   */
-  public static String explainAlert(final String alert) {
-    return alert.contains("certificate_unknown")
-        ? "it is revoked, so get a new one with synod cert renew; if synod cert list disagrees, check the node's clock and log"
-        : "the node does not trust its authority; give both sides the same " + AUTHORITIES_FILE;
-  }
-
   /** Returns the most urgent thing that an operator should know, or an empty string. */
   public String warning(final Instant now) {
     final Loaded current = loaded;

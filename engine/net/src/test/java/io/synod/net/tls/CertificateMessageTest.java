@@ -5,34 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class CertificateMessageTest {
-  /** Its key is a compressed point over the field of a prime k * 2^640 + 1. */
-  private static final byte[] EXPLICIT_CURVE =
-      Base64.getMimeDecoder()
-          .decode(
-              """
-              MIIBijCCAXcCAQEwCgYIKoZIzj0EAwIwDDEKMAgGA1UEAwwBeDAeFw0yNjAxMDEwMDAwMDBaFw0yNjAx
-              MDEwMDAwMDBaMAwxCjAIBgNVBAMMAXgwggEoMIHQBgcqhkjOPQIBMIHEAgEBMF0GByqGSM49AQECUgCN
-              AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
-              AAAAAAAAAAAAAAAAAAAAAAAAAAEwBgQBAQQBAQRSAgAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
-              AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABQIBBwIBAQNT
-              AAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
-              AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAUwCgYIKoZIzj0EAwIDAQA=
-              """);
-
   @Test
   void shouldRefuseACurveOfThePeersOwnDesignAndEveryTruncation() {
-    final int length = EXPLICIT_CURVE.length;
+    final byte[] certificate = new ExplicitCurveCertificate().getEncoded();
+    final int length = certificate.length;
     final ByteBuffer message = ByteBuffer.allocate(length + 13);
     message.putInt(CertificateMessage.TYPE << 24 | (length + 9)).putInt(length + 5);
-    message.put((byte) 0).putShort((short) length).put(EXPLICIT_CURVE);
+    message.put((byte) 0).putShort((short) length).put(certificate);
 
-    for (int end = CertificateMessage.CONTEXT_OFFSET; end <= message.capacity(); end++) {
+    for (int end = CertificateMessage.HEADER_LENGTH; end <= message.capacity(); end++) {
       final byte[] prefix = Arrays.copyOf(message.array(), end);
       assertThrows(CertificateException.class, () -> CertificateMessage.check(prefix));
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -83,11 +84,27 @@ public final class Handshakes {
   /** Returns an engine of OpenSSL that appends copies of the authority's certificate to its own. */
   public static TlsEngine padded(final Path files, final boolean isClient, final int copies)
       throws IOException, GeneralSecurityException {
+    final Certificate authority =
+        Pem.certificates(files.resolve(TlsContext.AUTHORITIES_FILE)).get(0);
+    return appending(files, isClient, Collections.nCopies(copies, authority));
+  }
+
+  /**
+   * Returns an engine of OpenSSL that has decoded a slow certificate, and appends it to its own.
+   */
+  public static TlsEngine withExplicitCurve(final Path files, final boolean isClient)
+      throws IOException, GeneralSecurityException {
+    return appending(files, isClient, List.of(new ExplicitCurveCertificate()));
+  }
+
+  private static TlsEngine appending(
+      final Path files, final boolean isClient, final List<Certificate> further)
+      throws IOException, GeneralSecurityException {
     final List<X509Certificate> authorities =
         Pem.certificates(files.resolve(TlsContext.AUTHORITIES_FILE));
     final X509Certificate own = Pem.certificates(files.resolve(TlsContext.CERTIFICATE_FILE)).get(0);
-    final List<X509Certificate> chain = new ArrayList<>(List.of(own));
-    chain.addAll(Collections.nCopies(copies, authorities.get(0)));
+    final List<Certificate> chain = new ArrayList<>(List.of(own));
+    chain.addAll(further);
     return new OpenSslContext(
             Pem.privateKey(files.resolve(TlsContext.KEY_FILE), own.getPublicKey()),
             chain,

@@ -1,6 +1,7 @@
 package io.synod.server.internal.clients.listener;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,16 +9,23 @@ import io.synod.net.tls.Handshakes;
 import io.synod.net.tls.Identity.Role;
 import io.synod.net.tls.TlsContext;
 import io.synod.net.tls.TlsEngine;
+import io.synod.net.tls.TlsRefusal;
+import io.synod.net.tls.TlsRefusal.Alert;
 import io.synod.pki.TemporaryAuthority;
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +97,48 @@ class TlsEngineTest {
               ? Handshakes.failure(sender, receiver)
               : Handshakes.failure(receiver, sender));
     }
+  }
+
+  /** The sender has to decode its own chain, which shows what the receiver has been spared. */
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void shouldNotLetOpenSslDecodeTheKeysOfARefusedChain(final boolean isFromClient)
+      throws Exception {
+    Handshakes.assumeOpenSsl(node);
+    final Path files = authority.issue(Role.MEMBER, "b:1", Duration.ofDays(1));
+    assertEquals("", Handshakes.failure(TlsContext.of(files), node));
+    final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    final TlsEngine receiver = Handshakes.engine(node, !isFromClient, true, "test");
+
+    final long startNs = threads.getCurrentThreadCpuTime();
+    final TlsEngine sender = Handshakes.withExplicitCurve(files, isFromClient);
+    final long decodedNs = threads.getCurrentThreadCpuTime();
+    final String failure =
+        isFromClient ? Handshakes.failure(sender, receiver) : Handshakes.failure(receiver, sender);
+    final long refusedNs = threads.getCurrentThreadCpuTime();
+
+    assertTrue(failure.contains("named"), failure);
+    final double ratio = (double) (refusedNs - decodedNs) / (decodedNs - startNs);
+    assertTrue(ratio < 0.5, "the handshake took " + ratio + " times as long as the decoding");
+    assertEquals("", Handshakes.failure(ann, node), "the thread has its algorithms again");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void shouldTellWhichAlertThePeerHasSent(final boolean isClientNative, final boolean isNative)
+      throws IOException {
+    node.revocations().follow(() -> List.of(ann.own().certificateId()));
+    final TlsEngine client = Handshakes.engine(ann, true, isClientNative, "test");
+    final TlsEngine server = Handshakes.engine(node, false, isNative, "test");
+    assertNotEquals("", Handshakes.failure(client, server));
+    server.closeOutbound();
+    server.respond(records);
+
+    final SSLException failure =
+        assertThrows(
+            SSLHandshakeException.class,
+            () -> Handshakes.decryptAll(client, records, ByteBuffer.allocate(1 << 16)));
+    assertEquals(Optional.of(Alert.CERTIFICATE_UNKNOWN), TlsRefusal.alertOf(failure));
   }
 
   @Test
