@@ -102,6 +102,8 @@
     <test.forks>2</test.forks>
     <!-- The default tests are too short for the optimising compiler. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <!-- Many tests provoke errors, whose log lines would alarm a reader. Slow and named tests show their output. -->
+    <test.output.to.file>true</test.output.to.file>
     <test.jvm.flags>${jvm.flags.base} ${jvm.flags.newer} ${test.jvm.compiler} -Xmx2g -XX:+UseParallelGC -XX:MetaspaceSize=128m -XX:AutoBoxCacheMax=32768 -Daeron.dir.delete.on.start=true</test.jvm.flags>
     <!-- JUnit interrupts a test that times out. If the test ignores that, its JVM is killed after this time. -->
     <test.jvm.timeout.seconds>3000</test.jvm.timeout.seconds>
@@ -681,6 +683,7 @@
           <configuration>
             <argLine>${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
             <groups>${test.tier}</groups>
             <forkedProcessTimeoutInSeconds>${test.jvm.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
@@ -742,6 +745,7 @@
         <test.tier>slow</test.tier>
         <test.forks>1</test.forks>
         <test.jvm.compiler/>
+        <test.output.to.file>false</test.output.to.file>
       </properties>
     </profile>
     <profile>
@@ -751,6 +755,7 @@
         <test.tier>slow &amp; !(essential | browser | prometheus | runbooks | s3 | kafka | fuzz | simulation | mutants | models | benchmarks | day)</test.tier>
         <test.forks>1</test.forks>
         <test.jvm.compiler/>
+        <test.output.to.file>false</test.output.to.file>
       </properties>
     </profile>
     <profile>
@@ -770,6 +775,7 @@
       <properties>
         <test.forks>1</test.forks>
         <test.jvm.compiler/>
+        <test.output.to.file>false</test.output.to.file>
       </properties>
     </profile>
     <profile>
@@ -920,6 +926,7 @@
         <test.tier>slow | !slow</test.tier>
         <test.forks>1</test.forks>
         <test.jvm.compiler/>
+        <test.output.to.file>false</test.output.to.file>
       </properties>
     </profile>
     <profile>
@@ -934,6 +941,7 @@
         <test.tier>slow | !slow</test.tier>
         <test.forks>1</test.forks>
         <test.jvm.compiler/>
+        <test.output.to.file>false</test.output.to.file>
         <test.jvm.timeout.seconds>0</test.jvm.timeout.seconds>
       </properties>
     </profile>

@@ -29,6 +29,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Freezes this build's formats as the {@link Fixtures} of a release. It runs only with {@code
  * -Dsynod.fixtures.write=RELEASE}, and never overwrites the fixtures of a release.
  */
+@Tag("slow")
 @Timeout(120)
 @EnabledIfSystemProperty(named = FixtureWriterTest.RELEASE, matches = ".+")
 class FixtureWriterTest {

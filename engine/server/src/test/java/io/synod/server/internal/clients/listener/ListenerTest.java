@@ -352,26 +352,15 @@ class ListenerTest {
 
   private void runChild(final Class<?> main, final String argument) throws Exception {
     final Path log = directory.resolve("log");
+    final List<String> options = List.of("--add-opens=java.base/sun.security.ssl=ALL-UNNAMED");
+    final List<String> command = ChildJvm.command(options, main, directory.toString(), argument);
     final Process child =
-        new ProcessBuilder(
-                "sh",
-                "-c",
-                "ulimit -n 600 && exec \"$@\"",
-                "sh",
-                ChildJvm.executable(),
-                "--add-opens=java.base/sun.security.ssl=ALL-UNNAMED",
-                "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
-                directory.toString(),
-                argument)
+        new ProcessBuilder(ChildJvm.after("ulimit -n 600", command))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
     try {
       assertEquals(0, child.waitFor(), Files.readString(log));
-      System.out.print(Files.readString(log));
     } finally {
       child.destroyForcibly();
     }

@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.sun.management.ThreadMXBean;
 import io.synod.net.protocol.Endpoint;
@@ -116,8 +115,11 @@ class SocketStreamTest {
 
     final String output = ChildJvm.run(ChildJvm.command(options, LargeWrite.class), directory);
 
-    assumeFalse(output.contains("ended: null"), "newer JDKs do not limit the memory of that copy");
-    assertTrue(output.contains("ended: this JVM ran out of memory during a write"), output);
+    // Newer JDKs do not limit the memory of that copy.
+    final boolean hasSucceeded = Runtime.version().feature() > 17 && output.contains("ended: null");
+    assertTrue(
+        hasSucceeded || output.contains("ended: this JVM ran out of memory during a write"),
+        output);
   }
 
   @Test
