@@ -237,7 +237,8 @@ public final class AdminClient {
   }
 
   private static String describeTls(final SSLException failure) {
-    final Optional<Alert> alert = TlsRefusal.alertOf(failure);
+    final Optional<Alert> alert =
+        TlsRefusal.alertOf(failure).filter(each -> each != Alert.NO_APPLICATION_PROTOCOL);
     if (alert.isPresent()) {
       return "it refuses this command's certificate: " + alert.get().explainCertificate();
     }

@@ -40,7 +40,6 @@ public interface OpenSsl {
     private static final long INIT_NO_ATEXIT = 0x80000;
 
     private static OpenSsl library;
-    private static long contextWithoutAlgorithms;
 
     private Loader() {}
 
@@ -67,21 +66,6 @@ public interface OpenSsl {
       }
     }
 
-    /** Returns an {@code OSSL_LIB_CTX} that can decode no key. It lasts as long as the process. */
-    static synchronized long contextWithoutAlgorithms() throws SSLException {
-      if (contextWithoutAlgorithms == 0) {
-        final long created = load().OSSL_LIB_CTX_new();
-        // A context without any provider would load the default one.
-        if (created == 0 || library.OSSL_PROVIDER_load(created, "null") == 0) {
-          library.OSSL_LIB_CTX_free(created);
-          library.ERR_clear_error();
-          throw new SSLException("OpenSSL cannot load its null provider");
-        }
-        contextWithoutAlgorithms = created;
-      }
-      return contextWithoutAlgorithms;
-    }
-
     private static OpenSsl bind() {
       final OpenSsl bound =
           LibraryLoader.create(OpenSsl.class)
@@ -104,6 +88,12 @@ public interface OpenSsl {
   long OSSL_LIB_CTX_set0_default(long context);
 
   long OSSL_PROVIDER_load(long context, String name);
+
+  int OSSL_PROVIDER_unload(long provider);
+
+  long ENGINE_get_pkey_meth_engine(int keyType);
+
+  int ENGINE_finish(long engine);
 
   int OPENSSL_sk_num(long stack);
 

@@ -34,14 +34,14 @@ final class OpenSslContext implements AutoCloseable {
 
   private final OpenSsl library;
   private final PeerVerifier verifier;
-  private final long contextWithoutAlgorithms;
   private final long context;
   private final NativeMemory memory;
 
   /**
    * Creates a context that resumes no session, so that it verifies every peer afresh.
    *
-   * @throws SSLException if OpenSSL cannot be loaded, or if its policy refuses one of the files.
+   * @throws SSLException if OpenSSL cannot be loaded, if it has an engine for elliptic curves, or
+   *     if its policy refuses one of the files.
    */
   OpenSslContext(
       final PrivateKey key,
@@ -50,7 +50,7 @@ final class OpenSslContext implements AutoCloseable {
       final PeerVerifier verifier)
       throws SSLException {
     final OpenSsl openSsl = OpenSsl.Loader.load();
-    contextWithoutAlgorithms = OpenSsl.Loader.contextWithoutAlgorithms();
+    EmptyLibraryContext.checkEffective(openSsl);
     final long created = openSsl.SSL_CTX_new(openSsl.TLS_method());
     library = openSsl;
     context = created;
@@ -112,8 +112,7 @@ final class OpenSslContext implements AutoCloseable {
       // The connection holds a counted reference to the context from now on.
       final long ssl = library.SSL_new(context);
       check(ssl);
-      return new OpenSslEngine(
-          library, contextWithoutAlgorithms, ssl, verifier, isClient, protocol, bytesPerKey);
+      return new OpenSslEngine(library, ssl, verifier, isClient, protocol, bytesPerKey);
     } finally {
       Reference.reachabilityFence(this);
     }

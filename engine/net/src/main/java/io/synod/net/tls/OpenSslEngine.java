@@ -13,6 +13,7 @@ import javax.net.ssl.SSLHandshakeException;
 import jnr.ffi.Pointer;
 import jnr.ffi.byref.PointerByReference;
 import org.agrona.BufferUtil;
+import org.agrona.CloseHelper;
 
 /**
  * OpenSSL's TLS, between two memory BIOs. It allocates nothing after the handshake. The {@link
@@ -65,7 +66,6 @@ final class OpenSslEngine implements TlsEngine {
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(MAX_DATA_LENGTH));
 
   private final OpenSsl library;
-  private final long contextWithoutAlgorithms;
   private final PeerVerifier verifier;
   private final boolean isClient;
   private final byte[] protocol;
@@ -76,6 +76,7 @@ final class OpenSslEngine implements TlsEngine {
   private final NativeMemory memory;
   private Identity peer;
   private Exception refusal;
+  private EmptyLibraryContext refusalContext;
   private long bytesOfKey;
   private boolean isHandshaking = true;
   private boolean hasEnded;
@@ -84,7 +85,6 @@ final class OpenSslEngine implements TlsEngine {
   /** Takes over a new {@code SSL}. */
   OpenSslEngine(
       final OpenSsl library,
-      final long contextWithoutAlgorithms,
       final long ssl,
       final PeerVerifier verifier,
       final boolean isClient,
@@ -92,7 +92,6 @@ final class OpenSslEngine implements TlsEngine {
       final long bytesPerKey)
       throws SSLException {
     this.library = library;
-    this.contextWithoutAlgorithms = contextWithoutAlgorithms;
     this.ssl = ssl;
     this.verifier = verifier;
     this.isClient = isClient;
@@ -205,8 +204,6 @@ final class OpenSslEngine implements TlsEngine {
   }
 
   private void handshake() throws IOException {
-    // With the argument 0, this call only returns the thread's library context.
-    final long usualContext = library.OSSL_LIB_CTX_set0_default(0);
     CALLER.set(this);
     try {
       if (check(library.SSL_do_handshake(ssl)) == 0) {
@@ -214,7 +211,8 @@ final class OpenSslEngine implements TlsEngine {
       }
     } finally {
       CALLER.remove();
-      library.OSSL_LIB_CTX_set0_default(usualContext);
+      CloseHelper.close(refusalContext);
+      refusalContext = null;
     }
     if (peer == null) {
       throw new SSLHandshakeException("the peer has not been verified");
@@ -235,16 +233,20 @@ final class OpenSslEngine implements TlsEngine {
 
   /**
    * This callback cannot end the handshake, and OpenSSL decodes the chain as soon as it returns.
-   * Unless the chain is accepted, the thread therefore continues in a library context without
-   * algorithms, in which OpenSSL leaves the keys undecoded. {@link #verify} then refuses the peer.
+   * Unless the chain is accepted, the thread therefore continues in an {@link EmptyLibraryContext},
+   * and {@link #verify} then refuses the peer. JNR ignores whatever a callback throws.
    */
   private void screen(final Pointer message, final int length) {
-    final long usualContext = library.OSSL_LIB_CTX_set0_default(contextWithoutAlgorithms);
+    boolean isAccepted = false;
     try {
       CertificateMessage.check(bytesAt(message, length));
-      library.OSSL_LIB_CTX_set0_default(usualContext);
+      isAccepted = true;
     } catch (final CertificateException | RuntimeException e) {
       refusal = e;
+    } finally {
+      if (!isAccepted && refusalContext == null) {
+        refusalContext = new EmptyLibraryContext(library);
+      }
     }
   }
 
