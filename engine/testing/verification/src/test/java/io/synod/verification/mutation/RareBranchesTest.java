@@ -317,8 +317,18 @@ class RareBranchesTest {
               Locale.ROOT, "%5.1f%% of the lines of %s", 100 * share.getValue(), share.getKey()));
       if (isTooLow(share)) {
         fail("the campaign reaches too little of " + share.getKey());
+        reportUnreachedLines(share.getKey());
       }
     }
+  }
+
+  private void reportUnreachedLines(final String packageName) throws IOException {
+    lines(campaign, type -> true).entrySet().stream()
+        .filter(line -> !line.getValue())
+        .map(Map.Entry::getKey)
+        .filter(line -> line.packageName().replace('/', '.').equals(packageName))
+        .sorted(Comparator.comparing(Line::type).thenComparingInt(Line::number))
+        .forEach(line -> report.add("       " + new Source(line.type()).describe(line.number())));
   }
 
   private synchronized void fail(final String problem) {

@@ -4,6 +4,7 @@ import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.Lifecycle;
+import io.synod.api.MetricRegistry;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
@@ -39,6 +40,7 @@ public final class EventfulMachine implements StateMachine {
   private final boolean isFaulty;
   private final boolean appendsMessages;
   private final NumberedMessages messages;
+  private MetricRegistry.Counter calls = MetricRegistry.Counter.NONE;
   private long callHash;
   private long lastSender;
   private long lastMessage;
@@ -138,6 +140,12 @@ public final class EventfulMachine implements StateMachine {
   }
 
   @Override
+  public void registerMetrics(final MetricRegistry registry) {
+    calls = registry.counter("simulated_calls_total", "Callbacks since this node started.");
+    machine.registerMetrics(registry);
+  }
+
+  @Override
   public long stateHash() {
     return machine.stateHash() * 31 + callHash + lastSender + lastMessage;
   }
@@ -154,6 +162,7 @@ public final class EventfulMachine implements StateMachine {
 
   private void onCall(
       final EventContext context, final int kind, final long id, final String principal) {
+    calls.increment();
     final long event = SeededRandom.mix(id * 7 + kind) + principal.hashCode();
     callHash = SeededRandom.mix(callHash * 31 + event + context.clusterTimeNs());
     final int timer = Math.floorMod(callHash >> 8, IDS);

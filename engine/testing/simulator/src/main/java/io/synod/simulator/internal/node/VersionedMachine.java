@@ -4,6 +4,7 @@ import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.Lifecycle;
+import io.synod.api.MetricRegistry;
 import io.synod.api.QueryContext;
 import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
@@ -120,6 +121,11 @@ public final class VersionedMachine implements StateMachine {
   @Override
   public Declaration declaration() {
     return machine.declaration().withVersions(1, release);
+  }
+
+  @Override
+  public void registerMetrics(final MetricRegistry registry) {
+    machine.registerMetrics(registry);
   }
 
   @Override
