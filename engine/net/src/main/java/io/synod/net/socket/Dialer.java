@@ -2,6 +2,7 @@ package io.synod.net.socket;
 
 import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -89,7 +90,7 @@ public final class Dialer {
   private boolean requireOtherSocket() throws IOException {
     if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
       channel.setOption(StandardSocketOptions.SO_LINGER, 0);
-      throw new IOException("Connection refused");
+      throw new ConnectException("Connection refused");
     }
     return true;
   }

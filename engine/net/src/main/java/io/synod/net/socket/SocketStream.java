@@ -10,6 +10,7 @@ import io.synod.net.tls.TlsRefusal;
 import io.synod.net.tls.TlsRefusal.Alert;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedChannelException;
@@ -80,6 +81,7 @@ public final class SocketStream implements ByteStream {
   private Identity peer;
   private String failure;
   private boolean isRefused;
+  private boolean isPortClosed;
 
   private SocketStream(final String remoteHost, final TlsContext tlsContext, final Owner owner) {
     this.remoteHost = remoteHost;
@@ -142,6 +144,11 @@ public final class SocketStream implements ByteStream {
   /** Returns the node's answer to this side's hello, also a refusal, or null if there is none. */
   public Greeting welcome() {
     return welcome;
+  }
+
+  /** Returns true if the stream has ended because nothing accepts connections at the endpoint. */
+  public boolean isPortClosed() {
+    return isPortClosed;
   }
 
   /** Returns true if the greeting and the handshake are complete and the stream has not ended. */
@@ -385,6 +392,7 @@ public final class SocketStream implements ByteStream {
     } else if (cause instanceof EOFException) {
       end("the connection was closed by the other side", false);
     } else {
+      isPortClosed = cause instanceof ConnectException;
       end(cause.getMessage() == null ? cause.toString() : cause.getMessage(), false);
     }
   }

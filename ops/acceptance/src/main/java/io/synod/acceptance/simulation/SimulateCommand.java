@@ -85,7 +85,7 @@ public final class SimulateCommand implements Callable<Integer> {
       split = ",",
       description =
           "Include this fault in every run, in addition to those that the seed draws. The faults"
-              + " are ${COMPLETION-CANDIDATES}. engine/docs/internals/simulation.md describes them.")
+              + " are ${COMPLETION-CANDIDATES}. The Javadoc of the simulator's enum Fault describes them.")
   private Set<Fault> faults = EnumSet.noneOf(Fault.class);
 
   @Option(names = "--reconfigure", description = "The same as --fault RECONFIGURATION.")

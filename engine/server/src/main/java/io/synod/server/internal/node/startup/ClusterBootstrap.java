@@ -90,7 +90,7 @@ public final class ClusterBootstrap {
       } else {
         obstacles.add(member + ": " + problem);
       }
-      if (hasOrdered() && problem.contains("Connection refused")) {
+      if (hasOrdered() && answer.isPortClosed()) {
         onClosed(member, sinceNs == null ? System.nanoTime() : sinceNs);
       }
     }

@@ -50,9 +50,20 @@ public final class Discovery {
    * @param welcome null if the node has not greeted.
    * @param message null if there is a problem.
    * @param sender the party that has sent the message, or null without TLS or without a message.
+   * @param isPortClosed whether the problem is that nothing accepts connections at the address.
    */
   record Answer(
-      Endpoint node, Greeting welcome, ControlMessage message, Identity sender, String problem) {
+      Endpoint node,
+      Greeting welcome,
+      ControlMessage message,
+      Identity sender,
+      String problem,
+      boolean isPortClosed) {
+    /** Returns the outcome for a node that has sent nothing in time. */
+    static Answer silent(final Endpoint node, final Greeting welcome, final String problem) {
+      return new Answer(node, welcome, null, null, problem, false);
+    }
+
     /** Returns null unless the node has described its cluster. */
     Description description() {
       return message instanceof Description description ? description : null;
@@ -126,7 +137,7 @@ public final class Discovery {
         answers.add(pending.get(node).get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS));
         pending.remove(node);
       } catch (final TimeoutException | ExecutionException e) {
-        answers.add(new Answer(node, null, null, null, SILENT));
+        answers.add(Answer.silent(node, null, SILENT));
       }
     }
     return answers;
@@ -185,12 +196,13 @@ public final class Discovery {
                   + ", which this node's certificate names: run synod members add, or synod members"
                   + " replace ID if this node takes the place of another"
               : "";
-      return new Answer(node, stream.welcome(), message, stream.peer(), problem);
+      return new Answer(node, stream.welcome(), message, stream.peer(), problem, false);
     } catch (final SocketTimeoutException e) {
-      return new Answer(node, stream.welcome(), null, null, SILENT);
+      return Answer.silent(node, stream.welcome(), SILENT);
     } catch (final IOException e) {
       final String prefix = stream.welcome() == null && !stream.isRefused() ? SILENT + ": " : "";
-      return new Answer(node, stream.welcome(), null, null, prefix + e.getMessage());
+      return new Answer(
+          node, stream.welcome(), null, null, prefix + e.getMessage(), stream.isPortClosed());
     }
   }
 
@@ -202,7 +214,7 @@ public final class Discovery {
               try {
                 answer.complete(call(node, request));
               } catch (final RuntimeException e) {
-                answer.complete(new Answer(node, null, null, null, SILENT + ": " + e));
+                answer.complete(Answer.silent(node, null, SILENT + ": " + e));
               }
             });
     return answer;
