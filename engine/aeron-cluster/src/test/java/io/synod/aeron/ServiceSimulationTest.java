@@ -30,7 +30,7 @@ class ServiceSimulationTest {
         .invariant(
             "no auction is settled twice",
             machine -> machine.service().settled.values().stream().allMatch(n -> n == 1));
-    LongStream.rangeClosed(1, SEEDS).forEach(simulation::run);
+    runSeeds(simulation);
   }
 
   @Test
@@ -102,9 +102,11 @@ class ServiceSimulationTest {
   }
 
   private static void run(final Supplier<ClusteredServiceMachine<AuctionHouse>> machines) {
-    final Simulation<?> simulation =
-        Simulation.of(machines).commands((random, client, sequence) -> randomCommand(random));
-    LongStream.rangeClosed(1, SEEDS).forEach(simulation::run);
+    runSeeds(Simulation.of(machines).commands((random, client, sequence) -> randomCommand(random)));
+  }
+
+  private static void runSeeds(final Simulation<?> simulation) {
+    LongStream.rangeClosed(1, SEEDS).parallel().forEach(simulation::run);
   }
 
   private static byte[] randomCommand(final RandomGenerator random) {
