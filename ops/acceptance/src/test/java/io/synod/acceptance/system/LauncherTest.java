@@ -57,10 +57,31 @@ class LauncherTest {
     assertTrue(fail(directory, second).contains("is version 8:"));
   }
 
+  /** The launcher may look for the log before the build's process has created it. */
+  @Test
+  void shouldAwaitABuildThatHasNoLog() throws Exception {
+    final Path ops = directory.resolve("ops");
+    Files.createDirectories(ops);
+    Files.createSymbolicLink(ops.resolve("dist"), LAUNCHER.resolveSibling("dist"));
+    final Path launcher = Files.copy(LAUNCHER, ops.resolve("synod"));
+    fakeProgram("mvn", "cd ops/target; rm build.log; sleep 1; touch build.log; exit 1");
+    final ProcessBuilder builder =
+        new ProcessBuilder("bash", launcher.toString(), "--version").redirectErrorStream(true);
+    builder.environment().put("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
+
+    final String text =
+        new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertTrue(text.contains("the build failed"), text);
+  }
+
   private void fakeJava(final String script) throws IOException {
-    final Path java = Files.createDirectories(directory.resolve("bin")).resolve("java");
-    Files.writeString(java, "#!/bin/sh\n" + script + "\n");
-    assertTrue(java.toFile().setExecutable(true));
+    fakeProgram("java", script);
+  }
+
+  private void fakeProgram(final String name, final String script) throws IOException {
+    final Path program = Files.createDirectories(directory.resolve("bin")).resolve(name);
+    Files.writeString(program, "#!/bin/sh\n" + script + "\n");
+    assertTrue(program.toFile().setExecutable(true));
   }
 
   private String fail(final Path javaHome, final Path launcher) throws Exception {
