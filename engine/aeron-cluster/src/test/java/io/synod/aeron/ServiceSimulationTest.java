@@ -30,7 +30,7 @@ class ServiceSimulationTest {
         .invariant(
             "no auction is settled twice",
             machine -> machine.service().settled.values().stream().allMatch(n -> n == 1));
-    runSeeds(simulation);
+    LongStream.rangeClosed(1, SEEDS).parallel().forEach(simulation::run);
   }
 
   @Test
@@ -102,10 +102,8 @@ class ServiceSimulationTest {
   }
 
   private static void run(final Supplier<ClusteredServiceMachine<AuctionHouse>> machines) {
-    runSeeds(Simulation.of(machines).commands((random, client, sequence) -> randomCommand(random)));
-  }
-
-  private static void runSeeds(final Simulation<?> simulation) {
+    final Simulation<?> simulation =
+        Simulation.of(machines).commands((random, client, sequence) -> randomCommand(random));
     LongStream.rangeClosed(1, SEEDS).parallel().forEach(simulation::run);
   }
 
