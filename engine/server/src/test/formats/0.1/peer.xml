@@ -53,6 +53,11 @@
       <validValue name="NOT_READY" description="Works, but is not ready, for example because it is catching up">2</validValue>
       <validValue name="UNREACHABLE" description="Can vote, but clients cannot connect to it">3</validValue>
     </enum>
+    <enum name="QueryState" encodingType="uint8">
+      <validValue name="RUNNING" description="Is running, and may be a harmless scan">0</validValue>
+      <validValue name="RUNAWAY" description="Is hanging its node or filling the heap">1</validValue>
+      <validValue name="ENDED" description="Has returned or thrown">2</validValue>
+    </enum>
   </types>
 
   <sbe:message name="PreVote" id="1" description="Asks whether the receiver would support a campaign">
@@ -265,6 +270,7 @@
     <field name="query" id="3" type="int64" description="Hash of the query and its principal"/>
     <field name="ageMs" id="4" type="uint32" description="Time since the query began"/>
     <field name="remainingMs" id="5" type="uint32" description="For how much longer the quarantine lasts"/>
-    <field name="runaway" id="6" type="Flag" description="Whether the query is hanging the sender or filling its heap"/>
+    <field name="state" id="6" type="QueryState"/>
+    <field name="check" id="7" type="Flag" description="Whether the throttle or the authoriser is slow, and not the state machine"/>
   </sbe:message>
 </sbe:messageSchema>

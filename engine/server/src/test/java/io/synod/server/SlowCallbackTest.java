@@ -104,7 +104,7 @@ class SlowCallbackTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldLoseOnlyOneNodeToAClientThatRetriesHangingQueries(final boolean isInAuthoriser) {
+  void shouldLoseOnlyOneNodeToASeriesOfHangingQueries(final boolean isInAuthoriser) {
     final CompletableFuture<Void> release = new CompletableFuture<>();
     final Runnable hang =
         () -> {
@@ -122,6 +122,10 @@ class SlowCallbackTest {
         for (int attempt = 0; attempt < 5; attempt++) {
           request.putInt(0, attempt);
           assertQuarantined(client);
+        }
+        try (AsyncClient other = AsyncClient.launch(cluster.clientContext(1, 2, 3))) {
+          request.putInt(0, -1);
+          assertQuarantined(other);
         }
         client.call(request, 0, 8, PATIENCE);
         assertEquals(1, slowCalls.get());

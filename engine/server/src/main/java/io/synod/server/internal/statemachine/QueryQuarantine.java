@@ -1,38 +1,43 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.server.internal.statemachine.SlowQuery.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
+import java.util.function.Consumer;
+import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Confines a runaway query to one node. A query is a runaway if it hangs or allocates a large part
- * of the heap. It cannot be interrupted, and it may silence its node. Its client then moves to the
- * next node and sends the query again, which would soon stop a majority.
+ * Keeps runaway queries from stopping a majority. A query is a runaway if it hangs or allocates a
+ * large part of the heap. It cannot be interrupted, and it may silence its node. The clients then
+ * move to the next node, and send the same query or a similar one.
  *
  * <p>A node therefore announces every slow query that it runs. No node then starts the same query,
- * or another query of the same client. Such queries wait at first, because most slow queries are
- * harmless. They are rejected if {@code callback.timeout.ms} has passed since the slow one began.
+ * or another query of the same client. While the slow query occupies a voter, the nodes that the
+ * cluster cannot spare as well start no query at all. All these queries wait at first, because most
+ * slow queries are harmless. They are rejected if {@code callback.timeout.ms} has passed since the
+ * slow one began.
  *
  * <p>The quarantine ends if the slow query succeeds within that timeout. Otherwise it continues for
- * as long as the query has run, so that its node can catch up. If the node falls silent, only the
- * quarantine of a runaway remains. It lasts until a minute after the node has returned.
- *
- * <p>Clients and queries are identified by hashes, which are equal on all nodes.
+ * the query and its client for as long as the query has run, so that its node can catch up. If the
+ * node falls silent, only the quarantine of a runaway remains. It lasts until the node has
+ * returned, and a minute longer for the query and its client.
  */
 public final class QueryQuarantine {
-  /** Sends this node's announcements to its peers. An announcement may be lost. */
-  @FunctionalInterface
-  public interface Announcer {
+  /** What the quarantine needs to know about the members of the cluster. */
+  public interface Members {
+    /** Returns true if a node votes or may lead. */
+    boolean takesPart(int nodeId);
+
+    /** Returns true if a node takes part and has fallen silent. */
+    boolean isMissing(int nodeId);
+
     /**
-     * Announces a slow query, or its end.
-     *
-     * @param ageNs the time since the query began.
-     * @param remainingNs for how much longer the quarantine lasts, or 0 if it has ended.
-     * @param isRunaway whether the query is still running, and is a runaway.
+     * Returns true if this node takes no part, or if the cluster could elect a leader and commit
+     * without this node, the silent nodes and the nodes with the given ids.
      */
-    void announce(long client, long query, long ageNs, long remainingNs, boolean isRunaway);
+    boolean canSpareThisNode(IntHashSet occupied);
   }
 
   /** What happens to a query. */
@@ -44,8 +49,8 @@ public final class QueryQuarantine {
 
   /** The text with which a query in quarantine is rejected. */
   public static final String REJECTION =
-      "LIMIT: the query is in quarantine, because it or another query of this client has hung a"
-          + " node or filled its heap; see the nodes' logs, and restart a node that hangs";
+      "LIMIT: the query is in quarantine, because it or another query has hung a node or filled"
+          + " its heap; see the nodes' logs, and restart a node that hangs";
 
   /** For how long the announcement of a query holds that is merely slow. */
   private static final long SLOW_LEASE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -60,26 +65,33 @@ public final class QueryQuarantine {
     final int nodeId;
     final long client;
     final long query;
+    final boolean isCheck;
     final long startNs;
     long endNs;
+    State state;
 
-    /** Whether the query is a runaway whose end has not been announced. */
-    boolean isRunaway;
+    /** Whether the query holds its node's thread. A restart frees the thread without an end. */
+    boolean occupiesNode;
 
-    Suspect(final int nodeId, final long client, final long query, final long startNs) {
+    Suspect(final int nodeId, final SlowQuery announced, final long nowNs) {
       this.nodeId = nodeId;
-      this.client = client;
-      this.query = query;
-      this.startNs = startNs;
+      client = announced.client();
+      query = announced.query();
+      isCheck = announced.isCheck();
+      startNs = nowNs - announced.ageNs();
+      endNs = nowNs + announced.remainingNs();
+      state = announced.state();
+      occupiesNode = state != State.ENDED;
     }
   }
 
   private final int nodeId;
   private final long timeoutNs;
   private final NanoClock clock;
-  private final Announcer announcer;
-  private final IntPredicate isVoterDown;
+  private final Consumer<SlowQuery> announcer;
+  private final Members members;
   private final List<Suspect> suspects = new ArrayList<>();
+  private final IntHashSet occupied = new IntHashSet();
 
   // The call that is running, or that ran last.
   private long client;
@@ -89,41 +101,39 @@ public final class QueryQuarantine {
   /** This node's last slow query, or null if no peer can still have it in quarantine. */
   private Suspect own;
 
-  private boolean isOwnRunning;
   private long announcedNs;
 
   /**
    * Creates an empty quarantine.
    *
    * @param timeoutNs {@code callback.timeout.ms}, in nanoseconds.
-   * @param isVoterDown tells whether a node id belongs to a voter that is silent.
+   * @param announcer sends an announcement to all peers. It may be lost.
    */
   public QueryQuarantine(
       final int nodeId,
       final long timeoutNs,
       final NanoClock clock,
-      final Announcer announcer,
-      final IntPredicate isVoterDown) {
+      final Consumer<SlowQuery> announcer,
+      final Members members) {
     this.nodeId = nodeId;
     this.timeoutNs = timeoutNs;
     this.clock = clock;
     this.announcer = announcer;
-    this.isVoterDown = isVoterDown;
+    this.members = members;
   }
 
   /** Handles a peer's announcement. */
-  public void onAnnounced(
-      final int from,
-      final long ofClient,
-      final long ofQuery,
-      final long ageNs,
-      final long remainingNs,
-      final boolean isRunaway) {
-    final long nowNs = clock.nanoTime();
-    final Suspect suspect = new Suspect(from, ofClient, ofQuery, nowNs - ageNs);
-    suspect.endNs = nowNs + remainingNs;
-    suspect.isRunaway = isRunaway;
-    impose(suspect);
+  public void onAnnounced(final SlowQuery announced, final int from) {
+    impose(new Suspect(from, announced, clock.nanoTime()));
+  }
+
+  /** Reports a message that a peer sends only while no callback holds its thread. */
+  public void onPeerFree(final int peerId) {
+    for (int i = 0; i < suspects.size(); i++) {
+      if (suspects.get(i).nodeId == peerId) {
+        suspects.get(i).occupiesNode = false;
+      }
+    }
   }
 
   /** Returns true if the running callback serves a query, as its throttle and authoriser do. */
@@ -137,25 +147,23 @@ public final class QueryQuarantine {
    */
   public void onSlowQuery(final long ageNs, final boolean isRunaway) {
     final long nowNs = clock.nanoTime();
-    final boolean isNew = !isOwnRunning || own.query != query;
-    if (isNew) {
-      own = new Suspect(nodeId, client, query, nowNs - ageNs);
-      isOwnRunning = true;
-    }
-    if (isNew || isRunaway != own.isRunaway || nowNs - announcedNs >= ANNOUNCE_INTERVAL_NS) {
-      own.isRunaway = isRunaway;
-      own.endNs = nowNs + (isRunaway ? RUNAWAY_LEASE_NS : SLOW_LEASE_NS);
+    final State state = isRunaway ? State.RUNAWAY : State.RUNNING;
+    final boolean isNew = !isOwnRunning() || own.query != query;
+    if (isNew || state != own.state || nowNs - announcedNs >= ANNOUNCE_INTERVAL_NS) {
+      final long leaseNs = isRunaway ? RUNAWAY_LEASE_NS : SLOW_LEASE_NS;
+      final SlowQuery running = new SlowQuery(client, query, isChecking, state, ageNs, leaseNs);
+      own = new Suspect(nodeId, running, nowNs);
       announce(nowNs);
     }
   }
 
   /**
-   * Asks whether the throttle and the authoriser may check a query. They have a quarantine of their
-   * own, because a query that waits for them holds up its client's commands. If the verdict is
-   * {@link Verdict#RUN}, call {@link #endCheck} afterwards.
+   * Asks whether the throttle and the authoriser may check a query. A query that waits for them
+   * holds up its client's commands, so it waits only for other checks. If the verdict is {@link
+   * Verdict#RUN}, call {@link #endCheck} afterwards.
    */
   Verdict beginCheck(final long ofClient, final long ofQuery) {
-    final Verdict verdict = begin(~ofClient, ~ofQuery);
+    final Verdict verdict = begin(ofClient, ofQuery, true);
     isChecking = verdict == Verdict.RUN;
     return verdict;
   }
@@ -167,17 +175,12 @@ public final class QueryQuarantine {
 
   /** Asks whether a query may run. If so, call {@link #end} afterwards. */
   Verdict begin(final long ofClient, final long ofQuery) {
-    final Verdict verdict = verdict(ofClient, ofQuery);
-    if (verdict == Verdict.RUN) {
-      client = ofClient;
-      query = ofQuery;
-    }
-    return verdict;
+    return begin(ofClient, ofQuery, false);
   }
 
   /** Reports that the query has returned. This has no effect unless it was announced as slow. */
   public void end(final boolean hasFailed) {
-    if (isOwnRunning) {
+    if (isOwnRunning()) {
       onOwnEnded(clock.nanoTime(), hasFailed);
     }
   }
@@ -193,25 +196,49 @@ public final class QueryQuarantine {
     expire(nowNs);
   }
 
-  private Verdict verdict(final long ofClient, final long ofQuery) {
-    Verdict verdict = Verdict.RUN;
-    for (int i = 0; i < suspects.size(); i++) {
-      final Suspect suspect = suspects.get(i);
-      if (suspect.client == ofClient || suspect.query == ofQuery) {
-        if (clock.nanoTime() - suspect.startNs >= timeoutNs) {
-          return Verdict.REJECT;
-        }
-        verdict = Verdict.WAIT;
+  private Verdict begin(final long ofClient, final long ofQuery, final boolean isCheck) {
+    if (!suspects.isEmpty()) {
+      if (isHeld(ofClient, ofQuery, timeoutNs, false)) {
+        return Verdict.REJECT;
+      }
+      if (isHeld(ofClient, ofQuery, 0, isCheck)) {
+        return Verdict.WAIT;
       }
     }
-    return verdict;
+    client = ofClient;
+    query = ofQuery;
+    return Verdict.RUN;
+  }
+
+  /** Returns true if the suspects that are at least {@code minAgeNs} old hold a query back. */
+  private boolean isHeld(
+      final long ofClient, final long ofQuery, final long minAgeNs, final boolean onlyByChecks) {
+    final long nowNs = clock.nanoTime();
+    occupied.clear();
+    for (int i = 0; i < suspects.size(); i++) {
+      final Suspect suspect = suspects.get(i);
+      if (nowNs - suspect.startNs < minAgeNs || (onlyByChecks && !suspect.isCheck)) {
+        continue;
+      }
+      if (suspect.client == ofClient || suspect.query == ofQuery) {
+        return true;
+      }
+      if (suspect.occupiesNode && members.takesPart(suspect.nodeId)) {
+        occupied.add(suspect.nodeId);
+      }
+    }
+    return !occupied.isEmpty() && !members.canSpareThisNode(occupied);
+  }
+
+  private boolean isOwnRunning() {
+    return own != null && own.occupiesNode;
   }
 
   private void onOwnEnded(final long nowNs, final boolean hasFailed) {
     final long ageNs = nowNs - own.startNs;
     own.endNs = nowNs + (hasFailed || ageNs >= timeoutNs ? ageNs : 0);
-    own.isRunaway = false;
-    isOwnRunning = false;
+    own.state = State.ENDED;
+    own.occupiesNode = false;
     impose(own);
     announce(nowNs);
   }
@@ -225,17 +252,21 @@ public final class QueryQuarantine {
   }
 
   private void announce(final long nowNs) {
+    final long ageNs = nowNs - own.startNs;
     final long remainingNs = Math.max(0, own.endNs - nowNs);
-    announcer.announce(own.client, own.query, nowNs - own.startNs, remainingNs, own.isRunaway);
+    announcer.accept(
+        new SlowQuery(own.client, own.query, own.isCheck, own.state, ageNs, remainingNs));
     announcedNs = nowNs;
   }
 
-  /** A node runs one query at a time, so any announcement shows that its last runaway has ended. */
+  /**
+   * A node runs one query at a time, so any announcement shows that its earlier ones have ended.
+   */
   private void impose(final Suspect suspect) {
     suspects.removeIf(
         earlier ->
             earlier.nodeId == suspect.nodeId
-                && (earlier.query == suspect.query || earlier.isRunaway));
+                && (earlier.query == suspect.query || earlier.state != State.ENDED));
     if (suspect.endNs - clock.nanoTime() > 0) {
       suspects.add(suspect);
     }
@@ -245,7 +276,7 @@ public final class QueryQuarantine {
   private void expire(final long nowNs) {
     for (int i = suspects.size() - 1; i >= 0; i--) {
       final Suspect suspect = suspects.get(i);
-      if (suspect.isRunaway && isVoterDown.test(suspect.nodeId)) {
+      if (suspect.state == State.RUNAWAY && members.isMissing(suspect.nodeId)) {
         suspect.endNs = nowNs + RUNAWAY_LEASE_NS;
       } else if (nowNs - suspect.endNs >= 0) {
         suspects.remove(i);

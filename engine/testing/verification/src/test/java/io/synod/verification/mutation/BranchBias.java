@@ -60,7 +60,12 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
               .reach("LeadershipTransfer", "TransferCoordinator"),
           with(Fault.PROTOCOL_CUT, Fault.PREFERRED_LEADER).reach("PortCheck"),
           with(Fault.SLOW_SERIES)
-              .reach("TimeShare", "SlownessMeter", "QueryQuarantine", "QueryApplier.tryAnswer"),
+              .reach(
+                  "TimeShare",
+                  "SlownessMeter",
+                  "QueryQuarantine",
+                  "QuorumReserve",
+                  "QueryApplier.tryAnswer"),
           with(Fault.SLOW_CALLBACK).reach("CallbackWatchdog"),
           with(Fault.THROWING_CALLBACK, Fault.CLIENT_CUT)
               .reach("CallbackFailures", "FAILURE_RESENT"),
@@ -73,6 +78,7 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
               .reach("SnapshotSaver.wayToConfirm", "SnapshotManager.watchGrowth"),
           with(Fault.SLOW_SNAPSHOT, Fault.PARTITION).reach("SnapshotSaver.takeIfDue"),
           with(Fault.RECONFIGURATION, Fault.SLOW_SNAPSHOT, Fault.SNAPSHOT_ERROR).reach("Snapshot"),
+          with(Fault.FULL_DISK, Fault.CRASH, Fault.CRASH_ALL).reach("ReplayGuard.onSaving"),
           with(Fault.CHANGED_CODE, Fault.SHUTDOWN, Fault.CRASH, Fault.PARTITION)
               .reach("ReplayGuard", "HashRecorder"),
           with(Fault.GREEDY_CLIENT).reach("SessionAdmission", "SessionExpiry", "QueryApplier"),

@@ -145,6 +145,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "CallbackWatchdog",
                   "CallbackFailures",
                   "QueryQuarantine",
+                  "QuorumReserve",
                   "TimeShare",
                   "SlownessMeter",
                   "CommandWindow"),

@@ -21,6 +21,7 @@ import io.synod.codec.peer.PreVoteDecoder;
 import io.synod.codec.peer.PreVoteReplyDecoder;
 import io.synod.codec.peer.PrepareDecoder;
 import io.synod.codec.peer.PromiseDecoder;
+import io.synod.codec.peer.QueryState;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
 import io.synod.codec.peer.RejectDecoder;
@@ -44,10 +45,12 @@ import io.synod.paxos.PeerSender;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.VoteRanges;
+import io.synod.server.internal.statemachine.SlowQuery;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -121,7 +124,7 @@ public final class PeerDecoder {
   private MemberHandler members = MemberHandler.NONE;
 
   private IntConsumer portHandler = from -> {};
-  private SlowQueryHandler slowQueries = (from, client, query, ageNs, remainingNs, isRunaway) -> {};
+  private ObjIntConsumer<SlowQuery> slowQueries = (query, from) -> {};
   private Durability agreedDurability;
   private int latestNumber;
 
@@ -175,8 +178,8 @@ public final class PeerDecoder {
     portHandler = value;
   }
 
-  /** Sets the handler for slow queries, which are ignored by default. */
-  public void slowQueryHandler(final SlowQueryHandler value) {
+  /** Sets the handler for a slow query and its node's id. They are ignored by default. */
+  public void slowQueryHandler(final ObjIntConsumer<SlowQuery> value) {
     slowQueries = value;
   }
 
@@ -660,16 +663,25 @@ public final class PeerDecoder {
 
   private boolean onSlowQuery(final int from, final DirectBuffer buffer, final int body) {
     slowQuery.wrap(buffer, body, blockLength, version);
-    if (slowQuery.runawayRaw() > Flag.YES.value()) {
+    if (slowQuery.stateRaw() > QueryState.ENDED.value()
+        || slowQuery.checkRaw() > Flag.YES.value()) {
       return false;
     }
-    slowQueries.onSlowQuery(
-        from,
-        slowQuery.client(),
-        slowQuery.query(),
-        TimeUnit.MILLISECONDS.toNanos(slowQuery.ageMs()),
-        TimeUnit.MILLISECONDS.toNanos(slowQuery.remainingMs()),
-        slowQuery.runaway() == Flag.YES);
+    final SlowQuery.State state =
+        switch (slowQuery.state()) {
+          case RUNNING -> SlowQuery.State.RUNNING;
+          case RUNAWAY -> SlowQuery.State.RUNAWAY;
+          default -> SlowQuery.State.ENDED;
+        };
+    slowQueries.accept(
+        new SlowQuery(
+            slowQuery.client(),
+            slowQuery.query(),
+            slowQuery.check() == Flag.YES,
+            state,
+            TimeUnit.MILLISECONDS.toNanos(slowQuery.ageMs()),
+            TimeUnit.MILLISECONDS.toNanos(slowQuery.remainingMs())),
+        from);
     return true;
   }
 

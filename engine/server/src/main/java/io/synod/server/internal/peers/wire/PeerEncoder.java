@@ -21,6 +21,7 @@ import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
 import io.synod.codec.peer.PrepareEncoder;
 import io.synod.codec.peer.PromiseEncoder;
+import io.synod.codec.peer.QueryState;
 import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexEncoder;
 import io.synod.codec.peer.ReadIndexRequestEncoder;
@@ -42,6 +43,7 @@ import io.synod.paxos.SnapshotSender;
 import io.synod.paxos.StateHashSender;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.VoteRanges;
+import io.synod.server.internal.statemachine.SlowQuery;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -496,24 +498,25 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
     return commit();
   }
 
-  /** Announces a query to the {@link SlowQueryHandler} of a node. */
-  public boolean slowQuery(
-      final int to,
-      final long client,
-      final long query,
-      final long ageNs,
-      final long remainingNs,
-      final boolean isRunaway) {
+  /** Announces a slow query, or its end. */
+  public boolean slowQuery(final int to, final SlowQuery query) {
     if (!claim(to, MessageKind.SLOW_QUERY)) {
       return false;
     }
+    final QueryState state =
+        switch (query.state()) {
+          case RUNNING -> QueryState.RUNNING;
+          case RUNAWAY -> QueryState.RUNAWAY;
+          case ENDED -> QueryState.ENDED;
+        };
     slowQuery
         .wrapAndApplyHeader(buffer, offset, header)
-        .client(client)
-        .query(query)
-        .ageMs(toUnsignedMs(ageNs))
-        .remainingMs(toUnsignedMs(remainingNs))
-        .runaway(isRunaway ? Flag.YES : Flag.NO);
+        .client(query.client())
+        .query(query.query())
+        .ageMs(toUnsignedMs(query.ageNs()))
+        .remainingMs(toUnsignedMs(query.remainingNs()))
+        .state(state)
+        .check(query.isCheck() ? Flag.YES : Flag.NO);
     return commit();
   }
 

@@ -44,6 +44,7 @@ import io.synod.server.internal.statemachine.PeerClocks;
 import io.synod.server.internal.statemachine.QueryApplier;
 import io.synod.server.internal.statemachine.QueryQuarantine;
 import io.synod.server.internal.statemachine.ReplayPhase;
+import io.synod.server.internal.statemachine.SlowQuery;
 import io.synod.server.internal.statemachine.TimeShare;
 import io.synod.server.internal.statemachine.TimerService;
 import io.synod.server.internal.storage.journal.LogStore;
@@ -537,6 +538,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
     divergence.onHeard(from);
+    quarantine.onPeerFree(from);
     health.contact().onClockProbe(from, isReply);
     if (isReply) {
       crashes.onReply(from, originNs);
@@ -544,24 +546,12 @@ public final class ReplicaGroup implements AutoCloseable {
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
 
-  private void announceSlowQuery(
-      final long client,
-      final long query,
-      final long ageNs,
-      final long remainingNs,
-      final boolean isRunaway) {
+  private void announceSlowQuery(final SlowQuery query) {
     for (final Member member : replica.status().latestConfiguration().members()) {
       if (member.id() != nodeId) {
-        encoder.slowQuery(member.id(), client, query, ageNs, remainingNs, isRunaway);
+        encoder.slowQuery(member.id(), query);
       }
     }
-  }
-
-  private boolean isVoterDown(final int id) {
-    final Configuration current = replica.status().configuration();
-    return current.indexOf(id) >= 0
-        && current.member(id).isAcceptor()
-        && health.contact().isDown(id);
   }
 
   /** An archiver never reads from a witness, which therefore keeps no log for it. */
@@ -699,8 +689,11 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private QueryQuarantine createQuarantine() {
+    final QuorumReserve reserve =
+        new QuorumReserve(
+            nodeId, replica.status()::configuration, id -> health.contact().isDown(id));
     return new QueryQuarantine(
-        nodeId, config.callbackTimeoutNs(), clock, this::announceSlowQuery, this::isVoterDown);
+        nodeId, config.callbackTimeoutNs(), clock, this::announceSlowQuery, reserve);
   }
 
   private PortCheck createPortCheck(final ClientTransport clients) {

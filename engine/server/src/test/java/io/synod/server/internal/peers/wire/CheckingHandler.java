@@ -8,6 +8,7 @@ import io.synod.paxos.PeerSender;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.VoteRanges;
+import io.synod.server.internal.statemachine.SlowQuery;
 import org.agrona.DirectBuffer;
 
 /**
@@ -58,14 +59,8 @@ public final class CheckingHandler
     check(from, true);
   }
 
-  void onSlowQuery(
-      final int from,
-      final long client,
-      final long query,
-      final long ageNs,
-      final long leftNs,
-      final boolean isRunaway) {
-    check(from, ageNs >= 0 && leftNs >= 0);
+  void onSlowQuery(final SlowQuery query, final int from) {
+    check(from, query.ageNs() >= 0 && query.remainingNs() >= 0);
   }
 
   void onPortUnreachable(final int from) {

@@ -20,6 +20,7 @@ import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
 import io.synod.codec.peer.PrepareEncoder;
 import io.synod.codec.peer.PromiseEncoder;
+import io.synod.codec.peer.QueryState;
 import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexEncoder;
 import io.synod.codec.peer.ReadIndexRequestEncoder;
@@ -202,7 +203,8 @@ public final class Messages {
               new PortUnreachableEncoder().wrapAndApplyHeader(buffer, 0, header).encodedLength();
           case SLOW_QUERY -> {
             final var message = new SlowQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
-            message.client(-3).query(4).ageMs(5).remainingMs(6).runaway(Flag.YES);
+            message.client(-3).query(4).ageMs(5).remainingMs(6);
+            message.state(QueryState.RUNAWAY).check(Flag.YES);
             yield message.encodedLength();
           }
           case REQUEST_CHECKPOINT ->

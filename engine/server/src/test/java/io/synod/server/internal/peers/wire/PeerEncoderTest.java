@@ -11,6 +11,7 @@ import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.VoteRanges;
+import io.synod.server.internal.statemachine.SlowQuery;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -161,7 +162,9 @@ class PeerEncoderTest {
       case MEMBER_PROBE -> encoder.memberProbe(2, -8);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
-      case SLOW_QUERY -> encoder.slowQuery(2, -3, 4, 5_000_000, 6_000_000, true);
+      case SLOW_QUERY ->
+          encoder.slowQuery(
+              2, new SlowQuery(-3, 4, true, SlowQuery.State.RUNAWAY, 5_000_000, 6_000_000));
       case REQUEST_CHECKPOINT -> encoder.requestCheckpoint(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1, new StateOrigin(2, -9, true));
     };

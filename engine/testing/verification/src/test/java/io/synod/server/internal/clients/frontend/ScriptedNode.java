@@ -112,7 +112,7 @@ public final class ScriptedNode implements ReplicaListener {
     proposer = new CommandProposer(replica, () -> nowNs, 64, LENGTH, LENGTH);
     applier = new CommandApplier(machine, frontend.replies());
     final QueryQuarantine quarantine =
-        new QueryQuarantine(1, Long.MAX_VALUE, () -> nowNs, null, id -> false);
+        new QueryQuarantine(1, Long.MAX_VALUE, () -> nowNs, null, null);
     queries =
         new QueryApplier(
             frontend.answers(), applier, replica, () -> nowNs, () -> false, quarantine, LENGTH);
