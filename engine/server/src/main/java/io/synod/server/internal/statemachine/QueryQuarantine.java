@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -14,33 +13,28 @@ import org.agrona.concurrent.NanoClock;
  * move to the next node, and send the same query or a similar one.
  *
  * <p>A node therefore announces every slow query that it runs. No node then starts the same query,
- * or another query of the same client. While the slow query occupies a voter, the nodes that the
- * cluster cannot spare as well start no query at all. All these queries wait at first, because most
- * slow queries are harmless. They are rejected if {@code callback.timeout.ms} has passed since the
- * slow one began.
+ * or another query of the same client. The {@link Reserve} may hold back all other queries too.
+ * Such queries wait at first, because most slow queries are harmless. They are rejected if {@code
+ * callback.timeout.ms} has passed since the slow one began.
  *
  * <p>The quarantine ends if the slow query succeeds within that timeout. Otherwise it continues for
- * the query and its client for as long as the query has run, so that its node can catch up. If the
- * node falls silent, only the quarantine of a runaway remains. It lasts until the node has
- * returned, and a minute longer for the query and its client.
+ * as long as the query has run, so that its node can catch up. If the node falls silent, only the
+ * quarantine of a runaway remains. It lasts until a minute after the node has returned.
  */
 public final class QueryQuarantine {
-  /** What the quarantine needs to know about the members of the cluster. */
-  public interface Members {
-    /** Returns true if a node votes or may lead. */
-    boolean takesPart(int nodeId);
+  /** Holds back all queries while the cluster could not lose another node to one. */
+  public interface Reserve {
+    /** Handles an announcement of this node or of a peer. */
+    void onAnnounced(SlowQuery query, int from);
 
-    /** Returns true if a node takes part and has fallen silent. */
+    /** Decides about any query, or about its check by the throttle and the authoriser. */
+    Verdict verdict(boolean isCheck);
+
+    /** Returns true if a node that votes or may lead has fallen silent. */
     boolean isMissing(int nodeId);
-
-    /**
-     * Returns true if this node takes no part, or if the cluster could elect a leader and commit
-     * without this node, the silent nodes and the nodes with the given ids.
-     */
-    boolean canSpareThisNode(IntHashSet occupied);
   }
 
-  /** What happens to a query. */
+  /** What happens to a query, from the mildest to the strictest. */
   public enum Verdict {
     RUN,
     WAIT,
@@ -50,7 +44,7 @@ public final class QueryQuarantine {
   /** The text with which a query in quarantine is rejected. */
   public static final String REJECTION =
       "LIMIT: the query is in quarantine, because it or another query has hung a node or filled"
-          + " its heap; see the nodes' logs, and restart a node that hangs";
+          + " its heap; see the nodes' logs, and restart a node that hangs or is down";
 
   /** For how long the announcement of a query holds that is merely slow. */
   private static final long SLOW_LEASE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -70,9 +64,6 @@ public final class QueryQuarantine {
     long endNs;
     State state;
 
-    /** Whether the query holds its node's thread. A restart frees the thread without an end. */
-    boolean occupiesNode;
-
     Suspect(final int nodeId, final SlowQuery announced, final long nowNs) {
       this.nodeId = nodeId;
       client = announced.client();
@@ -81,7 +72,6 @@ public final class QueryQuarantine {
       startNs = nowNs - announced.ageNs();
       endNs = nowNs + announced.remainingNs();
       state = announced.state();
-      occupiesNode = state != State.ENDED;
     }
   }
 
@@ -89,9 +79,8 @@ public final class QueryQuarantine {
   private final long timeoutNs;
   private final NanoClock clock;
   private final Consumer<SlowQuery> announcer;
-  private final Members members;
+  private final Reserve reserve;
   private final List<Suspect> suspects = new ArrayList<>();
-  private final IntHashSet occupied = new IntHashSet();
 
   // The call that is running, or that ran last.
   private long client;
@@ -114,26 +103,18 @@ public final class QueryQuarantine {
       final long timeoutNs,
       final NanoClock clock,
       final Consumer<SlowQuery> announcer,
-      final Members members) {
+      final Reserve reserve) {
     this.nodeId = nodeId;
     this.timeoutNs = timeoutNs;
     this.clock = clock;
     this.announcer = announcer;
-    this.members = members;
+    this.reserve = reserve;
   }
 
   /** Handles a peer's announcement. */
   public void onAnnounced(final SlowQuery announced, final int from) {
     impose(new Suspect(from, announced, clock.nanoTime()));
-  }
-
-  /** Reports a message that a peer sends only while no callback holds its thread. */
-  public void onPeerFree(final int peerId) {
-    for (int i = 0; i < suspects.size(); i++) {
-      if (suspects.get(i).nodeId == peerId) {
-        suspects.get(i).occupiesNode = false;
-      }
-    }
+    reserve.onAnnounced(announced, from);
   }
 
   /** Returns true if the running callback serves a query, as its throttle and authoriser do. */
@@ -197,48 +178,40 @@ public final class QueryQuarantine {
   }
 
   private Verdict begin(final long ofClient, final long ofQuery, final boolean isCheck) {
-    if (!suspects.isEmpty()) {
-      if (isHeld(ofClient, ofQuery, timeoutNs, false)) {
-        return Verdict.REJECT;
-      }
-      if (isHeld(ofClient, ofQuery, 0, isCheck)) {
-        return Verdict.WAIT;
-      }
+    final Verdict verdict = stricter(verdict(ofClient, ofQuery, isCheck), reserve.verdict(isCheck));
+    if (verdict == Verdict.RUN) {
+      client = ofClient;
+      query = ofQuery;
     }
-    client = ofClient;
-    query = ofQuery;
-    return Verdict.RUN;
+    return verdict;
   }
 
-  /** Returns true if the suspects that are at least {@code minAgeNs} old hold a query back. */
-  private boolean isHeld(
-      final long ofClient, final long ofQuery, final long minAgeNs, final boolean onlyByChecks) {
-    final long nowNs = clock.nanoTime();
-    occupied.clear();
+  private Verdict verdict(final long ofClient, final long ofQuery, final boolean isCheck) {
+    Verdict verdict = Verdict.RUN;
     for (int i = 0; i < suspects.size(); i++) {
       final Suspect suspect = suspects.get(i);
-      if (nowNs - suspect.startNs < minAgeNs || (onlyByChecks && !suspect.isCheck)) {
-        continue;
-      }
-      if (suspect.client == ofClient || suspect.query == ofQuery) {
-        return true;
-      }
-      if (suspect.occupiesNode && members.takesPart(suspect.nodeId)) {
-        occupied.add(suspect.nodeId);
+      if (suspect.isCheck == isCheck && (suspect.client == ofClient || suspect.query == ofQuery)) {
+        if (clock.nanoTime() - suspect.startNs >= timeoutNs) {
+          return Verdict.REJECT;
+        }
+        verdict = Verdict.WAIT;
       }
     }
-    return !occupied.isEmpty() && !members.canSpareThisNode(occupied);
+    return verdict;
+  }
+
+  private static Verdict stricter(final Verdict first, final Verdict second) {
+    return first.compareTo(second) > 0 ? first : second;
   }
 
   private boolean isOwnRunning() {
-    return own != null && own.occupiesNode;
+    return own != null && own.state != State.ENDED;
   }
 
   private void onOwnEnded(final long nowNs, final boolean hasFailed) {
     final long ageNs = nowNs - own.startNs;
     own.endNs = nowNs + (hasFailed || ageNs >= timeoutNs ? ageNs : 0);
     own.state = State.ENDED;
-    own.occupiesNode = false;
     impose(own);
     announce(nowNs);
   }
@@ -254,8 +227,10 @@ public final class QueryQuarantine {
   private void announce(final long nowNs) {
     final long ageNs = nowNs - own.startNs;
     final long remainingNs = Math.max(0, own.endNs - nowNs);
-    announcer.accept(
-        new SlowQuery(own.client, own.query, own.isCheck, own.state, ageNs, remainingNs));
+    final SlowQuery announced =
+        new SlowQuery(own.client, own.query, own.isCheck, own.state, ageNs, remainingNs);
+    announcer.accept(announced);
+    reserve.onAnnounced(announced, nodeId);
     announcedNs = nowNs;
   }
 
@@ -266,7 +241,8 @@ public final class QueryQuarantine {
     suspects.removeIf(
         earlier ->
             earlier.nodeId == suspect.nodeId
-                && (earlier.query == suspect.query || earlier.state != State.ENDED));
+                && ((earlier.query == suspect.query && earlier.isCheck == suspect.isCheck)
+                    || earlier.state != State.ENDED));
     if (suspect.endNs - clock.nanoTime() > 0) {
       suspects.add(suspect);
     }
@@ -276,7 +252,7 @@ public final class QueryQuarantine {
   private void expire(final long nowNs) {
     for (int i = suspects.size() - 1; i >= 0; i--) {
       final Suspect suspect = suspects.get(i);
-      if (suspect.state == State.RUNAWAY && members.isMissing(suspect.nodeId)) {
+      if (suspect.state == State.RUNAWAY && reserve.isMissing(suspect.nodeId)) {
         suspect.endNs = nowNs + RUNAWAY_LEASE_NS;
       } else if (nowNs - suspect.endNs >= 0) {
         suspects.remove(i);

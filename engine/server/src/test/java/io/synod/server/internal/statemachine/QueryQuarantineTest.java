@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.server.internal.statemachine.QueryQuarantine.Verdict;
 import java.util.concurrent.TimeUnit;
-import org.agrona.collections.IntHashSet;
 import org.junit.jupiter.api.Test;
 
 /** Node 1 runs the queries, and its announcements reach node 2 at once. */
@@ -15,12 +14,11 @@ class QueryQuarantineTest {
   private static final long OTHER = 30;
 
   private long nowNs;
-  private int spareVoters = 1;
   private final QueryQuarantine peer =
-      new QueryQuarantine(2, 5 * SECOND, () -> nowNs, null, new Voters());
+      new QueryQuarantine(2, 5 * SECOND, () -> nowNs, null, new AmpleReserve());
   private final QueryQuarantine node =
       new QueryQuarantine(
-          1, 5 * SECOND, () -> nowNs, query -> peer.onAnnounced(query, 1), new Voters());
+          1, 5 * SECOND, () -> nowNs, query -> peer.onAnnounced(query, 1), new AmpleReserve());
 
   @Test
   void shouldNotReviveAQuarantineByRepeatingItsEnd() {
@@ -65,71 +63,10 @@ class QueryQuarantineTest {
     assertEquals(Verdict.REJECT, peer.begin(CLIENT, QUERY));
   }
 
-  @Test
-  void shouldHoldAllQueriesButNoChecksWhileAQueryOccupiesTheOnlySpareVoter() {
-    node.begin(CLIENT, QUERY);
-    node.onSlowQuery(SECOND, false);
-
-    assertEquals(Verdict.WAIT, peer.begin(OTHER, OTHER));
-    assertEquals(Verdict.RUN, peer.beginCheck(OTHER, OTHER));
-
-    node.end(true);
-    assertEquals(Verdict.RUN, peer.begin(OTHER, OTHER));
-  }
-
-  @Test
-  void shouldHoldAllChecksWhileACheckOccupiesTheOnlySpareVoter() {
-    node.beginCheck(CLIENT, QUERY);
-    node.onSlowQuery(SECOND, false);
-
-    assertEquals(Verdict.WAIT, peer.beginCheck(OTHER, OTHER));
-  }
-
-  @Test
-  void shouldRejectOtherQueriesOnlyUntilTheHungNodeIsFree() {
-    node.begin(CLIENT, QUERY);
-    node.onSlowQuery(5 * SECOND, true);
-    assertEquals(Verdict.REJECT, peer.beginCheck(OTHER, OTHER));
-
-    peer.onPeerFree(1);
-
-    assertEquals(Verdict.RUN, peer.begin(OTHER, OTHER));
-    assertEquals(Verdict.REJECT, peer.begin(OTHER, QUERY));
-  }
-
-  @Test
-  void shouldNotRejectAQueryThatOnlyHasToWaitForAScan() {
-    spareVoters = 2;
-    node.begin(CLIENT, QUERY);
-    node.onSlowQuery(5 * SECOND, true);
-    assertEquals(Verdict.RUN, peer.begin(OTHER, OTHER));
-
-    peer.onAnnounced(new SlowQuery(1, 1, false, SlowQuery.State.RUNNING, SECOND, SECOND), 3);
-
-    assertEquals(Verdict.WAIT, peer.begin(OTHER, OTHER));
-  }
-
   private void run(final long query, final int seconds, final boolean fails) {
     assertEquals(Verdict.RUN, node.begin(CLIENT, query));
     nowNs += seconds * SECOND;
     node.onSlowQuery(seconds * SECOND, true);
     node.end(fails);
-  }
-
-  private final class Voters implements QueryQuarantine.Members {
-    @Override
-    public boolean takesPart(final int nodeId) {
-      return true;
-    }
-
-    @Override
-    public boolean isMissing(final int nodeId) {
-      return false;
-    }
-
-    @Override
-    public boolean canSpareThisNode(final IntHashSet occupied) {
-      return occupied.size() < spareVoters;
-    }
   }
 }

@@ -105,6 +105,8 @@ public final class ReplicaGroup implements AutoCloseable {
   private final LogReaders logReaders;
   private final ArchiveProgress archive;
   private final QueryQuarantine quarantine;
+  private final QuorumReserve reserve;
+  private final MemberSurvey survey;
   private final QueryApplier queries;
   private final ReplayGuard replay;
   private final DivergenceDetector divergence;
@@ -166,6 +168,7 @@ public final class ReplicaGroup implements AutoCloseable {
     applier = createApplier(stateMachine, env);
     time = applier.code().time();
     slowness = new SlownessMeter(time, clock.nanoTime());
+    reserve = createReserve();
     quarantine = createQuarantine();
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, quarantine, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
@@ -192,12 +195,12 @@ public final class ReplicaGroup implements AutoCloseable {
     decoder = createDecoder();
     port = createPortCheck(env.clients());
     decoder.slowQueryHandler(quarantine::onAnnounced);
-    final MemberSurvey survey = createSurvey(config.replica());
+    survey = createSurvey(config.replica());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
-    changes = createChangeCoordinator(introductions, survey);
+    changes = createChangeCoordinator(introductions);
     transferRule =
         new TransferRule(nodeId, config.preferredLeaders(), survey, health, slowness::percent);
-    transfer = createTransferCoordinator(survey);
+    transfer = createTransferCoordinator();
     peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
     membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
     window = new CongestionWindow(config.replica(), replica.status());
@@ -275,6 +278,7 @@ public final class ReplicaGroup implements AutoCloseable {
     work += changes.doWork(nowNs);
     replay.doWork(nowNs);
     announceLeadership();
+    reserve.doWork(nowNs);
     work += answerQueries();
     work += snapshots.doWork(nowNs);
     work += frontend.doWork();
@@ -295,6 +299,7 @@ public final class ReplicaGroup implements AutoCloseable {
     clusterClock.doWork();
     replica.reachesQuorum(peerClocks.reachesQuorum());
     crashes.doSlowWork(nowNs);
+    reserve.doSlowWork(nowNs, survey);
     roles.update();
     port.doSlowWork(nowNs);
     health.isPortUnreachable(port.isUnreachable());
@@ -538,7 +543,6 @@ public final class ReplicaGroup implements AutoCloseable {
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
     divergence.onHeard(from);
-    quarantine.onPeerFree(from);
     health.contact().onClockProbe(from, isReply);
     if (isReply) {
       crashes.onReply(from, originNs);
@@ -688,10 +692,16 @@ public final class ReplicaGroup implements AutoCloseable {
         config.frontend().maxCommandLength());
   }
 
+  private QuorumReserve createReserve() {
+    return new QuorumReserve(
+        nodeId,
+        config.callbackTimeoutNs(),
+        replica.status(),
+        time,
+        id -> health.contact().isDown(id));
+  }
+
   private QueryQuarantine createQuarantine() {
-    final QuorumReserve reserve =
-        new QuorumReserve(
-            nodeId, replica.status()::configuration, id -> health.contact().isDown(id));
     return new QueryQuarantine(
         nodeId, config.callbackTimeoutNs(), clock, this::announceSlowQuery, reserve);
   }
@@ -719,8 +729,7 @@ public final class ReplicaGroup implements AutoCloseable {
         logger);
   }
 
-  private ChangeCoordinator createChangeCoordinator(
-      final Introductions introductions, final MemberSurvey survey) {
+  private ChangeCoordinator createChangeCoordinator(final Introductions introductions) {
     return new ChangeCoordinator(
         config.replica(),
         config.preferredLeaders(),
@@ -730,7 +739,7 @@ public final class ReplicaGroup implements AutoCloseable {
         survey);
   }
 
-  private TransferCoordinator createTransferCoordinator(final MemberSurvey survey) {
+  private TransferCoordinator createTransferCoordinator() {
     return new TransferCoordinator(
         config.replica(),
         config.preferredLeaders(),

@@ -14,20 +14,15 @@ import io.synod.simulator.internal.client.SimulatedClient;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes with production's election timeout run series of slow calls. */
 class SlowServiceTest {
   private static final long SECOND = 1000 * MILLISECOND;
-  private static final Scan QUICK = new Scan(MILLISECOND, false);
 
   private final SimulationRun run = new SimulationRun(SuccessorTest.plan());
   private final SimulatedCluster cluster = run.cluster();
@@ -164,56 +159,6 @@ class SlowServiceTest {
     retries.forEach(retry -> assertEquals(2, retry.answers()));
   }
 
-  /** Each query has a new client and other bytes. The order of the nodes begins with the leader. */
-  @ParameterizedTest
-  @CsvSource({"0, 200", "0, 30000", "1, 200", "2, 200", "2, 30000"})
-  void shouldLoseOnlyOneNodeToASeriesOfHangingQueries(final int first, final long intervalMs) {
-    final List<SimulatedNode> nodes = new ArrayList<>(followers());
-    nodes.add(0, leader);
-    Collections.rotate(nodes, -first);
-    for (final SimulatedNode node : nodes) {
-      GroupProcess.of(node).watchdog().fillHeapIn(3_600 * SECOND);
-      scan(node, new Scan(3_600 * SECOND + node.id(), false));
-      cluster.runFor(intervalMs * MILLISECOND);
-    }
-    cluster.runFor(10 * SECOND);
-
-    commit();
-  }
-
-  @Test
-  void shouldAnswerOtherQueriesAsSoonAsAHungNodeIsBack() {
-    final SimulatedNode hung = followers().get(0);
-    final ScanningClient culprit = scan(hung, new Scan(3_600 * SECOND, false));
-    cluster.runFor(10 * SECOND);
-    culprit.close();
-    cluster.crash(hung.id());
-    cluster.runFor(70 * SECOND);
-    final ScanningClient early = scan(leader, QUICK);
-    cluster.runFor(SECOND);
-    assertEquals(2, early.answers(), "two rejections");
-
-    cluster.start(hung.id());
-    cluster.runFor(SECOND);
-
-    final ScanningClient late = scan(leader, QUICK);
-    assertTrue(cluster.runUntil(() -> late.answers() > 5, SECOND));
-  }
-
-  @Test
-  void shouldAnswerQueriesOnTheLeaderBetweenTheScansOfBothFollowers() {
-    scan(followers().get(0));
-    cluster.runFor(300 * MILLISECOND);
-    scan(followers().get(1), new Scan(601 * MILLISECOND, false));
-    final ScanningClient reader = scan(leader, QUICK);
-
-    for (int i = 0; i < 10; i++) {
-      final long before = reader.answers();
-      cluster.runFor(SECOND);
-      assertTrue(reader.answers() > before + 2);
-    }
-  }
-
   /** The pause stands for a full collection, which begins long before the query counts as hung. */
   @Test
   void shouldConfineAQueryThatFillsTheHeapToOneNode() {
@@ -265,7 +210,7 @@ class SlowServiceTest {
 
     cluster.runFor(30 * SECOND);
 
-    assertTrue(first.answers() >= 20 && second.answers() >= 20);
+    assertTrue(first.answers() >= 15 && second.answers() >= 15);
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.node.startup.PackageSettings;
+import io.synod.server.internal.statemachine.AmpleReserve;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.CommandProposer;
 import io.synod.server.internal.statemachine.QueryApplier;
@@ -112,7 +113,7 @@ public final class ScriptedNode implements ReplicaListener {
     proposer = new CommandProposer(replica, () -> nowNs, 64, LENGTH, LENGTH);
     applier = new CommandApplier(machine, frontend.replies());
     final QueryQuarantine quarantine =
-        new QueryQuarantine(1, Long.MAX_VALUE, () -> nowNs, null, null);
+        new QueryQuarantine(1, Long.MAX_VALUE, () -> nowNs, null, new AmpleReserve());
     queries =
         new QueryApplier(
             frontend.answers(), applier, replica, () -> nowNs, () -> false, quarantine, LENGTH);

@@ -1,0 +1,201 @@
+package io.synod.simulator.internal.run;
+
+import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.api.ReadConsistency;
+import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
+import io.synod.paxos.Quorums;
+import io.synod.paxos.Role;
+import io.synod.simulator.internal.check.Scan;
+import io.synod.simulator.internal.client.ScanningClient;
+import io.synod.simulator.internal.client.SimulatedClient;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.node.GroupProcess;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sends hanging queries to several nodes. Each of them has a new client and other bytes. */
+class QuorumReserveTest {
+  private static final long SECOND = 1000 * MILLISECOND;
+  private static final long HOUR = 3_600 * SECOND;
+  private static final Configuration THREE = Configuration.servers(1, 2, 3);
+  private static final Configuration FIVE = Configuration.servers(1, 2, 3, 4, 5);
+
+  private SimulationRun run;
+  private SimulatedCluster cluster;
+  private SimulatedClient client;
+
+  /** The nodes that answer queries. The first one is the leader. */
+  private final List<SimulatedNode> nodes = new ArrayList<>();
+
+  private int scans;
+
+  @ParameterizedTest
+  @CsvSource({"0, 200", "0, 8000", "1, 200", "2, 200", "2, 8000"})
+  void shouldLoseOnlyOneOfThreeVoters(final int first, final long intervalMs) {
+    start(THREE);
+    Collections.rotate(nodes, -first);
+
+    hangInTurn(nodes, intervalMs * MILLISECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldAnswerQueriesUntilTwoOfFiveVotersHang() {
+    start(FIVE);
+    hangInTurn(nodes.subList(0, 1), SECOND);
+    assertAnswers(nodes.get(4));
+
+    hangInTurn(nodes.subList(1, 5), SECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldKeepTheLargerOfTheTwoQuorums() {
+    start(new Configuration(1, FIVE.members(), new Quorums(5, 4, 2)));
+
+    hangInTurn(nodes, SECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldKeepTheLastNodeThatMayLead() {
+    final List<Member> members = new ArrayList<>(FIVE.members());
+    members.replaceAll(each -> each.id() > 2 ? each.withRoles(Set.of(Role.ACCEPTOR)) : each);
+    start(new Configuration(1, members, Quorums.majority(5)));
+
+    hangInTurn(nodes, SECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldNeitherHoldAnObserverNorWaitForOne() {
+    final List<Member> members = new ArrayList<>(FIVE.members());
+    members.replaceAll(each -> each.id() > 3 ? each.withRoles(Set.of(Role.LEARNER)) : each);
+    start(new Configuration(1, members, Quorums.majority(3)));
+
+    hangInTurn(List.of(cluster.node(4)), SECOND);
+    assertAnswers(nodes.get(0));
+    hangInTurn(nodes.subList(0, 1), SECOND);
+    assertAnswers(cluster.node(5));
+  }
+
+  /** The hanging queries wait for a harmless scan, and must not start together after it. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void shouldResumeInTurn(final int scanned) {
+    start(THREE);
+    final ScanningClient scanner = scan(nodes.get(scanned), 2 * SECOND);
+    cluster.runFor(300 * MILLISECOND);
+    scanner.close();
+
+    hangInTurn(nodes, 300 * MILLISECOND);
+
+    commit();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1, 1", "0, 1", "1, 2"})
+  void shouldGiveEveryNodeItsTurnsDuringSeriesOfScans(final int first, final int second) {
+    start(THREE);
+    scan(nodes.get(first), 150 * MILLISECOND);
+    cluster.runFor(300 * MILLISECOND);
+    scan(nodes.get(second), 150 * MILLISECOND);
+    cluster.runFor(2 * SECOND);
+
+    nodes.forEach(this::assertAnswers);
+  }
+
+  @Test
+  void shouldRejectOtherQueriesUntilTheHungNodeIsBack() {
+    start(THREE);
+    final int hung = hangAndKill();
+    cluster.runFor(70 * SECOND);
+    final ScanningClient early = scan(nodes.get(0), MILLISECOND);
+    cluster.runFor(SECOND);
+    assertEquals(1, early.answers(), "a rejection");
+
+    cluster.start(hung);
+    cluster.runFor(SECOND);
+
+    assertAnswers(nodes.get(0));
+  }
+
+  @Test
+  void shouldHoldQueriesWhileTheRestartedNodeRecoversItsVotes() {
+    start(THREE);
+    final int hung = hangAndKill();
+    cluster.network().filter((from, to, message) -> to != hung || from != nodes.get(0).id());
+    cluster.start(hung);
+    cluster.runFor(2 * SECOND);
+    assertTrue(cluster.node(hung).replica().status().isRecoveringVotes());
+
+    hangInTurn(nodes.subList(2, 3), SECOND);
+
+    commit();
+  }
+
+  private void start(final Configuration members) {
+    run = new SimulationRun(SuccessorTest.plan().withMembers(members));
+    cluster = run.cluster();
+    client = run.clients().all().get(0);
+    cluster.network().ordered(true);
+    run.clients().extend(0);
+    client.keepSession(true);
+    cluster.startAll();
+    commit();
+    cluster.runFor(2 * SECOND);
+    nodes.add(cluster.leader());
+    cluster.members().stream()
+        .filter(node -> node.self().isLearner() && node != cluster.leader())
+        .forEach(nodes::add);
+    nodes.forEach(node -> GroupProcess.of(node).watchdog().fillHeapIn(HOUR));
+  }
+
+  private void hangInTurn(final List<SimulatedNode> targets, final long intervalNs) {
+    for (final SimulatedNode node : targets) {
+      scan(node, HOUR);
+      cluster.runFor(intervalNs);
+    }
+    cluster.runFor(7 * SECOND);
+  }
+
+  /** Hangs a follower, crashes its host, and returns its id. */
+  private int hangAndKill() {
+    final ScanningClient culprit = scan(nodes.get(1), HOUR);
+    cluster.runFor(7 * SECOND);
+    culprit.close();
+    cluster.crashHost(nodes.get(1).id());
+    return nodes.get(1).id();
+  }
+
+  private void assertAnswers(final SimulatedNode node) {
+    final ScanningClient reader = scan(node, MILLISECOND / 10);
+    assertTrue(cluster.runUntil(() -> reader.answers() > 5, 10 * SECOND), "node " + node.id());
+    reader.close();
+  }
+
+  private ScanningClient scan(final SimulatedNode node, final long durationNs) {
+    final Scan scan = new Scan(durationNs + ++scans, false);
+    return new ScanningClient(run.clients().network(), node.id(), scan, ReadConsistency.STALE, 1);
+  }
+
+  private void commit() {
+    client.supply(3);
+    assertTrue(cluster.runUntil(client::isDone, 20 * SECOND), "nothing commits");
+  }
+}
