@@ -272,5 +272,6 @@
     <field name="remainingMs" id="5" type="uint32" description="For how much longer the quarantine lasts"/>
     <field name="state" id="6" type="QueryState"/>
     <field name="check" id="7" type="Flag" description="Whether the throttle or the authoriser is slow, and not the state machine"/>
+    <field name="number" id="8" type="int32" description="Counts the sender's slow queries, and selects the order in which the voters resume theirs"/>
   </sbe:message>
 </sbe:messageSchema>

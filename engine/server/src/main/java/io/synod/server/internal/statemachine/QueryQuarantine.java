@@ -90,6 +90,7 @@ public final class QueryQuarantine {
   /** This node's last slow query, or null if no peer can still have it in quarantine. */
   private Suspect own;
 
+  private int ownCount;
   private long announcedNs;
 
   /**
@@ -130,9 +131,13 @@ public final class QueryQuarantine {
     final long nowNs = clock.nanoTime();
     final State state = isRunaway ? State.RUNAWAY : State.RUNNING;
     final boolean isNew = !isOwnRunning() || own.query != query;
+    if (isNew) {
+      ownCount++;
+    }
     if (isNew || state != own.state || nowNs - announcedNs >= ANNOUNCE_INTERVAL_NS) {
       final long leaseNs = isRunaway ? RUNAWAY_LEASE_NS : SLOW_LEASE_NS;
-      final SlowQuery running = new SlowQuery(client, query, isChecking, state, ageNs, leaseNs);
+      final SlowQuery running =
+          new SlowQuery(ownCount, client, query, isChecking, state, ageNs, leaseNs);
       own = new Suspect(nodeId, running, nowNs);
       announce(nowNs);
     }
@@ -228,7 +233,7 @@ public final class QueryQuarantine {
     final long ageNs = nowNs - own.startNs;
     final long remainingNs = Math.max(0, own.endNs - nowNs);
     final SlowQuery announced =
-        new SlowQuery(own.client, own.query, own.isCheck, own.state, ageNs, remainingNs);
+        new SlowQuery(ownCount, own.client, own.query, own.isCheck, own.state, ageNs, remainingNs);
     announcer.accept(announced);
     reserve.onAnnounced(announced, nodeId);
     announcedNs = nowNs;

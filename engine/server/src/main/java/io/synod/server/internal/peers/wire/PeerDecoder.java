@@ -675,6 +675,7 @@ public final class PeerDecoder {
         };
     slowQueries.accept(
         new SlowQuery(
+            slowQuery.number(),
             slowQuery.client(),
             slowQuery.query(),
             slowQuery.check() == Flag.YES,

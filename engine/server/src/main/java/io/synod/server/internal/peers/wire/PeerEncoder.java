@@ -511,6 +511,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         };
     slowQuery
         .wrapAndApplyHeader(buffer, offset, header)
+        .number(query.number())
         .client(query.client())
         .query(query.query())
         .ageMs(toUnsignedMs(query.ageNs()))

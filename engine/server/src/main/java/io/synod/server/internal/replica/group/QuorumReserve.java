@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
-import org.agrona.collections.IntArrayList;
 
 /**
  * Keeps a quorum out of the reach of slow queries. Any slow query may turn out to hang, and so may
@@ -22,8 +21,9 @@ import org.agrona.collections.IntArrayList;
  * lose, the other members that vote or may lead therefore start no query.
  *
  * <p>If these members all resumed at once, they could start two hanging queries before either was
- * announced. They therefore resume in turn. The leader is first, and the others follow in the order
- * in which they were last occupied, so that none of them starves.
+ * announced. They therefore resume in turn. The leader is first, and a follower that ran the slow
+ * query is last. The order of the others changes with every slow query, so that none of them
+ * starves.
  */
 final class QuorumReserve implements QueryQuarantine.Reserve {
   /** Within this time a query counts as slow, and its announcement reaches the other members. */
@@ -62,10 +62,6 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   private final TimeShare time;
   private final IntPredicate isSilent;
   private final List<Occupation> occupations = new ArrayList<>();
-
-  /** The ids of the members that have been occupied. The most recent one is last. */
-  private final IntArrayList history = new IntArrayList();
-
   private long surveyedNs;
 
   QuorumReserve(
@@ -91,8 +87,6 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
     } else if (takesPart(from)) {
       occupations.remove(last);
       occupations.add(new Occupation(from, query, time.nanoTime()));
-      history.removeInt(from);
-      history.addInt(from);
     }
   }
 
@@ -161,7 +155,9 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
 
   private void end(final Occupation occupation) {
     occupation.hasEnded = true;
-    occupation.turnNs = time.nanoTime() + TURN_NS * countReaders(id -> rank(id) < rank(nodeId));
+    final int ownRank = rank(nodeId, occupation);
+    occupation.turnNs =
+        time.nanoTime() + TURN_NS * countReaders(id -> rank(id, occupation) < ownRank);
     final int round = countReaders(id -> true);
     if (occupation.nodeId == nodeId && round > 1 && !canLoseAnother()) {
       // A series of slow queries must leave a turn to every member, and to this one's light
@@ -178,12 +174,15 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
             .count();
   }
 
-  /** Returns a number that is lower for a member whose turn is earlier. */
-  private int rank(final int id) {
+  /** Returns a number that is lower for an earlier turn, and that all members compute alike. */
+  private int rank(final int id, final Occupation after) {
+    final Configuration current = replica.configuration();
     if (id == replica.leaderId()) {
-      return Integer.MIN_VALUE;
+      return -1;
     }
-    return history.containsInt(id) ? history.indexOf(id) : -id - 1;
+    return id == after.nodeId
+        ? Integer.MAX_VALUE
+        : Math.floorMod(current.indexOf(id) + after.query.number(), current.members().size());
   }
 
   private boolean isOverdue(final Occupation occupation) {

@@ -204,7 +204,7 @@ public final class Messages {
           case SLOW_QUERY -> {
             final var message = new SlowQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.client(-3).query(4).ageMs(5).remainingMs(6);
-            message.state(QueryState.RUNAWAY).check(Flag.YES);
+            message.state(QueryState.RUNAWAY).check(Flag.YES).number(7);
             yield message.encodedLength();
           }
           case REQUEST_CHECKPOINT ->

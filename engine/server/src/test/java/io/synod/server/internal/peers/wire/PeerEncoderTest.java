@@ -164,7 +164,7 @@ class PeerEncoderTest {
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
       case SLOW_QUERY ->
           encoder.slowQuery(
-              2, new SlowQuery(-3, 4, true, SlowQuery.State.RUNAWAY, 5_000_000, 6_000_000));
+              2, new SlowQuery(7, -3, 4, true, SlowQuery.State.RUNAWAY, 5_000_000, 6_000_000));
       case REQUEST_CHECKPOINT -> encoder.requestCheckpoint(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1, new StateOrigin(2, -9, true));
     };

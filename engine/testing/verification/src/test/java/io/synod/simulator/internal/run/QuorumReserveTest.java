@@ -109,7 +109,23 @@ class QuorumReserveTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0", "1, 1", "0, 1", "1, 2"})
+  @ValueSource(ints = {1, 2})
+  void shouldAgreeOnTheTurnsAfterARestart(final int restarted) {
+    start(THREE);
+    cluster.start(hangAndKill(nodes.get(restarted)));
+    cluster.runFor(10 * SECOND);
+    GroupProcess.of(nodes.get(restarted)).watchdog().fillHeapIn(HOUR);
+    final ScanningClient scanner = scan(nodes.get(0), 3 * SECOND);
+    cluster.runFor(300 * MILLISECOND);
+    scanner.close();
+
+    hangInTurn(nodes.subList(1, 3), SECOND);
+
+    commit();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1, 1", "0, 1", "0, 2", "1, 2"})
   void shouldGiveEveryNodeItsTurnsDuringSeriesOfScans(final int first, final int second) {
     start(THREE);
     scan(nodes.get(first), 150 * MILLISECOND);
@@ -123,7 +139,7 @@ class QuorumReserveTest {
   @Test
   void shouldRejectOtherQueriesUntilTheHungNodeIsBack() {
     start(THREE);
-    final int hung = hangAndKill();
+    final int hung = hangAndKill(nodes.get(1));
     cluster.runFor(70 * SECOND);
     final ScanningClient early = scan(nodes.get(0), MILLISECOND);
     cluster.runFor(SECOND);
@@ -138,7 +154,7 @@ class QuorumReserveTest {
   @Test
   void shouldHoldQueriesWhileTheRestartedNodeRecoversItsVotes() {
     start(THREE);
-    final int hung = hangAndKill();
+    final int hung = hangAndKill(nodes.get(1));
     cluster.network().filter((from, to, message) -> to != hung || from != nodes.get(0).id());
     cluster.start(hung);
     cluster.runFor(2 * SECOND);
@@ -174,13 +190,13 @@ class QuorumReserveTest {
     cluster.runFor(7 * SECOND);
   }
 
-  /** Hangs a follower, crashes its host, and returns its id. */
-  private int hangAndKill() {
-    final ScanningClient culprit = scan(nodes.get(1), HOUR);
+  /** Hangs a node, crashes its host, and returns its id. */
+  private int hangAndKill(final SimulatedNode node) {
+    final ScanningClient culprit = scan(node, HOUR);
     cluster.runFor(7 * SECOND);
     culprit.close();
-    cluster.crashHost(nodes.get(1).id());
-    return nodes.get(1).id();
+    cluster.crashHost(node.id());
+    return node.id();
   }
 
   private void assertAnswers(final SimulatedNode node) {
