@@ -14,7 +14,7 @@ final class JournalMutants {
   static final List<Mutant> ALL =
       List.of(
           mutant("interrupt taken for damage", "a node that stops keeps its history")
-              .edit("HistoryDirectory", "|| ex instanceof ClosedByInterruptException", "")
+              .edit("SegmentOwner", "UninterruptibleFiles.open(file)", "FileChannel.open(file)")
               .failsTest(
                   JOURNAL + "JournalHistoryTest",
                   "shouldKeepTheWholeLogIfACompactionIsInterruptedAtAnySync"),

@@ -8,7 +8,6 @@ import io.synod.server.internal.storage.datadir.TruncationMark;
 import io.synod.server.internal.storage.journal.HistoryFiles.OldSegment;
 import io.synod.server.internal.storage.journal.HistoryFiles.OldSnapshot;
 import java.io.IOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -186,10 +185,10 @@ public final class HistoryDirectory {
 
   /**
    * Whether an error from reading or syncing a file says that its data is lost. A failure to open
-   * the file does not, and neither does the interrupt with which a node stops its workers.
+   * the file does not.
    */
   static boolean isDamage(final IOException ex) {
-    return !(ex instanceof FileSystemException || ex instanceof ClosedByInterruptException);
+    return !(ex instanceof FileSystemException);
   }
 
   /** Returns the highest instance before a segment, or an upper bound if it has no header. */
