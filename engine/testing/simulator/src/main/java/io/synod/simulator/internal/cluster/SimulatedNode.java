@@ -58,6 +58,7 @@ public final class SimulatedNode {
   private boolean isFeedStuck;
   private boolean failsToLoad;
   private boolean startsChangedCode;
+  private boolean expectsDivergedPeer;
   private int servedBuild;
   private boolean isInService = true;
   private String address;
@@ -383,6 +384,15 @@ public final class SimulatedNode {
 
   public void startsChangedCode(final boolean value) {
     startsChangedCode = value;
+  }
+
+  /** Allows this node to report that a peer has diverged, also after a restart. */
+  public void expectDivergedPeer() {
+    expectsDivergedPeer = true;
+  }
+
+  public boolean expectsDivergedPeer() {
+    return expectsDivergedPeer;
   }
 
   /** Deploys a build on this node, which remembers the last one that served. */

@@ -56,8 +56,8 @@ public final class DivergedNode {
       return false;
     }
     for (final SimulatedNode node : cluster.members()) {
-      if (node.isUp() && node.id() != id) {
-        GroupProcess.of(node).expectDivergedPeer();
+      if (node.id() != id) {
+        node.expectDivergedPeer();
       }
     }
     final boolean isInOutput = random.nextBoolean();

@@ -53,7 +53,6 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
   private long slowWorkNs;
   private boolean isStarted;
   private boolean isDiverged;
-  private boolean mayPeerDiverge;
   private boolean hasStoppedForDivergence;
 
   /**
@@ -148,11 +147,6 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
   public void diverge(final boolean isInOutput) {
     isDiverged = true;
     observer.diverge(isInOutput);
-  }
-
-  /** Allows this node to report that a peer has diverged. */
-  public void expectDivergedPeer() {
-    mayPeerDiverge = true;
   }
 
   /** Whether the node has contradicted a recorded hash on purpose, or may still do so. */
@@ -273,7 +267,7 @@ public final class GroupProcess implements NodeProcess, ErrorLogger, CommitTrace
     if (message.startsWith("a snapshot was abandoned")) {
       saves.onAbandoned();
     }
-    if (message.startsWith("the state differs") && !mayPeerDiverge) {
+    if (message.startsWith("the state differs") && !node.expectsDivergedPeer()) {
       throw new SimulationFailure(
           "node " + node.id() + " reports a divergence that was not injected: " + message);
     }

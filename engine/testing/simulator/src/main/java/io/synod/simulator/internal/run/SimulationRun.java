@@ -276,6 +276,10 @@ public final class SimulationRun {
     return cluster.configuration().number() - 1;
   }
 
+  public FaultInjector faults() {
+    return faults;
+  }
+
   public SimulatedClients clients() {
     return clients;
   }

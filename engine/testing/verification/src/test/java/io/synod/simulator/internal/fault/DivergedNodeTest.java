@@ -1,0 +1,40 @@
+package io.synod.simulator.internal.fault;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.synod.simulator.internal.cluster.CrashSignal;
+import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SimulationPlan;
+import io.synod.simulator.internal.run.SimulationRun;
+import io.synod.verification.workload.StandardWorkload;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class DivergedNodeTest {
+  /** Some plans compare no hashes, or choose the node that is down, so the fault skips them. */
+  @Test
+  void shouldLetANodeThatWasDownReportTheInjectedDivergence() {
+    assertTrue(LongStream.rangeClosed(1, 12).filter(this::strikesDuringARestart).count() > 0);
+  }
+
+  private boolean strikesDuringARestart(final long seed) {
+    final SimulationPlan plan =
+        SimulationPlan.draw(seed)
+            .withFaults(Set.of(Fault.DIVERGED_NODE))
+            .withServers(5)
+            .withWorkload(new StandardWorkload(1));
+    final SimulationRun run = new SimulationRun(plan);
+    final SimulatedCluster cluster = run.cluster();
+    cluster.startAll();
+    cluster.runFor(20 * plan.electionNs());
+    cluster.crashAtBoundary(1, new CrashSignal(SimulationPlan.MILLISECOND));
+    assertTrue(
+        cluster.runUntil(
+            () -> !cluster.nodes().stream().allMatch(SimulatedNode::isUp), plan.electionNs()));
+
+    return DivergedNode.attempt(plan, cluster, run.clients(), run.faults(), Set.of());
+  }
+}
