@@ -59,6 +59,15 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
           with(Fault.LEADERSHIP_TRANSFER, Fault.CRASH)
               .reach("LeadershipTransfer", "TransferCoordinator"),
           with(Fault.PROTOCOL_CUT, Fault.PREFERRED_LEADER).reach("PortCheck"),
+          // These branches need a node or a quorum that is missing for seconds.
+          with(
+                  Fault.SLOW_SERIES,
+                  Fault.FULL_DISK,
+                  Fault.CRASH,
+                  Fault.PARTITION,
+                  Fault.PAUSE,
+                  Fault.SHUTDOWN)
+              .reach("QuorumReserve.isStillLost", "ReplayGuard.onSaving"),
           with(Fault.SLOW_SERIES)
               .reach(
                   "TimeShare",
@@ -78,7 +87,6 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
               .reach("SnapshotSaver.wayToConfirm", "SnapshotManager.watchGrowth"),
           with(Fault.SLOW_SNAPSHOT, Fault.PARTITION).reach("SnapshotSaver.takeIfDue"),
           with(Fault.RECONFIGURATION, Fault.SLOW_SNAPSHOT, Fault.SNAPSHOT_ERROR).reach("Snapshot"),
-          with(Fault.FULL_DISK, Fault.CRASH, Fault.CRASH_ALL).reach("ReplayGuard.onSaving"),
           with(Fault.CHANGED_CODE, Fault.SHUTDOWN, Fault.CRASH, Fault.PARTITION)
               .reach("ReplayGuard", "HashRecorder"),
           with(Fault.GREEDY_CLIENT).reach("SessionAdmission", "SessionExpiry", "QueryApplier"),

@@ -160,8 +160,7 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
         time.nanoTime() + TURN_NS * countReaders(id -> rank(id, occupation) < ownRank);
     final int round = countReaders(id -> true);
     if (occupation.nodeId == nodeId && round > 1 && !canLoseAnother()) {
-      // A series of slow queries must leave a turn to every member, and to this one's light
-      // clients.
+      // A series of slow queries must leave a turn to the peers and to this node's other clients.
       time.restAfterLongCalls(TURN_NS * round);
     }
   }
