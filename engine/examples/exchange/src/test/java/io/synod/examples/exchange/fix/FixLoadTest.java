@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -184,11 +185,17 @@ class FixLoadTest {
       client.send("2", "7=1499 16=0");
       client.send("1", "112=end");
       trade(bystander);
-      for (int i = 0; i < count; i++) {
-        client.expect("34=" + (i + 2));
+      // A Heartbeat overtakes the reports for which the cluster takes too long.
+      final BitSet heartbeats = new BitSet();
+      for (int i = 2; i < count + 2; i++) {
+        heartbeats.set(i, client.expect("34=" + i).isAdmin());
       }
-      for (int i = 1499; i < count + 2; i++) {
-        client.expect("43=Y 34=" + i + (i % 3 == 2 ? " 35=4 123=Y 36=" + (i + 1) : " 150=I"));
+      assertEquals(count / 3, heartbeats.cardinality());
+      for (int i = 1499; i < count + 2; ) {
+        final boolean isGap = heartbeats.get(i);
+        final int next = isGap ? heartbeats.nextClearBit(i) : i + 1;
+        client.expect("43=Y 34=" + i + (isGap ? " 35=4 123=Y 36=" + next : " 150=I"));
+        i = next;
       }
       client.expect("112=end");
 
