@@ -271,7 +271,11 @@
     <field name="ageMs" id="4" type="uint32" description="Time since the query began"/>
     <field name="remainingMs" id="5" type="uint32" description="For how much longer the quarantine lasts"/>
     <field name="state" id="6" type="QueryState"/>
-    <field name="check" id="7" type="Flag" description="Whether the throttle or the authoriser is slow, and not the state machine"/>
-    <field name="number" id="8" type="int32" description="Counts the sender's slow queries, and selects the order in which the voters resume theirs"/>
+  </sbe:message>
+
+  <sbe:message name="QueryPermit" id="44" description="Asks for the receiver's consent to run queries, or gives the sender's consent. Only one voter at a time starts queries">
+    <field name="sender" id="1" type="Sender"/>
+    <field name="ticket" id="2" type="int64" description="Positive number of the request. Lower tickets are served first"/>
+    <field name="consent" id="3" type="Flag" description="YES if the sender consents to the receiver's request with this ticket"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -43,10 +43,20 @@ public final class QueryApplier {
         int length);
   }
 
+  /** Asks the application's throttle and authoriser about a query. */
+  @FunctionalInterface
+  public interface Check {
+    /** Returns the reason for rejecting the query, or null. Its time is charged to the party. */
+    String rejectionOf(TimeShare.Party party, DirectBuffer query, int offset, int length);
+  }
+
   /** The queries of one connection. */
   public static final class Client {
     final String principal;
     final TimeShare.Party party = new TimeShare.Party(Callback.QUERY);
+
+    /** Null if the application allows every query. */
+    Check check;
 
     private final long id;
     private final QueryQueue ready;
@@ -73,6 +83,14 @@ public final class QueryApplier {
     /** Sets the numbers that the client states on all its connections. */
     public void identify(final long clientId, final long nonce) {
       identity = Hash.add(Hash.add(principal.hashCode(), clientId), nonce);
+    }
+
+    /**
+     * Sets the check that precedes each query. It is the user's code and can hang too, so it runs
+     * only when the query itself may run.
+     */
+    public void check(final Check value) {
+      check = value;
     }
 
     /** Gives back the memory of empty queues. */
@@ -187,7 +205,8 @@ public final class QueryApplier {
       final int offset,
       final int length) {
     if (length > maxQueryLength) {
-      reject(client.id, number, "max.command.length=" + maxQueryLength);
+      invoker.reject("max.command.length=" + maxQueryLength);
+      send(client.id, number);
       return true;
     }
     // The state is current at this clock reading, which follows the query's arrival. The query sees
@@ -205,25 +224,6 @@ public final class QueryApplier {
     }
     list(queue);
     return true;
-  }
-
-  /**
-   * Asks the quarantine whether the throttle and the authoriser may check a query. If they may,
-   * call {@link #endCheck} afterwards.
-   */
-  public Verdict beginCheck(
-      final Client client, final DirectBuffer buffer, final int offset, final int length) {
-    return quarantine.beginCheck(client.identity, client.hashOf(buffer, offset, length));
-  }
-
-  public void endCheck() {
-    quarantine.endCheck();
-  }
-
-  /** Rejects a query without calling the state machine. */
-  public void reject(final long clientId, final long number, final String reason) {
-    invoker.reject(reason);
-    send(clientId, number);
   }
 
   /** Returns true if queries may be waiting. */
@@ -259,7 +259,7 @@ public final class QueryApplier {
         && sink.hasCapacity(queue.client.id);
   }
 
-  /** Returns false if the first query must wait in quarantine. */
+  /** Returns false if the first query must wait, in quarantine or after a slow check. */
   private boolean tryAnswer(final QueryQueue queue) {
     final Verdict verdict = quarantine.begin(queue.client.identity, queue.hash());
     if (verdict == Verdict.WAIT) {
@@ -268,10 +268,26 @@ public final class QueryApplier {
     if (verdict == Verdict.REJECT) {
       invoker.reject(QueryQuarantine.REJECTION);
     } else {
-      queue.runFirst(invoker, replica.status().appliedThrough());
-      quarantine.end(invoker.isRejected());
+      final boolean hasOutcome = checkAndRun(queue);
+      quarantine.end(hasOutcome && invoker.isRejected());
+      if (!hasOutcome) {
+        return false;
+      }
     }
     send(queue.client.id, queue.removeFirst());
+    return true;
+  }
+
+  /** Returns false if the query has passed its check, which has used up the time slice. */
+  private boolean checkAndRun(final QueryQueue queue) {
+    final String rejection = queue.checkFirst();
+    if (rejection != null) {
+      invoker.reject(rejection);
+    } else if (time.isSliceOver()) {
+      return false;
+    } else {
+      queue.runFirst(invoker, replica.status().appliedThrough());
+    }
     return true;
   }
 

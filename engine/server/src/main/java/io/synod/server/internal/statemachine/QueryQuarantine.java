@@ -27,8 +27,8 @@ public final class QueryQuarantine {
     /** Handles an announcement of this node or of a peer. */
     void onAnnounced(SlowQuery query, int from);
 
-    /** Decides about any query, or about its check by the throttle and the authoriser. */
-    Verdict verdict(boolean isCheck);
+    /** Decides whether this node may start any query now. */
+    Verdict verdict();
 
     /** Returns true if a node that votes or may lead has fallen silent. */
     boolean isMissing(int nodeId);
@@ -59,7 +59,6 @@ public final class QueryQuarantine {
     final int nodeId;
     final long client;
     final long query;
-    final boolean isCheck;
     final long startNs;
     long endNs;
     State state;
@@ -68,7 +67,6 @@ public final class QueryQuarantine {
       this.nodeId = nodeId;
       client = announced.client();
       query = announced.query();
-      isCheck = announced.isCheck();
       startNs = nowNs - announced.ageNs();
       endNs = nowNs + announced.remainingNs();
       state = announced.state();
@@ -82,15 +80,14 @@ public final class QueryQuarantine {
   private final Reserve reserve;
   private final List<Suspect> suspects = new ArrayList<>();
 
-  // The call that is running, or that ran last.
+  // The query that is running, or that ran last.
   private long client;
   private long query;
-  private boolean isChecking;
+  private boolean isRunning;
 
   /** This node's last slow query, or null if no peer can still have it in quarantine. */
   private Suspect own;
 
-  private int ownCount;
   private long announcedNs;
 
   /**
@@ -120,7 +117,7 @@ public final class QueryQuarantine {
 
   /** Returns true if the running callback serves a query, as its throttle and authoriser do. */
   public boolean servesQuery(final Callback callback) {
-    return callback == Callback.QUERY || isChecking;
+    return callback == Callback.QUERY || isRunning;
   }
 
   /**
@@ -131,41 +128,28 @@ public final class QueryQuarantine {
     final long nowNs = clock.nanoTime();
     final State state = isRunaway ? State.RUNAWAY : State.RUNNING;
     final boolean isNew = !isOwnRunning() || own.query != query;
-    if (isNew) {
-      ownCount++;
-    }
     if (isNew || state != own.state || nowNs - announcedNs >= ANNOUNCE_INTERVAL_NS) {
       final long leaseNs = isRunaway ? RUNAWAY_LEASE_NS : SLOW_LEASE_NS;
-      final SlowQuery running =
-          new SlowQuery(ownCount, client, query, isChecking, state, ageNs, leaseNs);
+      final SlowQuery running = new SlowQuery(client, query, state, ageNs, leaseNs);
       own = new Suspect(nodeId, running, nowNs);
       announce(nowNs);
     }
   }
 
-  /**
-   * Asks whether the throttle and the authoriser may check a query. A query that waits for them
-   * holds up its client's commands, so it waits only for other checks. If the verdict is {@link
-   * Verdict#RUN}, call {@link #endCheck} afterwards.
-   */
-  Verdict beginCheck(final long ofClient, final long ofQuery) {
-    final Verdict verdict = begin(ofClient, ofQuery, true);
-    isChecking = verdict == Verdict.RUN;
+  /** Asks whether a query may be checked and run. If so, call {@link #end} afterwards. */
+  Verdict begin(final long ofClient, final long ofQuery) {
+    final Verdict verdict = stricter(verdict(ofClient, ofQuery), reserve.verdict());
+    if (verdict == Verdict.RUN) {
+      client = ofClient;
+      query = ofQuery;
+      isRunning = true;
+    }
     return verdict;
   }
 
-  void endCheck() {
-    isChecking = false;
-    end(false);
-  }
-
-  /** Asks whether a query may run. If so, call {@link #end} afterwards. */
-  Verdict begin(final long ofClient, final long ofQuery) {
-    return begin(ofClient, ofQuery, false);
-  }
-
-  /** Reports that the query has returned. This has no effect unless it was announced as slow. */
+  /** Reports that the query has returned. */
   public void end(final boolean hasFailed) {
+    isRunning = false;
     if (isOwnRunning()) {
       onOwnEnded(clock.nanoTime(), hasFailed);
     }
@@ -182,20 +166,11 @@ public final class QueryQuarantine {
     expire(nowNs);
   }
 
-  private Verdict begin(final long ofClient, final long ofQuery, final boolean isCheck) {
-    final Verdict verdict = stricter(verdict(ofClient, ofQuery, isCheck), reserve.verdict(isCheck));
-    if (verdict == Verdict.RUN) {
-      client = ofClient;
-      query = ofQuery;
-    }
-    return verdict;
-  }
-
-  private Verdict verdict(final long ofClient, final long ofQuery, final boolean isCheck) {
+  private Verdict verdict(final long ofClient, final long ofQuery) {
     Verdict verdict = Verdict.RUN;
     for (int i = 0; i < suspects.size(); i++) {
       final Suspect suspect = suspects.get(i);
-      if (suspect.isCheck == isCheck && (suspect.client == ofClient || suspect.query == ofQuery)) {
+      if (suspect.client == ofClient || suspect.query == ofQuery) {
         if (clock.nanoTime() - suspect.startNs >= timeoutNs) {
           return Verdict.REJECT;
         }
@@ -232,8 +207,7 @@ public final class QueryQuarantine {
   private void announce(final long nowNs) {
     final long ageNs = nowNs - own.startNs;
     final long remainingNs = Math.max(0, own.endNs - nowNs);
-    final SlowQuery announced =
-        new SlowQuery(ownCount, own.client, own.query, own.isCheck, own.state, ageNs, remainingNs);
+    final SlowQuery announced = new SlowQuery(own.client, own.query, own.state, ageNs, remainingNs);
     announcer.accept(announced);
     reserve.onAnnounced(announced, nodeId);
     announcedNs = nowNs;
@@ -246,8 +220,7 @@ public final class QueryQuarantine {
     suspects.removeIf(
         earlier ->
             earlier.nodeId == suspect.nodeId
-                && ((earlier.query == suspect.query && earlier.isCheck == suspect.isCheck)
-                    || earlier.state != State.ENDED));
+                && (earlier.query == suspect.query || earlier.state != State.ENDED));
     if (suspect.endNs - clock.nanoTime() > 0) {
       suspects.add(suspect);
     }

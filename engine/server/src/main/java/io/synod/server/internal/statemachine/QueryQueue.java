@@ -21,6 +21,7 @@ final class QueryQueue {
   boolean isListed;
 
   private final ByteQueue bytes;
+  private boolean isFirstChecked;
 
   QueryQueue(final QueryApplier.Client client, final BufferBudget budget) {
     this.client = client;
@@ -64,6 +65,16 @@ final class QueryQueue {
     return bytes.buffer().getLong(bytes.head() + HASH_OFFSET);
   }
 
+  /** Checks the first query unless it has passed already, and returns its rejection or null. */
+  String checkFirst() {
+    if (client.check == null || isFirstChecked) {
+      return null;
+    }
+    isFirstChecked = true;
+    final int offset = bytes.head() + HEADER_LENGTH;
+    return client.check.rejectionOf(client.party, bytes.buffer(), offset, firstLength());
+  }
+
   void runFirst(final QueryInvoker invoker, final long appliedThrough) {
     final int offset = bytes.head() + HEADER_LENGTH;
     invoker.invoke(
@@ -74,6 +85,7 @@ final class QueryQueue {
   long removeFirst() {
     final long number = bytes.buffer().getLong(bytes.head() + NUMBER_OFFSET);
     bytes.remove(HEADER_LENGTH + firstLength());
+    isFirstChecked = false;
     return number;
   }
 
@@ -83,6 +95,7 @@ final class QueryQueue {
 
   void clear() {
     bytes.remove(bytes.size());
+    isFirstChecked = false;
     trim();
   }
 

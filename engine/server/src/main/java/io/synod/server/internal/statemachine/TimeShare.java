@@ -97,11 +97,6 @@ public final class TimeShare {
         && !afterLongCalls.kinds.contains(party.kind);
   }
 
-  /** Makes the parties whose calls were long rest for at least the given time from now. */
-  public void restAfterLongCalls(final long restNs) {
-    afterLongCalls.debtNs = Math.max(afterLongCalls.debtNs, restNs);
-  }
-
   /** Starts a part of the duty cycle, which should make no further call after the given time. */
   public void beginSlice(final long lengthNs) {
     sliceLeftNs = lengthNs;

@@ -6,7 +6,7 @@ public final class AmpleReserve implements QueryQuarantine.Reserve {
   public void onAnnounced(final SlowQuery query, final int from) {}
 
   @Override
-  public QueryQuarantine.Verdict verdict(final boolean isCheck) {
+  public QueryQuarantine.Verdict verdict() {
     return QueryQuarantine.Verdict.RUN;
   }
 

@@ -31,10 +31,10 @@ class QueryQuarantineTest {
   }
 
   @Test
-  void shouldNotForgetAFailureBecauseOfTheNextCheck() {
+  void shouldNotForgetAFailureBecauseOfTheNextQuery() {
     run(QUERY, 3, true);
-    node.beginCheck(OTHER, OTHER);
-    node.endCheck();
+    node.begin(OTHER, OTHER);
+    node.end(false);
 
     node.doWork();
 

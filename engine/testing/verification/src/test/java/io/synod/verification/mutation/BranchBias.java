@@ -73,6 +73,7 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
                   "TimeShare",
                   "SlownessMeter",
                   "QueryQuarantine",
+                  "QueryPermit",
                   "QuorumReserve",
                   "QueryApplier.tryAnswer"),
           with(Fault.SLOW_CALLBACK).reach("CallbackWatchdog"),

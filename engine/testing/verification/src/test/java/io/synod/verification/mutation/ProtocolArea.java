@@ -145,6 +145,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "CallbackWatchdog",
                   "CallbackFailures",
                   "QueryQuarantine",
+                  "QueryPermit",
                   "QuorumReserve",
                   "TimeShare",
                   "SlownessMeter",
@@ -152,8 +153,6 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               Map.of(
                   "CallbackWatchdog.excuse:",
                   "only the host paces bursts",
-                  "QueryQuarantine.beginCheck:",
-                  "a simulated check ends before the watchdog looks at it",
                   "QueryQuarantine.repeatAnnouncement:",
                   "a run ends less than a minute after its last slow query")),
           new ProtocolArea(

@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.api.Throttle;
 import io.synod.codec.client.AuthenticateDecoder;
 import io.synod.codec.client.CommandsDecoder;
 import io.synod.codec.client.ConnectDecoder;
@@ -16,7 +15,6 @@ import io.synod.server.internal.clients.frontend.ClientConnection.Notice;
 import io.synod.server.internal.statemachine.CommandProposer;
 import io.synod.server.internal.statemachine.CommandRun;
 import io.synod.server.internal.statemachine.QueryApplier;
-import io.synod.server.internal.statemachine.QueryQuarantine;
 import io.synod.server.internal.statemachine.SessionWindow;
 import io.synod.server.internal.statemachine.TimeShare;
 import java.util.concurrent.TimeUnit;
@@ -309,9 +307,7 @@ final class IngressAdapter implements FrameChannel.Handler {
    */
   private boolean offerEach(final long maxCount) {
     for (long count = 0;
-        count < maxCount
-            && !run.isEmpty()
-            && checks.check(connection, Throttle.Request.COMMAND, run);
+        count < maxCount && !run.isEmpty() && checks.checkCommand(connection, run);
         count++) {
       final String reason =
           run.length() > maxCommandLength ? tooLong() : connection.verdict.rejection();
@@ -378,39 +374,14 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean offerNextQuery(final QueryConsistency kind) {
-    if (connection.replies.isBlocked() || !checkNextQuery()) {
-      return false;
-    }
-    if (connection.verdict.rejection() != null) {
-      queryApplier.reject(connection.id, run.sequence(), connection.verdict.rejection());
-    } else if (!queryApplier.offer(
-        connection.queries,
-        run.sequence(),
-        kind,
-        run.buffer(),
-        run.commandOffset(),
-        run.length())) {
-      return false;
-    }
-    connection.verdict.clear();
-    return true;
-  }
-
-  /** Returns false if the query must wait. The application's checks can hang too. */
-  private boolean checkNextQuery() {
-    if (checks.isEmpty() || connection.verdict.isPending()) {
-      return true;
-    }
-    final QueryQuarantine.Verdict verdict =
-        queryApplier.beginCheck(
-            connection.queries, run.buffer(), run.commandOffset(), run.length());
-    if (verdict != QueryQuarantine.Verdict.RUN) {
-      return verdict == QueryQuarantine.Verdict.REJECT
-          && connection.verdict.decide(QueryQuarantine.REJECTION);
-    }
-    final boolean isDecided = checks.check(connection, Throttle.Request.QUERY, run);
-    queryApplier.endCheck();
-    return isDecided;
+    return !connection.replies.isBlocked()
+        && queryApplier.offer(
+            connection.queries,
+            run.sequence(),
+            kind,
+            run.buffer(),
+            run.commandOffset(),
+            run.length());
   }
 
   private boolean onConnect(final DirectBuffer buffer, final int offset) {
@@ -430,6 +401,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     hasConnected = true;
     counts.connectRequests++;
     connection.queries.identify(connect.clientId(), connect.nonce());
+    connection.queries.check(checks.ofQueries(connection));
     connection.quota.onRequests(1, clock.nanoTime());
     admission.onConnect(
         connection,

@@ -6,6 +6,8 @@ import io.synod.api.Throttle;
 import io.synod.api.Throttle.Request;
 import io.synod.codec.client.RejectCode;
 import io.synod.server.internal.statemachine.CommandRun;
+import io.synod.server.internal.statemachine.QueryApplier;
+import io.synod.server.internal.statemachine.TimeShare;
 import io.synod.server.internal.statemachine.UserCode;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
@@ -18,6 +20,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class RequestChecks {
   private static final String THROTTLE_FAILED = "the node's throttle has failed; see its log";
+  private static final String QUERY_THROTTLED =
+      RejectCode.LIMIT + ": the query exceeds the rate that the application allows";
 
   private final DirectBuffer empty = new UnsafeBuffer(new byte[0]);
   private final Authoriser authoriser;
@@ -64,13 +68,11 @@ final class RequestChecks {
             empty,
             0,
             0);
-    return delayNs == 0
-        ? connection.verdict.decide(null)
-        : onThrottled(connection, Request.CONNECTION, delayNs);
+    return delayNs == 0 ? connection.verdict.decide(null) : onThrottled(connection, delayNs);
   }
 
-  /** Decides about the next command or query of a run, or returns false if it must wait. */
-  boolean check(final ClientConnection connection, final Request kind, final CommandRun run) {
+  /** Decides about the next command of a run, or returns false if it must wait. */
+  boolean checkCommand(final ClientConnection connection, final CommandRun run) {
     final RequestVerdict verdict = connection.verdict;
     if (isEmpty() || verdict.isPending()) {
       return true;
@@ -78,21 +80,40 @@ final class RequestChecks {
     if (!mayAsk(connection)) {
       return false;
     }
+    final String principal = connection.principal;
+    final DirectBuffer buffer = run.buffer();
+    final int offset = run.commandOffset();
     final long delayNs =
-        throttle == null
-            ? 0
-            : code.delayNs(
-                verdict.party,
-                throttle,
-                kind,
-                connection.principal,
-                run.buffer(),
-                run.commandOffset(),
-                run.length());
+        delayNs(verdict.party, Request.COMMAND, principal, buffer, offset, run.length());
+    return delayNs == 0
+        ? verdict.decide(
+            authorise(verdict.party, Operation.COMMAND, principal, buffer, offset, run.length()))
+        : onThrottled(connection, delayNs);
+  }
+
+  /** Returns the check of a connection's queries, or null if the application has none. */
+  QueryApplier.Check ofQueries(final ClientConnection connection) {
+    return isEmpty()
+        ? null
+        : (party, query, offset, length) -> checkQuery(connection, party, query, offset, length);
+  }
+
+  private String checkQuery(
+      final ClientConnection connection,
+      final TimeShare.Party party,
+      final DirectBuffer query,
+      final int offset,
+      final int length) {
+    final String principal = connection.principal;
+    final long delayNs = delayNs(party, Request.QUERY, principal, query, offset, length);
     if (delayNs != 0) {
-      return onThrottled(connection, kind, delayNs);
+      connection.pause.penalise(clock.nanoTime());
+      return delayNs == UserCode.THROTTLE_FAILED ? THROTTLE_FAILED : QUERY_THROTTLED;
     }
-    return verdict.decide(authoriser == null ? null : authorise(connection, kind, run));
+    final String reason = authorise(party, Operation.QUERY, principal, query, offset, length);
+    return reason == null
+        ? null
+        : RejectCode.NOT_AUTHORISED + ": " + ControlPublisher.sanitise(reason);
   }
 
   /** A throttle may read the state, which belongs to another thread during a snapshot. */
@@ -102,37 +123,41 @@ final class RequestChecks {
         && (throttle == null || !isSnapshotInProgress.getAsBoolean());
   }
 
-  private boolean onThrottled(
-      final ClientConnection connection, final Request kind, final long delayNs) {
-    if (delayNs > 0 && kind != Request.QUERY) {
-      connection.pause.holdBack(clock.nanoTime(), delayNs);
-      return false;
+  private boolean onThrottled(final ClientConnection connection, final long delayNs) {
+    if (delayNs == UserCode.THROTTLE_FAILED) {
+      connection.pause.penalise(clock.nanoTime());
+      return connection.verdict.decide(THROTTLE_FAILED);
     }
-    connection.pause.penalise(clock.nanoTime());
-    return connection.verdict.decide(
-        delayNs == UserCode.THROTTLE_FAILED
-            ? THROTTLE_FAILED
-            : RejectCode.LIMIT + ": the query exceeds the rate that the application allows");
+    connection.pause.holdBack(clock.nanoTime(), delayNs);
+    return false;
+  }
+
+  private long delayNs(
+      final TimeShare.Party party,
+      final Request kind,
+      final String principal,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
+    return throttle == null
+        ? 0
+        : code.delayNs(party, throttle, kind, principal, buffer, offset, length);
   }
 
   private String authorise(
-      final ClientConnection connection, final Request kind, final CommandRun run) {
-    final Operation operation = kind == Request.QUERY ? Operation.QUERY : Operation.COMMAND;
+      final TimeShare.Party party,
+      final Operation operation,
+      final String principal,
+      final DirectBuffer buffer,
+      final int offset,
+      final int length) {
     final String reason =
-        code.rejectionReason(
-            connection.verdict.party,
-            authoriser,
-            operation,
-            connection.principal,
-            run.buffer(),
-            run.commandOffset(),
-            run.length());
-    if (reason == null) {
-      return null;
+        authoriser == null
+            ? null
+            : code.rejectionReason(party, authoriser, operation, principal, buffer, offset, length);
+    if (reason != null) {
+      counts.authorisationFailures++;
     }
-    counts.authorisationFailures++;
-    return kind == Request.QUERY
-        ? RejectCode.NOT_AUTHORISED + ": " + ControlPublisher.sanitise(reason)
-        : reason;
+    return reason;
   }
 }

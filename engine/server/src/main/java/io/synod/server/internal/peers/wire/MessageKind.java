@@ -17,6 +17,7 @@ import io.synod.codec.peer.PreVoteDecoder;
 import io.synod.codec.peer.PreVoteReplyDecoder;
 import io.synod.codec.peer.PrepareDecoder;
 import io.synod.codec.peer.PromiseDecoder;
+import io.synod.codec.peer.QueryPermitDecoder;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
 import io.synod.codec.peer.RejectDecoder;
@@ -87,6 +88,8 @@ public enum MessageKind {
       PortUnreachableDecoder.TEMPLATE_ID, PortUnreachableDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Puts a slow query in quarantine. */
   SLOW_QUERY(SlowQueryDecoder.TEMPLATE_ID, SlowQueryDecoder.BLOCK_LENGTH, Tail.NONE),
+  /** Asks for the consent to run queries, or gives it. */
+  QUERY_PERMIT(QueryPermitDecoder.TEMPLATE_ID, QueryPermitDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The latest configuration that the sender knows. */
   LATEST_CONFIGURATION(
       LatestConfigurationDecoder.TEMPLATE_ID, LatestConfigurationDecoder.BLOCK_LENGTH, Tail.VALUE);

@@ -21,6 +21,7 @@ import io.synod.codec.peer.PreVoteDecoder;
 import io.synod.codec.peer.PreVoteReplyDecoder;
 import io.synod.codec.peer.PrepareDecoder;
 import io.synod.codec.peer.PromiseDecoder;
+import io.synod.codec.peer.QueryPermitDecoder;
 import io.synod.codec.peer.QueryState;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
@@ -120,11 +121,13 @@ public final class PeerDecoder {
   private final MemberProbeDecoder memberProbe = new MemberProbeDecoder();
   private final MemberReportDecoder memberReport = new MemberReportDecoder();
   private final SlowQueryDecoder slowQuery = new SlowQueryDecoder();
+  private final QueryPermitDecoder queryPermit = new QueryPermitDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private MemberHandler members = MemberHandler.NONE;
 
   private IntConsumer portHandler = from -> {};
   private ObjIntConsumer<SlowQuery> slowQueries = (query, from) -> {};
+  private PermitHandler permits = (from, isConsent, ticket) -> {};
   private Durability agreedDurability;
   private int latestNumber;
 
@@ -181,6 +184,11 @@ public final class PeerDecoder {
   /** Sets the handler for a slow query and its node's id. They are ignored by default. */
   public void slowQueryHandler(final ObjIntConsumer<SlowQuery> value) {
     slowQueries = value;
+  }
+
+  /** Sets the handler for the messages of the query permit, which are ignored by default. */
+  public void permitHandler(final PermitHandler value) {
+    permits = value;
   }
 
   /** Replaces the fingerprint that messages must have. */
@@ -335,6 +343,7 @@ public final class PeerDecoder {
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case PORT_UNREACHABLE -> onPortUnreachable(from);
       case SLOW_QUERY -> onSlowQuery(from, buffer, body);
+      case QUERY_PERMIT -> onQueryPermit(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
       case REQUEST_CHECKPOINT -> onRequestCheckpoint(from, buffer, body);
 
@@ -663,8 +672,7 @@ public final class PeerDecoder {
 
   private boolean onSlowQuery(final int from, final DirectBuffer buffer, final int body) {
     slowQuery.wrap(buffer, body, blockLength, version);
-    if (slowQuery.stateRaw() > QueryState.ENDED.value()
-        || slowQuery.checkRaw() > Flag.YES.value()) {
+    if (slowQuery.stateRaw() > QueryState.ENDED.value()) {
       return false;
     }
     final SlowQuery.State state =
@@ -675,14 +683,22 @@ public final class PeerDecoder {
         };
     slowQueries.accept(
         new SlowQuery(
-            slowQuery.number(),
             slowQuery.client(),
             slowQuery.query(),
-            slowQuery.check() == Flag.YES,
             state,
             TimeUnit.MILLISECONDS.toNanos(slowQuery.ageMs()),
             TimeUnit.MILLISECONDS.toNanos(slowQuery.remainingMs())),
         from);
+    return true;
+  }
+
+  private boolean onQueryPermit(final int from, final DirectBuffer buffer, final int body) {
+    queryPermit.wrap(buffer, body, blockLength, version);
+    final long ticket = queryPermit.ticket();
+    if (ticket < 1 || ticket > MAX_INSTANCE || queryPermit.consentRaw() > Flag.YES.value()) {
+      return false;
+    }
+    permits.onQueryPermit(from, queryPermit.consent() == Flag.YES, ticket);
     return true;
   }
 

@@ -21,6 +21,7 @@ import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
 import io.synod.codec.peer.PrepareEncoder;
 import io.synod.codec.peer.PromiseEncoder;
+import io.synod.codec.peer.QueryPermitEncoder;
 import io.synod.codec.peer.QueryState;
 import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexEncoder;
@@ -85,6 +86,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   private final MemberProbeEncoder memberProbe = new MemberProbeEncoder();
   private final PortUnreachableEncoder portUnreachable = new PortUnreachableEncoder();
   private final SlowQueryEncoder slowQuery = new SlowQueryEncoder();
+  private final QueryPermitEncoder queryPermit = new QueryPermitEncoder();
   private final MemberReportEncoder memberReport = new MemberReportEncoder();
 
   private final PeerOutput output;
@@ -511,13 +513,23 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         };
     slowQuery
         .wrapAndApplyHeader(buffer, offset, header)
-        .number(query.number())
         .client(query.client())
         .query(query.query())
         .ageMs(toUnsignedMs(query.ageNs()))
         .remainingMs(toUnsignedMs(query.remainingNs()))
-        .state(state)
-        .check(query.isCheck() ? Flag.YES : Flag.NO);
+        .state(state);
+    return commit();
+  }
+
+  /** Sends a message to the {@link PermitHandler} of a node. */
+  public boolean queryPermit(final int to, final boolean isConsent, final long ticket) {
+    if (!claim(to, MessageKind.QUERY_PERMIT)) {
+      return false;
+    }
+    queryPermit
+        .wrapAndApplyHeader(buffer, offset, header)
+        .ticket(ticket)
+        .consent(isConsent ? Flag.YES : Flag.NO);
     return commit();
   }
 

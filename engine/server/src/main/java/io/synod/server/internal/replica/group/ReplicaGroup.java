@@ -105,6 +105,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final LogReaders logReaders;
   private final ArchiveProgress archive;
   private final QueryQuarantine quarantine;
+  private final QueryPermit permit;
   private final QuorumReserve reserve;
   private final MemberSurvey survey;
   private final QueryApplier queries;
@@ -168,6 +169,7 @@ public final class ReplicaGroup implements AutoCloseable {
     applier = createApplier(stateMachine, env);
     time = applier.code().time();
     slowness = new SlownessMeter(time, clock.nanoTime());
+    permit = new QueryPermit(nodeId, replica.status()::configuration, clock, encoder::queryPermit);
     reserve = createReserve();
     quarantine = createQuarantine();
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, quarantine, logger);
@@ -195,6 +197,7 @@ public final class ReplicaGroup implements AutoCloseable {
     decoder = createDecoder();
     port = createPortCheck(env.clients());
     decoder.slowQueryHandler(quarantine::onAnnounced);
+    decoder.permitHandler(permit);
     survey = createSurvey(config.replica());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes = createChangeCoordinator(introductions);
@@ -255,6 +258,7 @@ public final class ReplicaGroup implements AutoCloseable {
     final int leaderId = replica.status().leaderId();
     slowness.onCycle(nowNs);
     time.onCycle(nowNs, leaderId == Replica.NO_LEADER || transfer.isUnderWay());
+    permit.onCycle(nowNs);
     frontend.tick(nowNs, leaderId);
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
@@ -278,7 +282,6 @@ public final class ReplicaGroup implements AutoCloseable {
     work += changes.doWork(nowNs);
     replay.doWork(nowNs);
     announceLeadership();
-    reserve.doWork(nowNs);
     work += answerQueries();
     work += snapshots.doWork(nowNs);
     work += frontend.doWork();
@@ -299,6 +302,7 @@ public final class ReplicaGroup implements AutoCloseable {
     clusterClock.doWork();
     replica.reachesQuorum(peerClocks.reachesQuorum());
     crashes.doSlowWork(nowNs);
+    permit.doSlowWork(nowNs);
     reserve.doSlowWork(nowNs, survey);
     roles.update();
     port.doSlowWork(nowNs);
@@ -697,7 +701,8 @@ public final class ReplicaGroup implements AutoCloseable {
         nodeId,
         config.callbackTimeoutNs(),
         replica.status(),
-        time,
+        clock,
+        permit,
         id -> health.contact().isDown(id));
   }
 

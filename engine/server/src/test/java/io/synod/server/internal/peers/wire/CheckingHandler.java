@@ -63,6 +63,10 @@ public final class CheckingHandler
     check(from, query.ageNs() >= 0 && query.remainingNs() >= 0);
   }
 
+  void onQueryPermit(final int from, final boolean isConsent, final long ticket) {
+    check(from, ticket > 0);
+  }
+
   void onPortUnreachable(final int from) {
     check(from, true);
   }

@@ -20,6 +20,7 @@ import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
 import io.synod.codec.peer.PrepareEncoder;
 import io.synod.codec.peer.PromiseEncoder;
+import io.synod.codec.peer.QueryPermitEncoder;
 import io.synod.codec.peer.QueryState;
 import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexEncoder;
@@ -204,9 +205,15 @@ public final class Messages {
           case SLOW_QUERY -> {
             final var message = new SlowQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.client(-3).query(4).ageMs(5).remainingMs(6);
-            message.state(QueryState.RUNAWAY).check(Flag.YES).number(7);
+            message.state(QueryState.RUNAWAY);
             yield message.encodedLength();
           }
+          case QUERY_PERMIT ->
+              new QueryPermitEncoder()
+                  .wrapAndApplyHeader(buffer, 0, header)
+                  .ticket(7)
+                  .consent(Flag.YES)
+                  .encodedLength();
           case REQUEST_CHECKPOINT ->
               new RequestCheckpointEncoder()
                   .wrapAndApplyHeader(buffer, 0, header)

@@ -60,6 +60,7 @@ class PeerDecoderTest {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
     decoder.slowQueryHandler(handler::onSlowQuery);
+    decoder.permitHandler(handler::onQueryPermit);
   }
 
   @ParameterizedTest

@@ -116,6 +116,7 @@ class PeerEncoderTest {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
     decoder.slowQueryHandler(handler::onSlowQuery);
+    decoder.permitHandler(handler::onQueryPermit);
     decoder.onMessage(0, buffer, offset, length);
     assertEquals(1, handler.calls());
     assertEquals(1, listener.allReceived());
@@ -163,8 +164,8 @@ class PeerEncoderTest {
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
       case SLOW_QUERY ->
-          encoder.slowQuery(
-              2, new SlowQuery(7, -3, 4, true, SlowQuery.State.RUNAWAY, 5_000_000, 6_000_000));
+          encoder.slowQuery(2, new SlowQuery(-3, 4, SlowQuery.State.RUNAWAY, 5_000_000, 6_000_000));
+      case QUERY_PERMIT -> encoder.queryPermit(2, true, 7);
       case REQUEST_CHECKPOINT -> encoder.requestCheckpoint(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1, new StateOrigin(2, -9, true));
     };

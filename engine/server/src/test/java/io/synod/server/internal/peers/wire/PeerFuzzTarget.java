@@ -39,6 +39,7 @@ public final class PeerFuzzTarget implements FuzzTarget {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
     decoder.slowQueryHandler(handler::onSlowQuery);
+    decoder.permitHandler(handler::onQueryPermit);
   }
 
   @Override

@@ -272,6 +272,9 @@ public sealed interface Message {
   /** Puts a query of the sender in quarantine, or ends that. */
   public record SlowQuery(long ageMs, long remainingMs) implements Message {}
 
+  /** Asks for the consent to run queries, or gives it. */
+  public record QueryPermit(boolean isConsent, long ticket) implements Message {}
+
   /** Answers a {@link MemberProbe}. The fields that no checker reads are omitted. */
   record MemberReport(long nonce, int configuration, long storedThrough) implements Message {}
 

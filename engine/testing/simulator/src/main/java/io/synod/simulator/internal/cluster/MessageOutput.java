@@ -16,6 +16,7 @@ import io.synod.codec.peer.PreVoteDecoder;
 import io.synod.codec.peer.PreVoteReplyDecoder;
 import io.synod.codec.peer.PrepareDecoder;
 import io.synod.codec.peer.PromiseDecoder;
+import io.synod.codec.peer.QueryPermitDecoder;
 import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
@@ -174,6 +175,10 @@ public abstract class MessageOutput implements PeerOutput {
       case SLOW_QUERY -> {
         final var m = new SlowQueryDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.SlowQuery(m.ageMs(), m.remainingMs());
+      }
+      case QUERY_PERMIT -> {
+        final var m = new QueryPermitDecoder().wrapAndApplyHeader(buffer, 0, header);
+        yield new Message.QueryPermit(m.consent() == Flag.YES, m.ticket());
       }
       case LATEST_CONFIGURATION ->
           new Message.LatestConfiguration(ConfigurationCodec.decode(value));

@@ -51,6 +51,54 @@ class QuorumReserveTest {
     commit();
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, 0", "3, 1", "3, 50", "5, 0", "5, 50"})
+  void shouldKeepAQuorumIfAllVotersGetAHangingQueryAtOnce(final int voters, final long intervalMs) {
+    start(voters == 3 ? THREE : FIVE);
+    nodes.forEach(this::assertAnswers);
+
+    hangInTurn(nodes, intervalMs * MILLISECOND);
+
+    commit();
+  }
+
+  /** Scans of 150 ms make the leader rest, and the rest ends while another voter is free too. */
+  @ParameterizedTest
+  @ValueSource(ints = {150, 300, 350, 400, 600})
+  void shouldKeepAQuorumIfAHangingQueryWaitsForARest(final int scanMs) {
+    start(THREE);
+    final SimulatedNode leader = nodes.get(0);
+    final ScanningClient first = scan(leader, 2 * SECOND);
+    cluster.runFor(300 * MILLISECOND);
+    final ScanningClient second = scan(leader, 150 * MILLISECOND);
+    final ScanningClient third = scan(nodes.get(2), scanMs * MILLISECOND);
+    cluster.runFor(300 * MILLISECOND);
+    scan(nodes.get(1), HOUR);
+    cluster.runFor(1450 * MILLISECOND);
+    first.close();
+    second.close();
+    cluster.runFor(200 * MILLISECOND);
+    scan(leader, HOUR);
+    cluster.runFor(200 * MILLISECOND);
+    third.close();
+    cluster.runFor(9 * SECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldKeepAQuorumIfAHealthyVoterRestartsDuringAHang() {
+    start(THREE);
+    hangInTurn(nodes.subList(1, 2), SECOND);
+    final SimulatedNode restarted = nodes.get(2);
+    cluster.crash(restarted.id());
+    scan(restarted, HOUR);
+    cluster.start(restarted.id());
+    cluster.runFor(7 * SECOND);
+
+    commit();
+  }
+
   @Test
   void shouldAnswerQueriesUntilTwoOfFiveVotersHang() {
     start(FIVE);
@@ -110,7 +158,7 @@ class QuorumReserveTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void shouldAgreeOnTheTurnsAfterARestart(final int restarted) {
+  void shouldResumeInTurnAfterARestart(final int restarted) {
     start(THREE);
     cluster.start(hangAndKill(nodes.get(restarted)));
     cluster.runFor(10 * SECOND);
