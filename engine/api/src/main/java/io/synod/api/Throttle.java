@@ -4,8 +4,9 @@ import org.agrona.DirectBuffer;
 
 /**
  * Limits the rate of each principal's requests before they reach the log. The node that receives a
- * request asks its own throttle. A query beyond the limit is rejected. A command or a connection
- * waits, together with all that the client sends after it.
+ * request asks its own throttle. A query is checked just before it would run, and is rejected if it
+ * is beyond the limit. A command or a connection waits, together with all that the client sends
+ * after it.
  *
  * <p>A client must therefore observe its limit. If it stays behind for a second, or disconnects
  * while it is behind, the node closes its session and discards its waiting commands. It gets more

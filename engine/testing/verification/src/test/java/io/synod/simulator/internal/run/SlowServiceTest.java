@@ -210,7 +210,7 @@ class SlowServiceTest {
 
     cluster.runFor(30 * SECOND);
 
-    assertTrue(first.answers() >= 15 && second.answers() >= 15);
+    assertTrue(first.answers() >= 20 && second.answers() >= 20);
   }
 
   @Test
