@@ -58,6 +58,12 @@
       <validValue name="RUNAWAY" description="Is hanging its node or filling the heap">1</validValue>
       <validValue name="ENDED" description="Has returned or thrown">2</validValue>
     </enum>
+    <enum name="PermitStep" encodingType="uint8">
+      <validValue name="REQUEST" description="Asks for the receiver's consent">0</validValue>
+      <validValue name="ULTIMATUM" description="Repeats a request that has long been unanswered, and overrides the order of the tickets">1</validValue>
+      <validValue name="DEFERRAL" description="The sender comes first, and consents after its turn">2</validValue>
+      <validValue name="CONSENT" description="The sender starts no query until the receiver consents in return">3</validValue>
+    </enum>
   </types>
 
   <sbe:message name="PreVote" id="1" description="Asks whether the receiver would support a campaign">
@@ -273,9 +279,9 @@
     <field name="state" id="6" type="QueryState"/>
   </sbe:message>
 
-  <sbe:message name="QueryPermit" id="44" description="Asks for the receiver's consent to run queries, or gives the sender's consent. Only one voter at a time starts queries">
+  <sbe:message name="QueryPermit" id="44" description="Asks for the receiver's consent to run queries, or answers such a request. Only one voter at a time starts queries">
     <field name="sender" id="1" type="Sender"/>
     <field name="ticket" id="2" type="int64" description="Positive number of the request. Lower tickets are served first"/>
-    <field name="consent" id="3" type="Flag" description="YES if the sender consents to the receiver's request with this ticket"/>
+    <field name="step" id="3" type="PermitStep"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -88,7 +88,7 @@ public enum MessageKind {
       PortUnreachableDecoder.TEMPLATE_ID, PortUnreachableDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Puts a slow query in quarantine. */
   SLOW_QUERY(SlowQueryDecoder.TEMPLATE_ID, SlowQueryDecoder.BLOCK_LENGTH, Tail.NONE),
-  /** Asks for the consent to run queries, or gives it. */
+  /** Asks for the consent to run queries, or answers such a request. */
   QUERY_PERMIT(QueryPermitDecoder.TEMPLATE_ID, QueryPermitDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The latest configuration that the sender knows. */
   LATEST_CONFIGURATION(

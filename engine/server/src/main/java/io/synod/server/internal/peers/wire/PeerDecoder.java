@@ -17,6 +17,7 @@ import io.synod.codec.peer.LearnDecoder;
 import io.synod.codec.peer.MemberProbeDecoder;
 import io.synod.codec.peer.MemberReportDecoder;
 import io.synod.codec.peer.MessageHeaderDecoder;
+import io.synod.codec.peer.PermitStep;
 import io.synod.codec.peer.PreVoteDecoder;
 import io.synod.codec.peer.PreVoteReplyDecoder;
 import io.synod.codec.peer.PrepareDecoder;
@@ -127,7 +128,7 @@ public final class PeerDecoder {
 
   private IntConsumer portHandler = from -> {};
   private ObjIntConsumer<SlowQuery> slowQueries = (query, from) -> {};
-  private PermitHandler permits = (from, isConsent, ticket) -> {};
+  private PermitHandler permits = (from, step, ticket) -> {};
   private Durability agreedDurability;
   private int latestNumber;
 
@@ -695,10 +696,10 @@ public final class PeerDecoder {
   private boolean onQueryPermit(final int from, final DirectBuffer buffer, final int body) {
     queryPermit.wrap(buffer, body, blockLength, version);
     final long ticket = queryPermit.ticket();
-    if (ticket < 1 || ticket > MAX_INSTANCE || queryPermit.consentRaw() > Flag.YES.value()) {
+    if (ticket < 1 || ticket > MAX_INSTANCE || queryPermit.stepRaw() > PermitStep.CONSENT.value()) {
       return false;
     }
-    permits.onQueryPermit(from, queryPermit.consent() == Flag.YES, ticket);
+    permits.onQueryPermit(from, queryPermit.step(), ticket);
     return true;
   }
 

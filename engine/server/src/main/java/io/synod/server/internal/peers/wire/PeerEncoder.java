@@ -16,6 +16,7 @@ import io.synod.codec.peer.LearnEncoder;
 import io.synod.codec.peer.MemberProbeEncoder;
 import io.synod.codec.peer.MemberReportEncoder;
 import io.synod.codec.peer.MessageHeaderEncoder;
+import io.synod.codec.peer.PermitStep;
 import io.synod.codec.peer.PortUnreachableEncoder;
 import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
@@ -522,14 +523,11 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   }
 
   /** Sends a message to the {@link PermitHandler} of a node. */
-  public boolean queryPermit(final int to, final boolean isConsent, final long ticket) {
+  public boolean queryPermit(final int to, final PermitStep step, final long ticket) {
     if (!claim(to, MessageKind.QUERY_PERMIT)) {
       return false;
     }
-    queryPermit
-        .wrapAndApplyHeader(buffer, offset, header)
-        .ticket(ticket)
-        .consent(isConsent ? Flag.YES : Flag.NO);
+    queryPermit.wrapAndApplyHeader(buffer, offset, header).ticket(ticket).step(step);
     return commit();
   }
 

@@ -1,5 +1,6 @@
 package io.synod.server.internal.replica.group;
 
+import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.peers.wire.PermitHandler;
 import java.util.concurrent.TimeUnit;
@@ -14,14 +15,13 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>Reads must go on without a peer that has failed, so its consent is presumed if it does not
  * answer. If a query is the reason, the peer has announced it by then, and the {@link
- * QuorumReserve} decides. A node whose duty cycle was late asks again before it starts a query,
- * because its own consent may have been presumed.
+ * QuorumReserve} decides. Otherwise the peer finds an ultimatum when it wakes up, and gives way.
  */
 final class QueryPermit implements PermitHandler {
   /** Sends the message that {@link PermitHandler} receives. It may be lost. */
   @FunctionalInterface
   interface Sender {
-    void send(int to, boolean isConsent, long ticket);
+    void send(int to, PermitStep step, long ticket);
   }
 
   /** A node that has the permit and is busy with queries lets its peers wait for this long. */
@@ -36,6 +36,9 @@ final class QueryPermit implements PermitHandler {
    */
   private static final int REQUESTS_BEFORE_PRESUMING = 10;
 
+  /** A peer that has seen no ultimatum can still answer before its consent is presumed. */
+  private static final int REQUESTS_BEFORE_ULTIMATUM = REQUESTS_BEFORE_PRESUMING / 2;
+
   private static final long NO_TICKET = 0;
 
   /** Another member that takes part in the protocol and answers queries. */
@@ -46,10 +49,11 @@ final class QueryPermit implements PermitHandler {
     /** The ticket of this node's unanswered request, if there is one. */
     long asked;
 
+    long askedNs;
     int unansweredRequests;
 
-    /** The start of the interval after which the peer must hear from this node again. */
-    long resendFromNs;
+    /** The ticket of the last request to which this node has consented. */
+    long granted;
 
     /** The ticket of the peer's request that waits for the end of this node's turn, if any. */
     long deferred;
@@ -92,17 +96,23 @@ final class QueryPermit implements PermitHandler {
     cycleStartNs = clock.nanoTime();
   }
 
-  /** Starts a duty cycle. Call this before the peers' messages are handled. */
-  void onCycle(final long nowNs) {
+  /**
+   * Starts a duty cycle. Call this before the peers' messages are handled. A node that was stalled
+   * asks for the permit again, because an ultimatum may be lost or behind a backlog.
+   *
+   * @param slowLogNs the time of the last cycle's slow instances. They stall the peers too, and a
+   *     series of them would leave no time for asking.
+   */
+  void onCycle(final long nowNs, final long slowLogNs) {
     if (ticket != NO_TICKET
         && (!isWantedInCycle || (hasTurnBegun && nowNs - turnStartNs >= TURN_NS))) {
       endTurn();
     }
-    final boolean wasLate = nowNs - cycleStartNs >= LATE_CYCLE_NS;
+    final boolean wasStalled = nowNs - cycleStartNs - slowLogNs >= LATE_CYCLE_NS;
     cycleStartNs = nowNs;
     isWantedInCycle = false;
     for (final Peer peer : peers) {
-      peer.hasConsented &= !wasLate;
+      peer.hasConsented &= !wasStalled;
     }
   }
 
@@ -113,13 +123,9 @@ final class QueryPermit implements PermitHandler {
   void doSlowWork(final long nowNs) {
     updatePeers();
     for (final Peer peer : peers) {
-      final boolean isDue = nowNs - peer.resendFromNs >= RESEND_INTERVAL_NS;
-      if (isDue && peer.asked != NO_TICKET) {
+      if (peer.asked != NO_TICKET && nowNs - peer.askedNs >= RESEND_INTERVAL_NS) {
         peer.unansweredRequests += peer.allowsQueries() ? 0 : 1;
-        sendRequest(peer, peer.asked);
-      } else if (isDue && peer.deferred != NO_TICKET) {
-        // The earlier ticket shows the peer that this node is alive and comes first.
-        sendRequest(peer, ticket);
+        sendRequest(peer);
       }
     }
   }
@@ -145,29 +151,37 @@ final class QueryPermit implements PermitHandler {
   }
 
   @Override
-  public void onQueryPermit(final int from, final boolean isConsent, final long number) {
+  public void onQueryPermit(final int from, final PermitStep step, final long number) {
     final Peer peer = peerOf(from);
-    if (!isConsent) {
-      onRequest(peer, number);
+    if (step == PermitStep.REQUEST || step == PermitStep.ULTIMATUM) {
+      onRequest(peer, number, step == PermitStep.ULTIMATUM);
     } else if (peer.asked == number) {
-      peer.hasConsented = true;
-      peer.asked = NO_TICKET;
       peer.unansweredRequests = 0;
+      if (step == PermitStep.CONSENT) {
+        peer.hasConsented = true;
+        peer.asked = NO_TICKET;
+      }
     }
   }
 
-  private void onRequest(final Peer peer, final long number) {
+  private void onRequest(final Peer peer, final long number, final boolean isUltimatum) {
     highestTicket = Math.max(highestTicket, number);
-    peer.unansweredRequests = 0;
-    final boolean comesFirst = ticket < number || (ticket == number && nodeId < peer.id);
-    if (ticket == NO_TICKET || !comesFirst) {
+    if (number == peer.granted && !peer.hasConsented) {
+      // A peer that hears nothing repeats its request for ever, which must not stop the queries.
+      sender.send(peer.id, PermitStep.CONSENT, number);
+    } else if (!comesBefore(peer, number)) {
       consent(peer, number);
-      return;
+    } else if (isUltimatum) {
+      peer.deferred = number;
+      endTurn();
+    } else {
+      peer.deferred = number;
+      sender.send(peer.id, PermitStep.DEFERRAL, number);
     }
-    if (peer.deferred == NO_TICKET && peer.asked == NO_TICKET) {
-      peer.resendFromNs = cycleStartNs;
-    }
-    peer.deferred = Math.max(peer.deferred, number);
+  }
+
+  private boolean comesBefore(final Peer peer, final long number) {
+    return ticket != NO_TICKET && (ticket < number || (ticket == number && nodeId < peer.id));
   }
 
   private boolean collectConsents() {
@@ -179,7 +193,7 @@ final class QueryPermit implements PermitHandler {
     for (final Peer peer : peers) {
       if (!peer.hasConsented && peer.asked == NO_TICKET) {
         peer.asked = ticket;
-        sendRequest(peer, ticket);
+        sendRequest(peer);
       }
       hasAll &= peer.allowsQueries();
     }
@@ -202,12 +216,14 @@ final class QueryPermit implements PermitHandler {
     peer.asked = NO_TICKET;
     peer.unansweredRequests = 0;
     peer.deferred = NO_TICKET;
-    sender.send(peer.id, true, number);
+    peer.granted = number;
+    sender.send(peer.id, PermitStep.CONSENT, number);
   }
 
-  private void sendRequest(final Peer peer, final long number) {
-    peer.resendFromNs = cycleStartNs;
-    sender.send(peer.id, false, number);
+  private void sendRequest(final Peer peer) {
+    final boolean isUltimatum = peer.unansweredRequests >= REQUESTS_BEFORE_ULTIMATUM;
+    peer.askedNs = cycleStartNs;
+    sender.send(peer.id, isUltimatum ? PermitStep.ULTIMATUM : PermitStep.REQUEST, peer.asked);
   }
 
   private void updatePeers() {

@@ -257,8 +257,8 @@ public final class ReplicaGroup implements AutoCloseable {
   public int doWork(final long nowNs) {
     final int leaderId = replica.status().leaderId();
     slowness.onCycle(nowNs);
+    permit.onCycle(nowNs, time.slowLogNs());
     time.onCycle(nowNs, leaderId == Replica.NO_LEADER || transfer.isUnderWay());
-    permit.onCycle(nowNs);
     frontend.tick(nowNs, leaderId);
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);

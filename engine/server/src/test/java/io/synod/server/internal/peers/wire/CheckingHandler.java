@@ -1,5 +1,6 @@
 package io.synod.server.internal.peers.wire;
 
+import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.ClockHandler;
 import io.synod.paxos.Configuration;
@@ -63,8 +64,8 @@ public final class CheckingHandler
     check(from, query.ageNs() >= 0 && query.remainingNs() >= 0);
   }
 
-  void onQueryPermit(final int from, final boolean isConsent, final long ticket) {
-    check(from, ticket > 0);
+  void onQueryPermit(final int from, final PermitStep step, final long ticket) {
+    check(from, ticket > 0 && step != PermitStep.NULL_VAL);
   }
 
   void onPortUnreachable(final int from) {

@@ -15,6 +15,7 @@ import io.synod.codec.peer.LearnEncoder;
 import io.synod.codec.peer.MemberProbeEncoder;
 import io.synod.codec.peer.MemberReportEncoder;
 import io.synod.codec.peer.MessageHeaderEncoder;
+import io.synod.codec.peer.PermitStep;
 import io.synod.codec.peer.PortUnreachableEncoder;
 import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
@@ -212,7 +213,7 @@ public final class Messages {
               new QueryPermitEncoder()
                   .wrapAndApplyHeader(buffer, 0, header)
                   .ticket(7)
-                  .consent(Flag.YES)
+                  .step(PermitStep.CONSENT)
                   .encodedLength();
           case REQUEST_CHECKPOINT ->
               new RequestCheckpointEncoder()

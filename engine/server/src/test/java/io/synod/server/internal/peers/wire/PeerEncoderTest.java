@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.peer.Durability;
+import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.StateOrigin;
@@ -165,7 +166,7 @@ class PeerEncoderTest {
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
       case SLOW_QUERY ->
           encoder.slowQuery(2, new SlowQuery(-3, 4, SlowQuery.State.RUNAWAY, 5_000_000, 6_000_000));
-      case QUERY_PERMIT -> encoder.queryPermit(2, true, 7);
+      case QUERY_PERMIT -> encoder.queryPermit(2, PermitStep.CONSENT, 7);
       case REQUEST_CHECKPOINT -> encoder.requestCheckpoint(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1, new StateOrigin(2, -9, true));
     };

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Configuration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +22,7 @@ class QueryPermitTest {
   private static final Configuration THREE = Configuration.servers(1, 2, 3);
   private static final int SECOND = 1000;
 
-  private record Message(int from, int to, boolean isConsent, long ticket) {}
+  private record Message(int from, int to, PermitStep step, long ticket) {}
 
   private final List<Message> network = new ArrayList<>();
   private final QueryPermit[] permits = new QueryPermit[4];
@@ -100,10 +101,47 @@ class QueryPermitTest {
     assertEquals(0, overlaps);
   }
 
+  /** The answers to node 1 wait for it, and so do the requests of node 2 that follow them. */
+  @ParameterizedTest
+  @ValueSource(ints = {50, 120, 200, 270, 275, 280, 400})
+  void shouldNotUseAConsentThatArrivedDuringAStall(final int stallMs) {
+    run(1, id -> id == 1);
+    isPaused = id -> id == 1;
+    run(stallMs, id -> id == 2);
+    final boolean hasPresumed = turns[2] > 0;
+    isPaused = id -> false;
+
+    run(1, id -> id == 1 || id == 2);
+
+    assertEquals(0, overlaps);
+    assertFalse(hasPresumed && turns[1] > 0);
+  }
+
+  @Test
+  void shouldGoOnWithoutAPeerThatSendsButHearsNothing() {
+    isLost = message -> message.to == 2;
+    run(SECOND, id -> id == 2);
+
+    run(SECOND, id -> id != 3);
+
+    assertTrue(turns[1] > SECOND / 2);
+  }
+
+  @Test
+  void shouldKeepThePermitDuringSlowInstances() {
+    run(10, id -> id == 1);
+    final long slowNs = TimeUnit.MILLISECONDS.toNanos(300);
+    nowNs += slowNs;
+
+    permits[1].onCycle(nowNs, slowNs);
+
+    assertTrue(permits[1].tryAcquire());
+  }
+
   @Test
   void shouldStartNoQueryAtTheEndOfALateCycle() {
     run(10, id -> id == 1);
-    permits[1].onCycle(nowNs);
+    permits[1].onCycle(nowNs, 0);
 
     nowNs += TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -142,9 +180,9 @@ class QueryPermitTest {
         id,
         () -> THREE,
         () -> nowNs,
-        (to, isConsent, ticket) -> {
+        (to, step, ticket) -> {
           sent++;
-          network.add(new Message(id, to, isConsent, ticket));
+          network.add(new Message(id, to, step, ticket));
         });
   }
 
@@ -180,10 +218,10 @@ class QueryPermitTest {
   /** Returns true if the node has run a query. */
   private boolean runCycle(final int id, final List<Message> due, final boolean hasQuery) {
     final QueryPermit permit = permits[id];
-    permit.onCycle(nowNs);
+    permit.onCycle(nowNs, 0);
     due.stream()
         .filter(message -> message.to == id)
-        .forEach(message -> permit.onQueryPermit(message.from, message.isConsent, message.ticket));
+        .forEach(message -> permit.onQueryPermit(message.from, message.step, message.ticket));
     final boolean runs = hasQuery && permit.tryAcquire();
     if (runs) {
       permit.onUsed();

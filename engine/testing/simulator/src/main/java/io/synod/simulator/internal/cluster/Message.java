@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.cluster;
 
+import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.VoteRanges;
@@ -272,8 +273,8 @@ public sealed interface Message {
   /** Puts a query of the sender in quarantine, or ends that. */
   public record SlowQuery(long ageMs, long remainingMs) implements Message {}
 
-  /** Asks for the consent to run queries, or gives it. */
-  public record QueryPermit(boolean isConsent, long ticket) implements Message {}
+  /** Asks for the consent to run queries, or answers such a request. */
+  public record QueryPermit(PermitStep step, long ticket) implements Message {}
 
   /** Answers a {@link MemberProbe}. The fields that no checker reads are omitted. */
   record MemberReport(long nonce, int configuration, long storedThrough) implements Message {}

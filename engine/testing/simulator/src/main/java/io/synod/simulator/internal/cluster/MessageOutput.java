@@ -178,7 +178,7 @@ public abstract class MessageOutput implements PeerOutput {
       }
       case QUERY_PERMIT -> {
         final var m = new QueryPermitDecoder().wrapAndApplyHeader(buffer, 0, header);
-        yield new Message.QueryPermit(m.consent() == Flag.YES, m.ticket());
+        yield new Message.QueryPermit(m.step(), m.ticket());
       }
       case LATEST_CONFIGURATION ->
           new Message.LatestConfiguration(ConfigurationCodec.decode(value));

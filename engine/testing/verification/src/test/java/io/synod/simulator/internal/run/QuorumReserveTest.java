@@ -12,6 +12,7 @@ import io.synod.paxos.Role;
 import io.synod.simulator.internal.check.Scan;
 import io.synod.simulator.internal.client.ScanningClient;
 import io.synod.simulator.internal.client.SimulatedClient;
+import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +99,37 @@ class QuorumReserveTest {
     cluster.runFor(7 * SECOND);
 
     commit();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {200, 275, 350})
+  void shouldKeepAQuorumIfAVoterStallsAfterAskingForThePermit(final int stallMs) {
+    start(THREE);
+    final AtomicBoolean hasAsked = new AtomicBoolean();
+    cluster
+        .network()
+        .filter(
+            (from, to, message) -> {
+              hasAsked.compareAndSet(false, message instanceof Message.QueryPermit);
+              return true;
+            });
+    scan(nodes.get(1), HOUR);
+    assertTrue(cluster.runUntil(hasAsked::get, SECOND));
+    nodes.get(1).spend(stallMs * MILLISECOND);
+
+    hangInTurn(nodes.subList(2, 3), SECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldAnswerQueriesBesideAVoterThatHearsNothing() {
+    start(THREE);
+    final SimulatedNode deaf = nodes.get(2);
+    cluster.network().filter((from, to, message) -> to != deaf.id());
+    assertAnswers(deaf);
+
+    assertAnswers(nodes.get(0));
   }
 
   @Test
