@@ -71,7 +71,7 @@ final class QueryPermit implements PermitHandler {
   private final Supplier<Configuration> configurations;
   private final NanoClock clock;
   private final Sender sender;
-  private Configuration configuration;
+  private int configurationNumber = -1;
   private Peer[] peers = {};
   private long highestTicket;
 
@@ -81,6 +81,11 @@ final class QueryPermit implements PermitHandler {
   private boolean hasTurnBegun;
   private long turnStartNs;
   private long cycleStartNs;
+
+  /** Whether messages from the time of a late cycle may still wait, such as an ultimatum. */
+  private boolean hasBacklog;
+
+  private long backlogSinceNs;
   private boolean isWantedInCycle;
   private boolean isHeldInCycle;
 
@@ -96,24 +101,23 @@ final class QueryPermit implements PermitHandler {
     cycleStartNs = clock.nanoTime();
   }
 
-  /**
-   * Starts a duty cycle. Call this before the peers' messages are handled. A node that was stalled
-   * asks for the permit again, because an ultimatum may be lost or behind a backlog.
-   *
-   * @param slowLogNs the time of the last cycle's slow instances. They stall the peers too, and a
-   *     series of them would leave no time for asking.
-   */
-  void onCycle(final long nowNs, final long slowLogNs) {
+  /** Starts a duty cycle. Call this before the peers' messages are handled. */
+  void onCycle(final long nowNs) {
     if (ticket != NO_TICKET
         && (!isWantedInCycle || (hasTurnBegun && nowNs - turnStartNs >= TURN_NS))) {
       endTurn();
     }
-    final boolean wasStalled = nowNs - cycleStartNs - slowLogNs >= LATE_CYCLE_NS;
+    if (nowNs - cycleStartNs >= LATE_CYCLE_NS) {
+      hasBacklog = true;
+      backlogSinceNs = nowNs;
+    }
     cycleStartNs = nowNs;
     isWantedInCycle = false;
-    for (final Peer peer : peers) {
-      peer.hasConsented &= !wasStalled;
-    }
+  }
+
+  /** Reports how many messages the cycle has handled. A saturated node may always find some. */
+  void onPolled(final int messages) {
+    hasBacklog &= messages > 0 && cycleStartNs - backlogSinceNs < LATE_CYCLE_NS;
   }
 
   /**
@@ -137,7 +141,8 @@ final class QueryPermit implements PermitHandler {
   boolean tryAcquire() {
     if (!isWantedInCycle) {
       isWantedInCycle = true;
-      isHeldInCycle = collectConsents() && clock.nanoTime() - cycleStartNs < LATE_CYCLE_NS;
+      isHeldInCycle =
+          collectConsents() && !hasBacklog && clock.nanoTime() - cycleStartNs < LATE_CYCLE_NS;
     }
     return isHeldInCycle;
   }
@@ -166,12 +171,12 @@ final class QueryPermit implements PermitHandler {
 
   private void onRequest(final Peer peer, final long number, final boolean isUltimatum) {
     highestTicket = Math.max(highestTicket, number);
-    if (number == peer.granted && !peer.hasConsented) {
+    if (isUltimatum && number == peer.granted && !peer.hasConsented) {
       // A peer that hears nothing repeats its request for ever, which must not stop the queries.
       sender.send(peer.id, PermitStep.CONSENT, number);
     } else if (!comesBefore(peer, number)) {
       consent(peer, number);
-    } else if (isUltimatum) {
+    } else if (isUltimatum && hasBacklog) {
       peer.deferred = number;
       endTurn();
     } else {
@@ -227,8 +232,9 @@ final class QueryPermit implements PermitHandler {
   }
 
   private void updatePeers() {
-    if (configuration != configurations.get()) {
-      configuration = configurations.get();
+    final Configuration configuration = configurations.get();
+    if (configuration.number() != configurationNumber) {
+      configurationNumber = configuration.number();
       peers =
           configuration.members().stream()
               .filter(member -> member.id() != nodeId && member.takesPart() && member.isLearner())

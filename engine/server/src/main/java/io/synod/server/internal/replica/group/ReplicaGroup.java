@@ -257,11 +257,12 @@ public final class ReplicaGroup implements AutoCloseable {
   public int doWork(final long nowNs) {
     final int leaderId = replica.status().leaderId();
     slowness.onCycle(nowNs);
-    permit.onCycle(nowNs, time.slowLogNs());
+    permit.onCycle(nowNs);
     time.onCycle(nowNs, leaderId == Replica.NO_LEADER || transfer.isUnderWay());
     frontend.tick(nowNs, leaderId);
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
+    permit.onPolled(work);
     hashes.doWork();
     if (!snapshots.isSnapshotInProgress()) {
       // The leader's own messages precede those of its clients, which therefore cannot starve them.

@@ -88,19 +88,6 @@ class QueryPermitTest {
     assertEquals(0, overlaps);
   }
 
-  @Test
-  void shouldAskAgainAfterALateCycle() {
-    run(10, id -> id == 1);
-    isPaused = id -> id == 1;
-    isLost = message -> message.to == 1;
-    run(SECOND, id -> true);
-    isPaused = id -> false;
-
-    run(20, id -> true);
-
-    assertEquals(0, overlaps);
-  }
-
   /** The answers to node 1 wait for it, and so do the requests of node 2 that follow them. */
   @ParameterizedTest
   @ValueSource(ints = {50, 120, 200, 270, 275, 280, 400})
@@ -111,7 +98,7 @@ class QueryPermitTest {
     final boolean hasPresumed = turns[2] > 0;
     isPaused = id -> false;
 
-    run(1, id -> id == 1 || id == 2);
+    run(2, id -> id != 3);
 
     assertEquals(0, overlaps);
     assertFalse(hasPresumed && turns[1] > 0);
@@ -128,20 +115,47 @@ class QueryPermitTest {
   }
 
   @Test
-  void shouldKeepThePermitDuringSlowInstances() {
+  void shouldReadItsBacklogAfterALateCycleBeforeItStartsAQuery() {
     run(10, id -> id == 1);
-    final long slowNs = TimeUnit.MILLISECONDS.toNanos(300);
-    nowNs += slowNs;
+    nowNs += TimeUnit.MILLISECONDS.toNanos(300);
 
-    permits[1].onCycle(nowNs, slowNs);
+    permits[1].onCycle(nowNs);
+    permits[1].onPolled(64);
+    assertFalse(permits[1].tryAcquire());
 
+    permits[1].onCycle(nowNs);
+    permits[1].onPolled(0);
     assertTrue(permits[1].tryAcquire());
+  }
+
+  @Test
+  void shouldNotMistakeTheTicketOfARestartedPeerForARepeatedOne() {
+    run(10, id -> id == 1);
+    isPaused = id -> id == 1;
+    isLost = message -> message.to == 1;
+    run(310, id -> id == 2);
+    permits[1] = start(1);
+    isPaused = id -> false;
+    isLost = message -> false;
+
+    run(100, id -> id != 3);
+
+    assertEquals(0, overlaps);
+  }
+
+  @Test
+  void shouldNotStarveBesideAPeerWhoseMessagesArriveInBursts() {
+    isDelayed = message -> message.from == 1 && TimeUnit.NANOSECONDS.toMillis(nowNs) % 200 != 0;
+
+    run(10 * SECOND, id -> id != 3);
+
+    assertTrue(turns[2] > 20, Arrays.toString(turns));
   }
 
   @Test
   void shouldStartNoQueryAtTheEndOfALateCycle() {
     run(10, id -> id == 1);
-    permits[1].onCycle(nowNs, 0);
+    permits[1].onCycle(nowNs);
 
     nowNs += TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -218,10 +232,10 @@ class QueryPermitTest {
   /** Returns true if the node has run a query. */
   private boolean runCycle(final int id, final List<Message> due, final boolean hasQuery) {
     final QueryPermit permit = permits[id];
-    permit.onCycle(nowNs, 0);
-    due.stream()
-        .filter(message -> message.to == id)
-        .forEach(message -> permit.onQueryPermit(message.from, message.step, message.ticket));
+    permit.onCycle(nowNs);
+    final List<Message> own = due.stream().filter(message -> message.to == id).toList();
+    own.forEach(message -> permit.onQueryPermit(message.from, message.step, message.ticket));
+    permit.onPolled(own.size());
     final boolean runs = hasQuery && permit.tryAcquire();
     if (runs) {
       permit.onUsed();
