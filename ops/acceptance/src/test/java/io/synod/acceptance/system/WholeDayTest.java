@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.api.ReadConsistency;
 import io.synod.bench.process.Hosts;
 import io.synod.bench.process.LoopbackCluster;
+import io.synod.cli.AdminClient;
 import io.synod.cli.CommandRun;
 import io.synod.client.FeedSubscriber;
 import io.synod.client.SynodClient;
@@ -259,7 +260,6 @@ class WholeDayTest {
   /** The histogram of the classes counts the objects that survive a full collection. */
   private Void checkReplicas() throws Exception {
     final String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    final List<String> hashes = new ArrayList<>();
     for (final int node : LoopbackCluster.IDS) {
       final Process process =
           new ProcessBuilder(jcmd, Long.toString(cluster.pid(node)), "GC.class_histogram").start();
@@ -269,11 +269,30 @@ class WholeDayTest {
       System.out.printf("trading day: node %d: %,d MiB of live heap%n", node, bytes >> 20);
       assertTrue(bytes <= 2L << 30);
     }
-    for (final int node : LoopbackCluster.IDS) {
-      hashes.add(cluster.admin().fullStateHash(cluster.endpoint(node).adminApi()).hash());
-    }
+    final List<AdminClient.Hash> hashes =
+        polling(1_000).atMost(TIMEOUT).until(this::hashReplicas, WholeDayTest::areOfOneInstance);
     assertEquals(1, hashes.stream().distinct().count(), hashes::toString);
     return null;
+  }
+
+  /** The log can grow meanwhile, because a client that reconnects changes the table of sessions. */
+  private List<AdminClient.Hash> hashReplicas() throws Exception {
+    final List<FutureTask<AdminClient.Hash>> tasks =
+        LoopbackCluster.IDS.stream()
+            .map(
+                node ->
+                    start(() -> cluster.admin().fullStateHash(cluster.endpoint(node).adminApi())))
+            .toList();
+    final List<AdminClient.Hash> hashes = new ArrayList<>();
+    for (final FutureTask<AdminClient.Hash> task : tasks) {
+      hashes.add(task.get());
+    }
+    System.out.println("trading day: the replicas report " + hashes);
+    return hashes;
+  }
+
+  private static boolean areOfOneInstance(final List<AdminClient.Hash> hashes) {
+    return hashes.stream().map(AdminClient.Hash::appliedThrough).distinct().count() == 1;
   }
 
   private void sendOrder(final int order) {
@@ -334,8 +353,8 @@ class WholeDayTest {
     }
   }
 
-  private static FutureTask<?> start(final Callable<?> operation) {
-    final FutureTask<?> task = new FutureTask<>(operation);
+  private static <T> FutureTask<T> start(final Callable<T> operation) {
+    final FutureTask<T> task = new FutureTask<>(operation);
     new Thread(task, "operator").start();
     return task;
   }
