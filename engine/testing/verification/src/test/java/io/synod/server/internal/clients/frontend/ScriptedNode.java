@@ -116,7 +116,13 @@ public final class ScriptedNode implements ReplicaListener {
         new QueryQuarantine(1, Long.MAX_VALUE, () -> nowNs, null, new AmpleReserve());
     queries =
         new QueryApplier(
-            frontend.answers(), applier, replica, () -> nowNs, () -> false, quarantine, LENGTH);
+            frontend.answers(),
+            applier,
+            replica,
+            () -> nowNs,
+            () -> isSnapshotInProgress,
+            quarantine,
+            LENGTH);
     frontend.start(applier, proposer, new Room(), queries, () -> nowNs, () -> isSnapshotInProgress);
     applier.code().time().clock(() -> nowNs);
     replica.start(0, 0, null);
