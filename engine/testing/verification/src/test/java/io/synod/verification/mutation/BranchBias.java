@@ -75,7 +75,8 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
                   "QueryQuarantine",
                   "QueryPermit",
                   "QuorumReserve",
-                  "QueryApplier.tryAnswer"),
+                  "QueryApplier.tryAnswer",
+                  "QueryApplier.checkAndRun"),
           with(Fault.SLOW_CALLBACK).reach("CallbackWatchdog"),
           with(Fault.THROWING_CALLBACK, Fault.CLIENT_CUT)
               .reach("CallbackFailures", "FAILURE_RESENT"),

@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.client;
 
+import io.synod.api.Authoriser;
 import io.synod.api.Durability;
 import io.synod.api.Throttle;
 import io.synod.paxos.Configuration;
@@ -48,7 +49,7 @@ public final class NodeContexts {
   }
 
   public NodeConfig of(final int node) {
-    return contexts.computeIfAbsent(node, id -> create(id, null));
+    return contexts.computeIfAbsent(node, id -> create(id, principals.authoriser(), null));
   }
 
   /**
@@ -56,7 +57,7 @@ public final class NodeContexts {
    * may be null.
    */
   public NodeConfig of(final SimulatedNode node, final Throttle throttle) {
-    return (throttle == null ? of(node.id()) : create(node.id(), throttle))
+    return create(node.id(), authoriserOf(node), throttle)
         .withIdentity(
             new NodeIdentity(
                 Addresses.CLUSTER_ID,
@@ -78,7 +79,21 @@ public final class NodeContexts {
     return Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1));
   }
 
-  private NodeConfig create(final int node, final Throttle throttle) {
+  /** The check of a query takes as long as the node's other callbacks. */
+  private Authoriser authoriserOf(final SimulatedNode node) {
+    final Authoriser authoriser = principals.authoriser();
+    if (authoriser == null) {
+      return null;
+    }
+    return (operation, principal, buffer, offset, length) -> {
+      if (operation == Authoriser.Operation.QUERY) {
+        node.onCallback();
+      }
+      return authoriser.rejectionReason(operation, principal, buffer, offset, length);
+    };
+  }
+
+  private NodeConfig create(final int node, final Authoriser authoriser, final Throttle throttle) {
     return NodeConfig.builder()
         .set(NodeSettings.CLUSTER_ID, Addresses.CLUSTER_ID)
         .set(
@@ -101,7 +116,7 @@ public final class NodeContexts {
         .set(NodeSettings.DATA_DIR, "simulated")
         .set(NodeSettings.MAX_COMMAND_LENGTH, SimulationPlan.MAX_COMMAND_LENGTH)
         .set(NodeSettings.REPLY_BUFFER_LENGTH, 4L * Integer.highestOneBit(plan.maxReplyLength()))
-        .authoriser(principals.authoriser())
+        .authoriser(authoriser)
         .throttle(throttle)
         .set(NodeSettings.REPLY_CACHE_BYTES, plan.replyCacheBytes(node))
         .set(NodeSettings.SESSION_LIMIT, plan.sessionLimit())

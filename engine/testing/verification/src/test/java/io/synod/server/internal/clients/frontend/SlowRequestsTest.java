@@ -63,6 +63,19 @@ class SlowRequestsTest {
     assertEquals(0, slowCalls);
   }
 
+  /** A check on arrival could hang a node that the quarantine must keep free. */
+  @Test
+  void shouldAuthoriseAQueryOnceAndOnlyWhenItMayRun() {
+    node.isSnapshotInProgress = true;
+    heavy.wire.queries(1, ReadConsistency.STALE, List.of(SLOW_TO_AUTHORISE));
+    node.pass(100, () -> {});
+    assertEquals(0, slowCalls);
+
+    node.isSnapshotInProgress = false;
+
+    assertEquals(1, slowCallsUntil(heavy, 1));
+  }
+
   @Test
   void shouldRestAlthoughEachSlowQueryHasANewClient() {
     final long startNs = node.nowNs;
