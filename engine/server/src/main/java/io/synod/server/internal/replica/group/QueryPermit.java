@@ -15,7 +15,7 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>Reads must go on without a peer that has failed, so its consent is presumed if it does not
  * answer. If a query is the reason, the peer has announced it by then, and the {@link
- * QuorumReserve} decides. Otherwise the peer finds an ultimatum when it wakes up, and gives way.
+ * QuorumReserve} decides. Otherwise the peer finds an ultimatum when it wakes up, and yields.
  */
 final class QueryPermit implements PermitHandler {
   /** Sends the message that {@link PermitHandler} receives. It may be lost. */
