@@ -241,6 +241,7 @@
   <sbe:message name="MemberProbe" id="40" description="Asks for a MemberReport. It is sent only while an operator lists or changes the members">
     <field name="sender" id="1" type="Sender"/>
     <field name="nonce" id="2" type="int64" description="Identifies the probe; the report echoes it"/>
+    <field name="draining" id="3" type="Flag" description="YES if the sender is a leader that may propose a change as soon as it has the reports"/>
   </sbe:message>
 
   <sbe:message name="MemberReport" id="41" description="Answer to MemberProbe: the sender's progress, health and capabilities">

@@ -60,6 +60,11 @@ public final class ReplicaStatus {
     return state.transitions.isTransferringLeadership();
   }
 
+  /** Returns true if this leader takes no values, because a change or a transfer is imminent. */
+  public boolean isDraining() {
+    return state.transitions.isDraining();
+  }
+
   /** Returns true if this node may lead, and can exchange messages with enough acceptors. */
   public boolean canWinElection() {
     return state.own.isProposer() && learner.reachesQuorum();

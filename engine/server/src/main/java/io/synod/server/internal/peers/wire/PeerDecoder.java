@@ -662,7 +662,10 @@ public final class PeerDecoder {
 
   private boolean onMemberProbe(final int from, final DirectBuffer buffer, final int body) {
     memberProbe.wrap(buffer, body, blockLength, version);
-    members.onMemberProbe(from, memberProbe.nonce());
+    if (memberProbe.drainingRaw() > Flag.YES.value()) {
+      return false;
+    }
+    members.onMemberProbe(from, memberProbe.nonce(), memberProbe.draining() == Flag.YES);
     return true;
   }
 

@@ -484,11 +484,14 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   }
 
   /** Asks a node for its {@link MemberReport}. */
-  public boolean memberProbe(final int to, final long nonce) {
+  public boolean memberProbe(final int to, final long nonce, final boolean isDraining) {
     if (!claim(to, MessageKind.MEMBER_PROBE)) {
       return false;
     }
-    memberProbe.wrapAndApplyHeader(buffer, offset, header).nonce(nonce);
+    memberProbe
+        .wrapAndApplyHeader(buffer, offset, header)
+        .nonce(nonce)
+        .draining(isDraining ? Flag.YES : Flag.NO);
     return commit();
   }
 

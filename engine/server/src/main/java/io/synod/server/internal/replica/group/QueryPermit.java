@@ -3,6 +3,7 @@ package io.synod.server.internal.replica.group;
 import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.peers.wire.PermitHandler;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
@@ -157,6 +158,7 @@ final class QueryPermit implements PermitHandler {
 
   @Override
   public void onQueryPermit(final int from, final PermitStep step, final long number) {
+    updatePeers();
     final Peer peer = peerOf(from);
     if (step == PermitStep.REQUEST || step == PermitStep.ULTIMATUM) {
       onRequest(peer, number, step == PermitStep.ULTIMATUM);
@@ -243,13 +245,15 @@ final class QueryPermit implements PermitHandler {
     }
   }
 
-  /** A node that this one does not know as a peer yet gets a record that is not kept. */
+  /** Adds a node that is not a peer yet, because it may have applied its promotion first. */
   private Peer peerOf(final int id) {
     for (final Peer peer : peers) {
       if (peer.id == id) {
         return peer;
       }
     }
-    return new Peer(id);
+    peers = Arrays.copyOf(peers, peers.length + 1);
+    peers[peers.length - 1] = new Peer(id);
+    return peers[peers.length - 1];
   }
 }

@@ -3,6 +3,7 @@ package io.synod.server.internal.replica.group;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
+import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.peers.wire.MemberReport;
 import io.synod.server.internal.replica.membership.MemberSurvey;
@@ -28,6 +29,9 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
 
   private static final long SURVEY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** In election timeouts: a drain lasts for at most one, and its change is chosen soon after. */
+  private static final int CHANGE_TIMEOUTS = 2;
+
   /** A slow query that holds a member's thread. */
   private static final class Occupation {
     final int nodeId;
@@ -47,6 +51,7 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   }
 
   private final int nodeId;
+  private final long changeNs;
   private final long timeoutNs;
   private final ReplicaStatus replica;
   private final NanoClock clock;
@@ -55,14 +60,19 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   private final List<Occupation> occupations = new ArrayList<>();
   private long surveyedNs;
 
+  // The configuration that a leader was last about to change, and when it said so.
+  private int drainedNumber = -1;
+  private long drainedNs;
+
   QuorumReserve(
-      final int nodeId,
+      final ReplicaSettings settings,
       final long timeoutNs,
       final ReplicaStatus replica,
       final NanoClock clock,
       final QueryPermit permit,
       final IntPredicate isSilent) {
-    this.nodeId = nodeId;
+    nodeId = settings.nodeId();
+    changeNs = CHANGE_TIMEOUTS * settings.electionTimeoutNs();
     this.timeoutNs = timeoutNs;
     this.replica = replica;
     this.clock = clock;
@@ -82,7 +92,7 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   @Override
   public Verdict verdict() {
     if (!takesPart(nodeId)) {
-      return Verdict.RUN;
+      return mayBePromoted() ? Verdict.WAIT : Verdict.RUN;
     }
     final boolean isReserved = !occupations.isEmpty() && !canLoseAnother();
     if (isReserved && areAllOverdue()) {
@@ -99,6 +109,12 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   @Override
   public boolean isMissing(final int id) {
     return takesPart(id) && isSilent.test(id);
+  }
+
+  /** Reports that the leader is about to propose a change. */
+  void onDrain() {
+    drainedNumber = replica.configuration().number();
+    drainedNs = clock.nanoTime();
   }
 
   /** Ends the occupations whose end will not be announced. */
@@ -127,6 +143,12 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
     }
     final MemberReport report = survey.reportSince(occupation.firstRound, occupation.nodeId);
     return report == null || report.isRecovering();
+  }
+
+  /** The cluster may already need the vote of an observer that has not learned of its promotion. */
+  private boolean mayBePromoted() {
+    return drainedNumber == replica.configuration().number()
+        && clock.nanoTime() - drainedNs < changeNs;
   }
 
   private boolean areAllOverdue() {

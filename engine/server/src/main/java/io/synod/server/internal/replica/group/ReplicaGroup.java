@@ -699,7 +699,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private QuorumReserve createReserve() {
     return new QuorumReserve(
-        nodeId,
+        config.replica(),
         config.callbackTimeoutNs(),
         replica.status(),
         clock,
@@ -784,7 +784,8 @@ public final class ReplicaGroup implements AutoCloseable {
                 slowness.percent(),
                 transferRule.backoffSeconds());
     final MemberSurvey survey =
-        new MemberSurvey(settings, store.incarnation(), replica.status(), encoder, report);
+        new MemberSurvey(
+            settings, store.incarnation(), replica.status(), encoder, report, reserve::onDrain);
     decoder.memberHandler(survey);
     return survey;
   }

@@ -199,6 +199,7 @@ public final class Messages {
               new MemberProbeEncoder()
                   .wrapAndApplyHeader(buffer, 0, header)
                   .nonce(-8)
+                  .draining(Flag.YES)
                   .encodedLength();
           case MEMBER_REPORT -> memberReport();
           case PORT_UNREACHABLE ->

@@ -161,7 +161,7 @@ class PeerEncoderTest {
       case FETCH_SNAPSHOT -> encoder.fetchSnapshot(2, 3, 12);
       case SNAPSHOT_CHUNK -> encoder.snapshotChunk(2, 3, 12, 40, zeros, 3, 28);
       case CLOCK_PROBE -> encoder.clockProbe(2, true, -5, 3);
-      case MEMBER_PROBE -> encoder.memberProbe(2, -8);
+      case MEMBER_PROBE -> encoder.memberProbe(2, -8, true);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
       case SLOW_QUERY ->

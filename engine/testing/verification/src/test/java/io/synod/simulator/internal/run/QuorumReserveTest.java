@@ -2,6 +2,7 @@ package io.synod.simulator.internal.run;
 
 import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
@@ -9,6 +10,8 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Role;
+import io.synod.server.internal.replica.membership.ChangeRequest;
+import io.synod.server.internal.replica.membership.Edit;
 import io.synod.simulator.internal.check.Scan;
 import io.synod.simulator.internal.client.ScanningClient;
 import io.synod.simulator.internal.client.SimulatedClient;
@@ -32,6 +35,7 @@ class QuorumReserveTest {
   private static final long HOUR = 3_600 * SECOND;
   private static final Configuration THREE = Configuration.servers(1, 2, 3);
   private static final Configuration FIVE = Configuration.servers(1, 2, 3, 4, 5);
+  private static final Configuration THREE_AND_OBSERVER = withObservers(1, 2, 3, 4);
 
   private SimulationRun run;
   private SimulatedCluster cluster;
@@ -165,14 +169,49 @@ class QuorumReserveTest {
 
   @Test
   void shouldNeitherHoldAnObserverNorWaitForOne() {
-    final List<Member> members = new ArrayList<>(FIVE.members());
-    members.replaceAll(each -> each.id() > 3 ? each.withRoles(Set.of(Role.LEARNER)) : each);
-    start(new Configuration(1, members, Quorums.majority(3)));
+    start(withObservers(1, 2, 3, 4, 5));
 
     hangInTurn(List.of(cluster.node(4)), SECOND);
     assertAnswers(nodes.get(0));
     hangInTurn(nodes.subList(0, 1), SECOND);
     assertAnswers(cluster.node(5));
+  }
+
+  /** Either the promoted node or an old voter learns of the promotion 80 ms after the others. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldKeepAQuorumIfQueriesHangDuringAPromotion(final boolean isPromotedLate) {
+    start(THREE_AND_OBSERVER);
+    final SimulatedNode promoted = cluster.node(4);
+    final SimulatedNode voter = nodes.get(1);
+    final SimulatedNode late = isPromotedLate ? promoted : voter;
+    cluster.network().filter((from, to, message) -> to != late.id() || isNotAboutTheLog(message));
+    promote(promoted);
+    assertTrue(cluster.runUntil(() -> hasChanged(isPromotedLate ? voter : promoted), SECOND));
+
+    scan(promoted, HOUR);
+    cluster.runFor(20 * MILLISECOND);
+    scan(voter, HOUR);
+    cluster.runFor(60 * MILLISECOND);
+    assertFalse(hasChanged(late));
+    cluster.network().filter((from, to, message) -> true);
+    cluster.runFor(7 * SECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldLetAnObserverGoOnAfterAChangeThatWasNeverChosen() {
+    start(THREE_AND_OBSERVER);
+    final SimulatedNode leader = nodes.get(0);
+    promote(cluster.node(4));
+    assertTrue(cluster.runUntil(() -> leader.replica().status().isDraining(), SECOND));
+    cluster.network().filter((from, to, message) -> to != leader.id());
+    cluster.runFor(20 * MILLISECOND);
+    cluster.crash(leader.id());
+
+    assertAnswers(cluster.node(4));
+    assertFalse(hasChanged(cluster.node(4)));
   }
 
   /** The hanging queries wait for a harmless scan, and must not start together after it. */
@@ -244,6 +283,26 @@ class QuorumReserveTest {
     hangInTurn(nodes.subList(2, 3), SECOND);
 
     commit();
+  }
+
+  /** Returns a configuration in which only the nodes 1 to 3 vote. */
+  private static Configuration withObservers(final int... ids) {
+    final List<Member> members = new ArrayList<>(Configuration.servers(ids).members());
+    members.replaceAll(each -> each.id() > 3 ? each.withRoles(Set.of(Role.LEARNER)) : each);
+    return new Configuration(1, members, Quorums.majority(3));
+  }
+
+  private static boolean isNotAboutTheLog(final Message message) {
+    return message instanceof Message.MemberProbe || message instanceof Message.QueryPermit;
+  }
+
+  private static boolean hasChanged(final SimulatedNode node) {
+    return node.replica().status().configuration().number() > 1;
+  }
+
+  private void promote(final SimulatedNode observer) {
+    final List<Edit> edits = List.of(new Edit.Promote(observer.id()));
+    GroupProcess.of(nodes.get(0)).group().changeMembership(new ChangeRequest(1, 0, 0, edits));
   }
 
   private void start(final Configuration members) {
