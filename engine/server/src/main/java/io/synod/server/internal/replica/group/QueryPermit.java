@@ -156,6 +156,16 @@ final class QueryPermit implements PermitHandler {
     }
   }
 
+  /** Returns true if the node is a peer whose consent this node does not have. */
+  boolean lacksConsentOf(final int id) {
+    for (final Peer peer : peers) {
+      if (peer.id == id) {
+        return !peer.hasConsented;
+      }
+    }
+    return false;
+  }
+
   @Override
   public void onQueryPermit(final int from, final PermitStep step, final long number) {
     updatePeers();

@@ -83,7 +83,7 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   @Override
   public void onAnnounced(final SlowQuery query, final int from) {
     occupations.remove(occupationOf(from));
-    if (query.state() != SlowQuery.State.ENDED && takesPart(from)) {
+    if (query.state() != SlowQuery.State.ENDED) {
       occupations.add(new Occupation(from, query, clock.nanoTime()));
     }
   }
@@ -94,7 +94,7 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
     if (!takesPart(nodeId)) {
       return mayBePromoted() ? Verdict.WAIT : Verdict.RUN;
     }
-    final boolean isReserved = !occupations.isEmpty() && !canLoseAnother();
+    final boolean isReserved = !occupations.isEmpty() && isReserved();
     if (isReserved && areAllOverdue()) {
       return Verdict.REJECT;
     }
@@ -147,15 +147,32 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
 
   /** The cluster may already need the vote of an observer that has not learned of its promotion. */
   private boolean mayBePromoted() {
-    return drainedNumber == replica.configuration().number()
-        && clock.nanoTime() - drainedNs < changeNs;
+    return takesPart(replica.latestConfiguration(), nodeId)
+        || (drainedNumber == replica.configuration().number()
+            && clock.nanoTime() - drainedNs < changeNs);
+  }
+
+  private boolean isReserved() {
+    for (int i = 0; i < occupations.size(); i++) {
+      final int id = occupations.get(i).nodeId;
+      if (takesPart(id) ? !canLoseAnother() : isUnknownVoter(id)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A node that has taken the permit votes in a configuration whose quorums are unknown here. */
+  private boolean isUnknownVoter(final int id) {
+    return !takesPart(id) && permit.lacksConsentOf(id);
   }
 
   private boolean areAllOverdue() {
     final long nowNs = clock.nanoTime();
     for (int i = 0; i < occupations.size(); i++) {
       final Occupation occupation = occupations.get(i);
-      if (occupation.query.ageNs() + nowNs - occupation.announcedNs < timeoutNs) {
+      final boolean isVoter = takesPart(occupation.nodeId) || isUnknownVoter(occupation.nodeId);
+      if (isVoter && occupation.query.ageNs() + nowNs - occupation.announcedNs < timeoutNs) {
         return false;
       }
     }
@@ -189,7 +206,10 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   }
 
   private boolean takesPart(final int id) {
-    final Configuration current = replica.configuration();
-    return current.indexOf(id) >= 0 && current.member(id).takesPart();
+    return takesPart(replica.configuration(), id);
+  }
+
+  private static boolean takesPart(final Configuration configuration, final int id) {
+    return configuration.indexOf(id) >= 0 && configuration.member(id).takesPart();
   }
 }

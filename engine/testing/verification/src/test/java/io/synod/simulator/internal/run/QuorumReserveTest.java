@@ -183,15 +183,15 @@ class QuorumReserveTest {
   void shouldKeepAQuorumIfQueriesHangDuringAPromotion(final boolean isPromotedLate) {
     start(THREE_AND_OBSERVER);
     final SimulatedNode promoted = cluster.node(4);
-    final SimulatedNode voter = nodes.get(1);
-    final SimulatedNode late = isPromotedLate ? promoted : voter;
+    final SimulatedNode early = isPromotedLate ? nodes.get(1) : promoted;
+    final SimulatedNode late = isPromotedLate ? promoted : nodes.get(1);
     cluster.network().filter((from, to, message) -> to != late.id() || isNotAboutTheLog(message));
     promote(promoted);
-    assertTrue(cluster.runUntil(() -> hasChanged(isPromotedLate ? voter : promoted), SECOND));
+    assertTrue(cluster.runUntil(() -> hasChanged(early), SECOND));
 
-    scan(promoted, HOUR);
+    scan(early, HOUR);
     cluster.runFor(20 * MILLISECOND);
-    scan(voter, HOUR);
+    scan(late, HOUR);
     cluster.runFor(60 * MILLISECOND);
     assertFalse(hasChanged(late));
     cluster.network().filter((from, to, message) -> true);
