@@ -95,17 +95,19 @@ final class TransferRule {
   boolean check(
       final long nowNs, final long elapsedNs, final int[] peers, final IntPredicate isCaughtUp) {
     final int seconds = (int) TimeUnit.NANOSECONDS.toSeconds(elapsedNs);
+    final Cause previousCause = cause;
     updateOwnState(seconds);
     boolean hasRival = false;
     int longest = 0;
     for (final int id : peers) {
       final MemberReport report = round == NO_ROUND ? null : survey.reportSince(round, id);
-      final boolean isRival = isCaughtUp.test(id) && (cause != Cause.PREFERENCE || isPreferred(id));
+      final boolean isRival = isCaughtUp.test(id) && isCandidate(id, cause);
       hasRival |= isRival;
       if (report != null) {
         clusterBackoff = Math.max(clusterBackoff, report.backoffSeconds());
       }
-      if (isRival && report != null && servesBetter(report)) {
+      // The seconds count only if the cause held at both ends, so a single pause does not count.
+      if (isRival && isCandidate(id, previousCause) && report != null && servesBetter(report)) {
         longest = Math.max(longest, betterSeconds.addAndGet(id, seconds));
       } else {
         betterSeconds.remove(id);
@@ -181,6 +183,10 @@ final class TransferRule {
           case SLOWNESS -> peer.slownessPercent() * SLOWNESS_RATIO <= slowness.getAsInt();
           case PREFERENCE -> peer.slownessPercent() < SLOW_PERCENT;
         };
+  }
+
+  private boolean isCandidate(final int id, final Cause ofCause) {
+    return ofCause != Cause.PREFERENCE || isPreferred(id);
   }
 
   private boolean isPreferred(final int id) {

@@ -15,6 +15,7 @@ import io.synod.server.internal.replica.membership.ClusterHealth;
 import io.synod.simulator.internal.client.SimulatedClient;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -22,6 +23,7 @@ import io.synod.verification.workload.StandardWorkload;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +33,7 @@ class SuccessorTest {
   private static final String HUNG = "has a disk that hangs";
 
   private SimulatedCluster cluster;
+  private SimulatedClient client;
   private int leader;
   private int victim;
 
@@ -68,6 +71,25 @@ class SuccessorTest {
         cluster.runUntil(() -> cluster.node(preferred).replica().status().isLeader(), 20 * SECOND));
     group(preferred).health().onStorageFault("");
     until(() -> cluster.leader() == cluster.node(preferred));
+  }
+
+  /**
+   * The leader compares itself with all peers in each second, for the sake of the preferred one.
+   */
+  @Test
+  void shouldKeepTheLeaderAfterOneSlowCallWhileThePreferredLeaderIsFaulty() {
+    final SimulationPlan plan = plan(Fault.PREFERRED_LEADER);
+    start(plan);
+    group(plan.preferredLeader()).health().onStorageFault(HUNG);
+    cluster.runFor(10 * SECOND);
+    final SimulatedNode slow = cluster.leader();
+    final AtomicLong durationNs = new AtomicLong(3 * SECOND);
+    slow.callbackNs(() -> durationNs.getAndSet(0));
+
+    client.supply(1);
+
+    assertFalse(cluster.runUntil(() -> cluster.leader() != slow, 10 * SECOND));
+    assertEquals(0, durationNs.get());
   }
 
   @Test
@@ -161,7 +183,7 @@ class SuccessorTest {
     cluster = run.cluster();
     cluster.network().ordered(true);
     run.clients().extend(0);
-    final SimulatedClient client = run.clients().all().get(0);
+    client = run.clients().all().get(0);
     client.keepSession(true);
     cluster.startAll();
     client.supply(3);
