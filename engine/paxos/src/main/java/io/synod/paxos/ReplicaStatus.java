@@ -60,9 +60,9 @@ public final class ReplicaStatus {
     return state.transitions.isTransferringLeadership();
   }
 
-  /** Returns true if this leader takes no values, because a change or a transfer is imminent. */
-  public boolean isDraining() {
-    return state.transitions.isDraining();
+  /** Returns true if this leader takes no values, because it is about to propose a change. */
+  public boolean isDrainingForChange() {
+    return state.transitions.isDrainingForChange();
   }
 
   /** Returns true if this node may lead, and can exchange messages with enough acceptors. */

@@ -68,6 +68,10 @@ final class RoleTransitions {
     return isDraining || transfer.isActive();
   }
 
+  boolean isDrainingForChange() {
+    return isDraining;
+  }
+
   /** See {@link Replica#drain}. */
   void drain(final boolean value) {
     isDraining = value && leading;

@@ -5,12 +5,8 @@ public interface MemberHandler {
   /** Ignores probes and reports. */
   MemberHandler NONE = new MemberHandler() {};
 
-  /**
-   * Handles a request for this node's report, which must echo the nonce.
-   *
-   * @param isDraining whether the sender may propose a change as soon as it has the reports.
-   */
-  default void onMemberProbe(final int from, final long nonce, final boolean isDraining) {}
+  /** Handles a request for this node's report, which must echo the nonce. */
+  default void onMemberProbe(final int from, final long nonce) {}
 
   /** Handles the answer to the probe with the given nonce. */
   default void onMemberReport(final int from, final long nonce, final MemberReport report) {}

@@ -129,6 +129,7 @@ public final class PeerDecoder {
   private IntConsumer portHandler = from -> {};
   private ObjIntConsumer<SlowQuery> slowQueries = (query, from) -> {};
   private PermitHandler permits = (from, step, ticket) -> {};
+  private Runnable changes = () -> {};
   private Durability agreedDurability;
   private int latestNumber;
 
@@ -190,6 +191,15 @@ public final class PeerDecoder {
   /** Sets the handler for the messages of the query permit, which are ignored by default. */
   public void permitHandler(final PermitHandler value) {
     permits = value;
+  }
+
+  /**
+   * Sets the handler for the signs of a membership change that this node does not know yet. It runs
+   * before a draining leader's probe is handled, and before a message of the query permit from a
+   * peer that knows a later configuration.
+   */
+  public void changeHandler(final Runnable value) {
+    changes = value;
   }
 
   /** Replaces the fingerprint that messages must have. */
@@ -665,7 +675,10 @@ public final class PeerDecoder {
     if (memberProbe.drainingRaw() > Flag.YES.value()) {
       return false;
     }
-    members.onMemberProbe(from, memberProbe.nonce(), memberProbe.draining() == Flag.YES);
+    if (memberProbe.draining() == Flag.YES) {
+      changes.run();
+    }
+    members.onMemberProbe(from, memberProbe.nonce());
     return true;
   }
 
@@ -701,6 +714,9 @@ public final class PeerDecoder {
     final long ticket = queryPermit.ticket();
     if (ticket < 1 || ticket > MAX_INSTANCE || queryPermit.stepRaw() > PermitStep.CONSENT.value()) {
       return false;
+    }
+    if (sender.configuration() > latestNumber) {
+      changes.run();
     }
     permits.onQueryPermit(from, queryPermit.step(), ticket);
     return true;

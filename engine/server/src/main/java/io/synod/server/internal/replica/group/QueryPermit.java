@@ -3,7 +3,6 @@ package io.synod.server.internal.replica.group;
 import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.peers.wire.PermitHandler;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
@@ -156,16 +155,6 @@ final class QueryPermit implements PermitHandler {
     }
   }
 
-  /** Returns true if the node is a peer whose consent this node does not have. */
-  boolean lacksConsentOf(final int id) {
-    for (final Peer peer : peers) {
-      if (peer.id == id) {
-        return !peer.hasConsented;
-      }
-    }
-    return false;
-  }
-
   @Override
   public void onQueryPermit(final int from, final PermitStep step, final long number) {
     updatePeers();
@@ -243,6 +232,7 @@ final class QueryPermit implements PermitHandler {
     sender.send(peer.id, isUltimatum ? PermitStep.ULTIMATUM : PermitStep.REQUEST, peer.asked);
   }
 
+  /** A change voids all consents, because a peer forgets those that it gave to a demoted node. */
   private void updatePeers() {
     final Configuration configuration = configurations.get();
     if (configuration.number() != configurationNumber) {
@@ -250,20 +240,18 @@ final class QueryPermit implements PermitHandler {
       peers =
           configuration.members().stream()
               .filter(member -> member.id() != nodeId && member.takesPart() && member.isLearner())
-              .map(member -> peerOf(member.id()))
+              .map(member -> new Peer(member.id()))
               .toArray(Peer[]::new);
     }
   }
 
-  /** Adds a node that is not a peer yet, because it may have applied its promotion first. */
+  /** A node that this one does not know as a peer yet gets a record that is not kept. */
   private Peer peerOf(final int id) {
     for (final Peer peer : peers) {
       if (peer.id == id) {
         return peer;
       }
     }
-    peers = Arrays.copyOf(peers, peers.length + 1);
-    peers[peers.length - 1] = new Peer(id);
-    return peers[peers.length - 1];
+    return new Peer(id);
   }
 }

@@ -60,9 +60,9 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   private final List<Occupation> occupations = new ArrayList<>();
   private long surveyedNs;
 
-  // The configuration that a leader was last about to change, and when it said so.
-  private int drainedNumber = -1;
-  private long drainedNs;
+  // The effective configuration at the last sign of a change, and the time of that sign.
+  private int changingNumber = -1;
+  private long changingNs;
 
   QuorumReserve(
       final ReplicaSettings settings,
@@ -91,10 +91,13 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   /** A query is rejected only if none of the queries that it waits for may still end in time. */
   @Override
   public Verdict verdict() {
-    if (!takesPart(nodeId)) {
-      return mayBePromoted() ? Verdict.WAIT : Verdict.RUN;
+    if (awaitsChange()) {
+      return Verdict.WAIT;
     }
-    final boolean isReserved = !occupations.isEmpty() && isReserved();
+    if (!takesPart(nodeId)) {
+      return Verdict.RUN;
+    }
+    final boolean isReserved = isVoterOccupied() && !canLoseAnother();
     if (isReserved && areAllOverdue()) {
       return Verdict.REJECT;
     }
@@ -111,10 +114,10 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
     return takesPart(id) && isSilent.test(id);
   }
 
-  /** Reports that the leader is about to propose a change. */
-  void onDrain() {
-    drainedNumber = replica.configuration().number();
-    drainedNs = clock.nanoTime();
+  /** Reports that a change is about to be proposed, or that a peer already knows of one. */
+  void expectChange() {
+    changingNumber = replica.configuration().number();
+    changingNs = clock.nanoTime();
   }
 
   /** Ends the occupations whose end will not be announced. */
@@ -130,7 +133,9 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   /** A node that a runaway has silenced is lost until it reports that it can vote again. */
   private boolean isStillLost(
       final Occupation occupation, final MemberSurvey survey, final long nowNs) {
-    if (occupation.query.state() != SlowQuery.State.RUNAWAY || !takesPart(occupation.nodeId)) {
+    final int id = occupation.nodeId;
+    final boolean isVoter = takesPart(id) || takesPart(replica.latestConfiguration(), id);
+    if (occupation.query.state() != SlowQuery.State.RUNAWAY || !isVoter) {
       return false;
     }
     if (!occupation.isSurveyed) {
@@ -141,38 +146,33 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
       survey.startRound(nowNs);
       surveyedNs = nowNs;
     }
-    final MemberReport report = survey.reportSince(occupation.firstRound, occupation.nodeId);
+    final MemberReport report = survey.reportSince(occupation.firstRound, id);
     return report == null || report.isRecovering();
   }
 
-  /** The cluster may already need the vote of an observer that has not learned of its promotion. */
-  private boolean mayBePromoted() {
-    return takesPart(replica.latestConfiguration(), nodeId)
-        || (drainedNumber == replica.configuration().number()
-            && clock.nanoTime() - drainedNs < changeNs);
+  /** The cluster may already have other voters and quorums than those that this node counts. */
+  private boolean awaitsChange() {
+    final int number = replica.configuration().number();
+    final Configuration latest = replica.latestConfiguration();
+    return (latest.number() > number && takesPart(latest, nodeId))
+        || (changingNumber == number && clock.nanoTime() - changingNs < changeNs);
   }
 
-  private boolean isReserved() {
+  private boolean isVoterOccupied() {
     for (int i = 0; i < occupations.size(); i++) {
-      final int id = occupations.get(i).nodeId;
-      if (takesPart(id) ? !canLoseAnother() : isUnknownVoter(id)) {
+      if (takesPart(occupations.get(i).nodeId)) {
         return true;
       }
     }
     return false;
   }
 
-  /** A node that has taken the permit votes in a configuration whose quorums are unknown here. */
-  private boolean isUnknownVoter(final int id) {
-    return !takesPart(id) && permit.lacksConsentOf(id);
-  }
-
   private boolean areAllOverdue() {
     final long nowNs = clock.nanoTime();
     for (int i = 0; i < occupations.size(); i++) {
       final Occupation occupation = occupations.get(i);
-      final boolean isVoter = takesPart(occupation.nodeId) || isUnknownVoter(occupation.nodeId);
-      if (isVoter && occupation.query.ageNs() + nowNs - occupation.announcedNs < timeoutNs) {
+      final long ageNs = occupation.query.ageNs() + nowNs - occupation.announcedNs;
+      if (takesPart(occupation.nodeId) && ageNs < timeoutNs) {
         return false;
       }
     }

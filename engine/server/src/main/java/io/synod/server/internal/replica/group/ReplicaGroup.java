@@ -198,6 +198,7 @@ public final class ReplicaGroup implements AutoCloseable {
     port = createPortCheck(env.clients());
     decoder.slowQueryHandler(quarantine::onAnnounced);
     decoder.permitHandler(permit);
+    decoder.changeHandler(reserve::expectChange);
     survey = createSurvey(config.replica());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes = createChangeCoordinator(introductions);
@@ -784,8 +785,7 @@ public final class ReplicaGroup implements AutoCloseable {
                 slowness.percent(),
                 transferRule.backoffSeconds());
     final MemberSurvey survey =
-        new MemberSurvey(
-            settings, store.incarnation(), replica.status(), encoder, report, reserve::onDrain);
+        new MemberSurvey(settings, store.incarnation(), replica.status(), encoder, report);
     decoder.memberHandler(survey);
     return survey;
   }

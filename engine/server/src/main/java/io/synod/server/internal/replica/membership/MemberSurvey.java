@@ -25,7 +25,6 @@ public final class MemberSurvey implements MemberHandler {
   private final ReplicaStatus replica;
   private final PeerEncoder encoder;
   private final Supplier<MemberReport> ownReport;
-  private final Runnable onDrain;
   private final Round[] rounds = new Round[ROUNDS];
   private final Map<Integer, Received> received = new HashMap<>();
   private long nextRound;
@@ -35,18 +34,12 @@ public final class MemberSurvey implements MemberHandler {
 
   private record Received(Round round, MemberReport report) {}
 
-  /**
-   * Creates the survey of one node.
-   *
-   * @param onDrain runs before this node answers a leader that is about to propose a change.
-   */
   public MemberSurvey(
       final ReplicaSettings settings,
       final long incarnation,
       final ReplicaStatus replica,
       final PeerEncoder encoder,
-      final Supplier<MemberReport> ownReport,
-      final Runnable onDrain) {
+      final Supplier<MemberReport> ownReport) {
     nodeId = settings.nodeId();
     timeoutNs = settings.electionTimeoutNs();
     // A follower learns that an instance is chosen only from the next message, a window later.
@@ -54,7 +47,6 @@ public final class MemberSurvey implements MemberHandler {
     this.replica = replica;
     this.encoder = encoder;
     this.ownReport = ownReport;
-    this.onDrain = onDrain;
     // Answers to the probes of an earlier incarnation may still arrive.
     nextRound = incarnation << Integer.SIZE;
   }
@@ -75,7 +67,7 @@ public final class MemberSurvey implements MemberHandler {
     received.values().removeIf(each -> round.nonce() - each.round().nonce() >= ROUNDS);
     for (final Member member : replica.latestConfiguration().members()) {
       if (member.id() != nodeId) {
-        encoder.memberProbe(member.id(), round.nonce(), replica.isDraining());
+        encoder.memberProbe(member.id(), round.nonce(), replica.isDrainingForChange());
       }
     }
     onMemberReport(nodeId, round.nonce(), ownReport.get());
@@ -120,10 +112,7 @@ public final class MemberSurvey implements MemberHandler {
   }
 
   @Override
-  public void onMemberProbe(final int from, final long nonce, final boolean isDraining) {
-    if (isDraining) {
-      onDrain.run();
-    }
+  public void onMemberProbe(final int from, final long nonce) {
     encoder.memberReport(from, nonce, ownReport.get());
   }
 

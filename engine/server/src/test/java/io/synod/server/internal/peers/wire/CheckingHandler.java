@@ -56,7 +56,7 @@ public final class CheckingHandler
   }
 
   @Override
-  public void onMemberProbe(final int from, final long nonce, final boolean isDraining) {
+  public void onMemberProbe(final int from, final long nonce) {
     check(from, true);
   }
 

@@ -302,7 +302,7 @@ class ChangeCoordinatorTest {
               ClockHandler.NONE,
               new CountingListener());
       final MemberSurvey survey =
-          new MemberSurvey(settings, 1, replica.status(), encoder, this::report, () -> {});
+          new MemberSurvey(settings, 1, replica.status(), encoder, this::report);
       decoder.memberHandler(survey);
       coordinator =
           new ChangeCoordinator(

@@ -2,7 +2,6 @@ package io.synod.simulator.internal.run;
 
 import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
@@ -177,41 +176,59 @@ class QuorumReserveTest {
     assertAnswers(cluster.node(5));
   }
 
-  /** Either the promoted node or an old voter learns of the promotion 80 ms after the others. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldKeepAQuorumIfQueriesHangDuringAPromotion(final boolean isPromotedLate) {
+  @Test
+  void shouldKeepAQuorumIfThePromotedNodeIsTheLastToKnow() {
     start(THREE_AND_OBSERVER);
-    final SimulatedNode promoted = cluster.node(4);
-    final SimulatedNode early = isPromotedLate ? nodes.get(1) : promoted;
-    final SimulatedNode late = isPromotedLate ? promoted : nodes.get(1);
-    cluster.network().filter((from, to, message) -> to != late.id() || isNotAboutTheLog(message));
-    promote(promoted);
-    assertTrue(cluster.runUntil(() -> hasChanged(early), SECOND));
 
-    scan(early, HOUR);
-    cluster.runFor(20 * MILLISECOND);
-    scan(late, HOUR);
-    cluster.runFor(60 * MILLISECOND);
-    assertFalse(hasChanged(late));
-    cluster.network().filter((from, to, message) -> true);
-    cluster.runFor(7 * SECOND);
+    hangDuringPromotion(nodes.get(1), cluster.node(4), Message.MemberProbe.class);
 
     commit();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepAQuorumIfAVoterMissesAPromotion(final boolean hadConsents) {
+    start(THREE_AND_OBSERVER);
+    final SimulatedNode promoted = cluster.node(4);
+    if (hadConsents) {
+      changeAndWait(new Edit.Promote(promoted.id()));
+      assertAnswers(promoted);
+      changeAndWait(new Edit.Demote(promoted.id()));
+    }
+
+    hangDuringPromotion(promoted, nodes.get(1), Message.QueryPermit.class);
+
+    commit();
+  }
+
+  @Test
+  void shouldNotWaitForADemotedNodeThatAskedForThePermitLate() {
+    start(THREE_AND_OBSERVER);
+    final SimulatedNode demoted = cluster.node(4);
+    changeAndWait(new Edit.Promote(demoted.id()));
+    cluster.network().filter((from, to, message) -> to != demoted.id());
+    changeAndWait(new Edit.Demote(demoted.id()));
+    assertAnswers(demoted);
+    cluster.network().filter((from, to, message) -> true);
+    cluster.runFor(2 * SECOND);
+
+    hangInTurn(List.of(demoted), SECOND);
+
+    assertAnswers(nodes.get(0));
   }
 
   @Test
   void shouldLetAnObserverGoOnAfterAChangeThatWasNeverChosen() {
     start(THREE_AND_OBSERVER);
     final SimulatedNode leader = nodes.get(0);
-    promote(cluster.node(4));
-    assertTrue(cluster.runUntil(() -> leader.replica().status().isDraining(), SECOND));
+    change(new Edit.Promote(4));
+    assertTrue(cluster.runUntil(() -> leader.replica().status().isDrainingForChange(), SECOND));
     cluster.network().filter((from, to, message) -> to != leader.id());
     cluster.runFor(20 * MILLISECOND);
     cluster.crash(leader.id());
 
     assertAnswers(cluster.node(4));
-    assertFalse(hasChanged(cluster.node(4)));
+    assertEquals(1, configurationOf(cluster.node(4)));
   }
 
   /** The hanging queries wait for a harmless scan, and must not start together after it. */
@@ -292,17 +309,44 @@ class QuorumReserveTest {
     return new Configuration(1, members, Quorums.majority(3));
   }
 
-  private static boolean isNotAboutTheLog(final Message message) {
-    return message instanceof Message.MemberProbe || message instanceof Message.QueryPermit;
+  private static int configurationOf(final SimulatedNode node) {
+    return node.replica().status().configuration().number();
   }
 
-  private static boolean hasChanged(final SimulatedNode node) {
-    return node.replica().status().configuration().number() > 1;
+  private void change(final Edit edit) {
+    final SimulatedNode leader = cluster.leader();
+    final ChangeRequest request = new ChangeRequest(configurationOf(leader), 0, 0, List.of(edit));
+    GroupProcess.of(leader).group().changeMembership(request);
   }
 
-  private void promote(final SimulatedNode observer) {
-    final List<Edit> edits = List.of(new Edit.Promote(observer.id()));
-    GroupProcess.of(nodes.get(0)).group().changeMembership(new ChangeRequest(1, 0, 0, edits));
+  private void changeAndWait(final Edit edit) {
+    final int number = configurationOf(cluster.leader());
+    change(edit);
+    cluster.runFor(3 * SECOND);
+    assertEquals(number + 1, configurationOf(cluster.leader()));
+  }
+
+  /** Promotes node 4. For a while, the late node receives only the permit and the given message. */
+  private void hangDuringPromotion(
+      final SimulatedNode early, final SimulatedNode late, final Class<?> received) {
+    final int number = configurationOf(late);
+    cluster
+        .network()
+        .filter(
+            (from, to, message) ->
+                to != late.id()
+                    || received.isInstance(message)
+                    || message instanceof Message.QueryPermit);
+    change(new Edit.Promote(4));
+    assertTrue(cluster.runUntil(() -> configurationOf(early) > number, 3 * SECOND));
+
+    scan(early, HOUR);
+    cluster.runFor(20 * MILLISECOND);
+    scan(late, HOUR);
+    cluster.runFor(60 * MILLISECOND);
+    assertEquals(number, configurationOf(late));
+    cluster.network().filter((from, to, message) -> true);
+    cluster.runFor(7 * SECOND);
   }
 
   private void start(final Configuration members) {
