@@ -177,12 +177,15 @@ class QuorumReserveTest {
   }
 
   @Test
-  void shouldKeepAQuorumIfThePromotedNodeIsTheLastToKnow() {
+  void shouldKeepAQuorumIfTwoNodesHaveOnlyHeardOfTheDrainBeforeAPromotion() {
     start(THREE_AND_OBSERVER);
+    final List<SimulatedNode> late = List.of(cluster.node(4), nodes.get(1));
+    assertAnswers(nodes.get(1));
+    promoteUnnoticedBy(late, Message.MemberProbe.class);
 
-    hangDuringPromotion(nodes.get(1), cluster.node(4), Message.MemberProbe.class);
+    late.forEach(node -> scan(node, HOUR));
 
-    commit();
+    healAndCommit();
   }
 
   @ParameterizedTest
@@ -195,10 +198,29 @@ class QuorumReserveTest {
       assertAnswers(promoted);
       changeAndWait(new Edit.Demote(promoted.id()));
     }
+    assertAnswers(nodes.get(1));
+    promoteUnnoticedBy(nodes.subList(1, 2), Message.QueryPermit.class);
+    cluster.runFor(20 * MILLISECOND);
 
-    hangDuringPromotion(promoted, nodes.get(1), Message.QueryPermit.class);
+    scan(promoted, HOUR);
+    cluster.runFor(20 * MILLISECOND);
+    scan(nodes.get(1), HOUR);
 
-    commit();
+    healAndCommit();
+  }
+
+  @Test
+  void shouldKeepAQuorumIfAVoterKnowsAPromotionLongBeforeItAppliesIt() {
+    start(THREE_AND_OBSERVER);
+    promoteUnnoticedBy(nodes.subList(1, 2), Message.LatestConfiguration.class);
+    cluster.runFor(20 * MILLISECOND);
+
+    scan(cluster.node(4), HOUR);
+    cluster.runFor(400 * MILLISECOND);
+    scan(nodes.get(1), HOUR);
+    cluster.runFor(400 * MILLISECOND);
+
+    healAndCommit();
   }
 
   @Test
@@ -326,27 +348,24 @@ class QuorumReserveTest {
     assertEquals(number + 1, configurationOf(cluster.leader()));
   }
 
-  /** Promotes node 4. For a while, the late node receives only the permit and the given message. */
-  private void hangDuringPromotion(
-      final SimulatedNode early, final SimulatedNode late, final Class<?> received) {
-    final int number = configurationOf(late);
+  /** Promotes node 4, while the late nodes receive only one type of message. */
+  private void promoteUnnoticedBy(final List<SimulatedNode> late, final Class<?> received) {
+    final int number = configurationOf(nodes.get(0));
     cluster
         .network()
         .filter(
             (from, to, message) ->
-                to != late.id()
-                    || received.isInstance(message)
-                    || message instanceof Message.QueryPermit);
+                !late.contains(cluster.node(to)) || received.isInstance(message));
     change(new Edit.Promote(4));
-    assertTrue(cluster.runUntil(() -> configurationOf(early) > number, 3 * SECOND));
+    assertTrue(cluster.runUntil(() -> configurationOf(nodes.get(0)) > number, 3 * SECOND));
+    late.forEach(node -> assertEquals(number, configurationOf(node)));
+  }
 
-    scan(early, HOUR);
-    cluster.runFor(20 * MILLISECOND);
-    scan(late, HOUR);
+  private void healAndCommit() {
     cluster.runFor(60 * MILLISECOND);
-    assertEquals(number, configurationOf(late));
     cluster.network().filter((from, to, message) -> true);
     cluster.runFor(7 * SECOND);
+    commit();
   }
 
   private void start(final Configuration members) {
