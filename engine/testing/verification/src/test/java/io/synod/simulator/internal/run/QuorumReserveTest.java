@@ -2,6 +2,7 @@ package io.synod.simulator.internal.run;
 
 import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.ReadConsistency;
@@ -338,7 +339,7 @@ class QuorumReserveTest {
   private void change(final Edit edit) {
     final SimulatedNode leader = cluster.leader();
     final ChangeRequest request = new ChangeRequest(configurationOf(leader), 0, 0, List.of(edit));
-    GroupProcess.of(leader).group().changeMembership(request);
+    assertFalse(GroupProcess.of(leader).group().changeMembership(request).isDone());
   }
 
   private void changeAndWait(final Edit edit) {
