@@ -73,10 +73,11 @@ final class SegmentPool {
     try {
       if (Files.size(segment) >= allocated) {
         Files.move(segment, spare, StandardCopyOption.ATOMIC_MOVE);
+        // A power loss must not bring the old name back once the records are gone.
+        disk.sync(segment.getParent());
         // Zero the entire file. It is longer than a new segment if segment.length has been lowered.
         if (disk.zero(spare, Files.size(spare))) {
           disk.sync(spare);
-          disk.sync(segment.getParent());
           isKept = true;
         } else {
           Files.delete(spare);
