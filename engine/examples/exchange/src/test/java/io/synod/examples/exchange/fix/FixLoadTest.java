@@ -348,7 +348,10 @@ class FixLoadTest {
         client.send("H", LONG_STATUS);
         last = client.expect("49=SYNOD");
       } while (last.isSetField(150));
-      await(() -> !engine(name).hasResponder());
+      // If the gateway has read the unanswered request, it expects it again only after lingering.
+      final int unanswered = client.next - 1;
+      await(
+          () -> !engine(name).hasResponder() && engine(name).getExpectedTargetNum() == unanswered);
       return last;
     }
   }
