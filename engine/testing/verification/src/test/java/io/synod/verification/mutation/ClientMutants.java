@@ -30,7 +30,7 @@ final class ClientMutants {
                   "if (false) {")
               .failsTest(ADMISSION, "shouldFenceEveryConnectionWithALowerEpoch"),
           mutant("throttle ignored", "a throttled command stays out of the log")
-              .edit("RequestChecks", "if (delayNs != 0) {", "if (false) {")
+              .edit("RequestChecks", "return throttle == null ? 0", "return true ? 0")
               .failsTest(THROTTLE, "shouldProposeOnlyTheCommandsThatPassAndServeOthersMeanwhile"));
 
   private ClientMutants() {}

@@ -30,8 +30,8 @@ final class PrincipalMutants {
           mutant("authorisation skipped on retry", "every attempt at a command is authorised")
               .edit(
                   "RequestChecks",
-                  "authoriser == null ? null",
-                  "authoriser == null || (kind == Request.COMMAND && run.sequence() > 1) ? null"),
+                  "authorise(verdict.party,",
+                  "run.sequence() > 1 ? null : authorise(verdict.party,"),
           mutant("principal without a session limit", "one principal cannot use up the sessions")
               .edit(
                   "SessionAdmission",
@@ -43,7 +43,7 @@ final class PrincipalMutants {
               .edit(
                   "RequestChecks",
                   "authoriser == null ? null",
-                  "authoriser == null || kind == Request.QUERY ? null"),
+                  "authoriser == null || operation == Operation.QUERY ? null"),
           mutant("rejected command applied", "a rejected command is not applied")
               .edit(
                   "CommandApplier",
