@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -225,6 +226,38 @@ class QuorumReserveTest {
   }
 
   @Test
+  void shouldRememberANodeThatHungAndFailedBeforeItsPromotionWasApplied() {
+    start(THREE_AND_OBSERVER);
+    final SimulatedNode late = nodes.get(1);
+    promoteUnnoticedBy(List.of(late), Message.LatestConfiguration.class, Message.SlowQuery.class);
+    cluster.runFor(20 * MILLISECOND);
+    hangAndKill(cluster.node(4));
+    cluster.runFor(2 * SECOND);
+
+    scan(late, HOUR);
+
+    healAndCommit();
+  }
+
+  @Test
+  void shouldNotTakeAProbeDuringATransferForTheSignOfAChange() {
+    start(THREE_AND_OBSERVER);
+    final SimulatedNode leader = nodes.get(0);
+    final int successor = nodes.get(1).id();
+    cluster.network().filter((from, to, message) -> to != successor);
+    commit();
+    cluster.act(leader, () -> leader.replica().transferLeadership(successor));
+    GroupProcess.of(leader).group().listMembers();
+    cluster.runFor(20 * MILLISECOND);
+
+    final ScanningClient reader = scan(cluster.node(4), MILLISECOND / 10);
+    cluster.runFor(20 * MILLISECOND);
+
+    assertTrue(leader.replica().status().isTransferringLeadership());
+    assertTrue(reader.answers() > 0);
+  }
+
+  @Test
   void shouldNotWaitForADemotedNodeThatAskedForThePermitLate() {
     start(THREE_AND_OBSERVER);
     final SimulatedNode demoted = cluster.node(4);
@@ -349,14 +382,15 @@ class QuorumReserveTest {
     assertEquals(number + 1, configurationOf(cluster.leader()));
   }
 
-  /** Promotes node 4, while the late nodes receive only one type of message. */
-  private void promoteUnnoticedBy(final List<SimulatedNode> late, final Class<?> received) {
+  /** Promotes node 4, while the late nodes receive only the given types of message. */
+  private void promoteUnnoticedBy(final List<SimulatedNode> late, final Class<?>... received) {
     final int number = configurationOf(nodes.get(0));
     cluster
         .network()
         .filter(
             (from, to, message) ->
-                !late.contains(cluster.node(to)) || received.isInstance(message));
+                !late.contains(cluster.node(to))
+                    || Stream.of(received).anyMatch(type -> type.isInstance(message)));
     change(new Edit.Promote(4));
     assertTrue(cluster.runUntil(() -> configurationOf(nodes.get(0)) > number, 3 * SECOND));
     late.forEach(node -> assertEquals(number, configurationOf(node)));
