@@ -61,8 +61,9 @@
     <enum name="PermitStep" encodingType="uint8">
       <validValue name="REQUEST" description="Asks for the receiver's consent">0</validValue>
       <validValue name="ULTIMATUM" description="Repeats a request that has long been unanswered. A receiver that was stalled consents even if it comes first">1</validValue>
-      <validValue name="DEFERRAL" description="The sender comes first, and consents after its turn">2</validValue>
+      <validValue name="DEFERRAL" description="The sender comes first or holds the queries back, and consents later">2</validValue>
       <validValue name="CONSENT" description="The sender starts no query until the receiver consents in return">3</validValue>
+      <validValue name="REFUSAL" description="The sender rejects all queries, because a hung voter is missing">4</validValue>
     </enum>
   </types>
 

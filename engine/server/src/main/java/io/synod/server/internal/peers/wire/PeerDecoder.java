@@ -712,7 +712,7 @@ public final class PeerDecoder {
   private boolean onQueryPermit(final int from, final DirectBuffer buffer, final int body) {
     queryPermit.wrap(buffer, body, blockLength, version);
     final long ticket = queryPermit.ticket();
-    if (ticket < 1 || ticket > MAX_INSTANCE || queryPermit.stepRaw() > PermitStep.CONSENT.value()) {
+    if (ticket < 1 || ticket > MAX_INSTANCE || queryPermit.stepRaw() > PermitStep.REFUSAL.value()) {
       return false;
     }
     if (sender.configuration() > latestNumber) {

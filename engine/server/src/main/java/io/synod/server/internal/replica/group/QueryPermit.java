@@ -45,6 +45,7 @@ final class QueryPermit implements PermitHandler {
   private static final class Peer {
     final int id;
     boolean hasConsented;
+    boolean hasRefused;
 
     /** The ticket of this node's unanswered request, if there is one. */
     long asked;
@@ -88,6 +89,7 @@ final class QueryPermit implements PermitHandler {
   private long backlogSinceNs;
   private boolean isWantedInCycle;
   private boolean isHeldInCycle;
+  private PermitStep consentStep = PermitStep.CONSENT;
 
   QueryPermit(
       final int nodeId,
@@ -155,6 +157,23 @@ final class QueryPermit implements PermitHandler {
     }
   }
 
+  /**
+   * Sets what this node sends in place of a consent. Any other answer has the effect of a lost
+   * consent, except that the peer cannot presume it, so the peer repeats its request.
+   */
+  void consentWith(final PermitStep step) {
+    consentStep = step;
+  }
+
+  /** Returns true if a peer's latest answer to an open request is a refusal. */
+  boolean isRefused() {
+    boolean isRefused = false;
+    for (final Peer peer : peers) {
+      isRefused |= peer.hasRefused && !peer.allowsQueries();
+    }
+    return isRefused;
+  }
+
   @Override
   public void onQueryPermit(final int from, final PermitStep step, final long number) {
     updatePeers();
@@ -163,6 +182,7 @@ final class QueryPermit implements PermitHandler {
       onRequest(peer, number, step == PermitStep.ULTIMATUM);
     } else if (peer.asked == number) {
       peer.unansweredRequests = 0;
+      peer.hasRefused = step == PermitStep.REFUSAL;
       if (step == PermitStep.CONSENT) {
         peer.hasConsented = true;
         peer.asked = NO_TICKET;
@@ -174,7 +194,7 @@ final class QueryPermit implements PermitHandler {
     highestTicket = Math.max(highestTicket, number);
     if (isUltimatum && number == peer.granted && !peer.hasConsented) {
       // A peer that hears nothing repeats its request for ever, which must not stop the queries.
-      sender.send(peer.id, PermitStep.CONSENT, number);
+      sender.send(peer.id, consentStep, number);
     } else if (!comesBefore(peer, number)) {
       consent(peer, number);
     } else if (isUltimatum && hasBacklog) {
@@ -219,11 +239,12 @@ final class QueryPermit implements PermitHandler {
   /** This also withdraws the own request, or else two consents could cross and both count. */
   private void consent(final Peer peer, final long number) {
     peer.hasConsented = false;
+    peer.hasRefused = false;
     peer.asked = NO_TICKET;
     peer.unansweredRequests = 0;
     peer.deferred = NO_TICKET;
     peer.granted = number;
-    sender.send(peer.id, PermitStep.CONSENT, number);
+    sender.send(peer.id, consentStep, number);
   }
 
   private void sendRequest(final Peer peer) {

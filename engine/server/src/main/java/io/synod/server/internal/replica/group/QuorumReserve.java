@@ -1,7 +1,9 @@
 package io.synod.server.internal.replica.group;
 
+import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
+import io.synod.paxos.Predecessor;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.ReplicaStatus;
@@ -97,13 +99,13 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
     if (!takesPart(nodeId)) {
       return Verdict.RUN;
     }
-    final boolean isReserved = isVoterOccupied() && !canLoseAnother();
+    final boolean isReserved = isReserved();
     if (isReserved && areAllOverdue()) {
       return Verdict.REJECT;
     }
     // A reserved node asks too, so that a series of slow queries on its peers cannot overtake it.
     if (!permit.tryAcquire() || isReserved) {
-      return Verdict.WAIT;
+      return permit.isRefused() ? Verdict.REJECT : Verdict.WAIT;
     }
     permit.onUsed();
     return Verdict.RUN;
@@ -120,7 +122,10 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
     changingNs = clock.nanoTime();
   }
 
-  /** Ends the occupations whose end will not be announced. */
+  /**
+   * Ends the occupations whose end will not be announced. A reserved node gives no consent, because
+   * a peer that has joined or restarted since the last announcement knows of no occupation.
+   */
   void doSlowWork(final long nowNs, final MemberSurvey survey) {
     for (int i = occupations.size() - 1; i >= 0; i--) {
       final Occupation occupation = occupations.get(i);
@@ -128,14 +133,15 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
         occupations.remove(i);
       }
     }
+    permit.consentWith(isReserved() ? objection() : PermitStep.CONSENT);
   }
 
   /** A node that a runaway has silenced is lost until it reports that it can vote again. */
   private boolean isStillLost(
       final Occupation occupation, final MemberSurvey survey, final long nowNs) {
     final int id = occupation.nodeId;
-    final boolean isVoter = takesPart(id) || takesPart(replica.latestConfiguration(), id);
-    if (occupation.query.state() != SlowQuery.State.RUNAWAY || !isVoter) {
+    final boolean isNeeded = isVoter(id) || takesPart(replica.latestConfiguration(), id);
+    if (occupation.query.state() != SlowQuery.State.RUNAWAY || !isNeeded) {
       return false;
     }
     if (!occupation.isSurveyed) {
@@ -154,17 +160,22 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   private boolean awaitsChange() {
     final int number = replica.configuration().number();
     final Configuration latest = replica.latestConfiguration();
-    return (latest.number() > number && takesPart(latest, nodeId))
+    return replica.isDrainingForChange()
+        || (latest.number() > number && takesPart(latest, nodeId))
         || (changingNumber == number && clock.nanoTime() - changingNs < changeNs);
   }
 
-  private boolean isVoterOccupied() {
+  private boolean isReserved() {
     for (int i = 0; i < occupations.size(); i++) {
-      if (takesPart(occupations.get(i).nodeId)) {
-        return true;
+      if (isVoter(occupations.get(i).nodeId)) {
+        return !canLoseAnother();
       }
     }
     return false;
+  }
+
+  private PermitStep objection() {
+    return areAllOverdue() ? PermitStep.REFUSAL : PermitStep.DEFERRAL;
   }
 
   private boolean areAllOverdue() {
@@ -172,7 +183,7 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
     for (int i = 0; i < occupations.size(); i++) {
       final Occupation occupation = occupations.get(i);
       final long ageNs = occupation.query.ageNs() + nowNs - occupation.announcedNs;
-      if (takesPart(occupation.nodeId) && ageNs < timeoutNs) {
+      if (isVoter(occupation.nodeId) && ageNs < timeoutNs) {
         return false;
       }
     }
@@ -203,6 +214,17 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
       }
     }
     return null;
+  }
+
+  /** A removed voter is still missed until its replacement has taken over its roles. */
+  private boolean isVoter(final int id) {
+    final List<Member> members = replica.configuration().members();
+    boolean isBeingReplaced = false;
+    for (int i = 0; i < members.size(); i++) {
+      final Predecessor predecessor = members.get(i).predecessor();
+      isBeingReplaced |= predecessor.id() == id && predecessor.isPending();
+    }
+    return isBeingReplaced || takesPart(id);
   }
 
   private boolean takesPart(final int id) {

@@ -1,5 +1,6 @@
 package io.synod.simulator.internal.node;
 
+import io.synod.codec.peer.PermitStep;
 import io.synod.server.internal.replica.group.CallbackWatchdog;
 import io.synod.server.internal.statemachine.CallbackGate;
 import io.synod.simulator.SimulationFailure;
@@ -132,6 +133,8 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   public void onSend(final int to, final Message message, final boolean isSent) {
     if (message instanceof Message.SlowQuery) {
       knowsSlowQuery = true;
+    } else if (isRefusal(message) && !knowsSlowQuery) {
+      throw new SimulationFailure("the permit was refused without a slow query: node=" + node.id());
     } else if (isChecking && !isKeepAlive(message)) {
       throw new SimulationFailure(
           "a keep-alive may extend a lease or count as a vote: node=" + node.id() + " " + message);
@@ -143,7 +146,11 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
 
   @Override
   public void afterReceive(final int from, final Message message) {
-    knowsSlowQuery |= message instanceof Message.SlowQuery;
+    knowsSlowQuery |= message instanceof Message.SlowQuery || isRefusal(message);
+  }
+
+  private static boolean isRefusal(final Message message) {
+    return message instanceof Message.QueryPermit permit && permit.step() == PermitStep.REFUSAL;
   }
 
   private void check(final long stalledNs) {

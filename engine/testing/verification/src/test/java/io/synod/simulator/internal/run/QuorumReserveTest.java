@@ -9,6 +9,7 @@ import io.synod.api.ReadConsistency;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
+import io.synod.paxos.Replica;
 import io.synod.paxos.Role;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.replica.membership.Edit;
@@ -24,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -239,6 +241,73 @@ class QuorumReserveTest {
     healAndCommit();
   }
 
+  /** The observer does not wait for a change for as long as the leader's query takes to fail. */
+  @Test
+  void shouldKeepAQuorumIfTheLeaderGetsAHangingQueryDuringAPromotion() {
+    start(THREE_AND_OBSERVER);
+
+    hangLeaderAfterProposing(new Edit.Promote(4));
+    hangInTurn(List.of(cluster.node(4)), 3 * SECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldKeepAQuorumIfTheLeaderGetsAHangingQueryDuringADemotion() {
+    start(FIVE);
+    hangInTurn(nodes.subList(1, 2), SECOND);
+
+    hangLeaderAfterProposing(new Edit.Demote(nodes.get(2).id()));
+    cluster.runFor(10 * SECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldKeepAQuorumIfAVoterJoinsAfterAHang() {
+    start(THREE);
+    hangInTurn(nodes.subList(1, 2), SECOND);
+    changeAndWait(new Edit.Add("node4:9000", false));
+    final SimulatedNode joined = join(4);
+    changeAndWait(new Edit.Promote(joined.id()));
+
+    final ScanningClient culprit = scan(joined, HOUR);
+    cluster.runFor(7 * SECOND);
+
+    commit();
+    assertTrue(culprit.answers() > 0, "a rejection");
+  }
+
+  @Test
+  void shouldKeepAQuorumIfAHealthyVoterRestartsAfterTheHungOneWasKilled() {
+    start(THREE);
+    hangAndKill(nodes.get(1));
+    final SimulatedNode restarted = nodes.get(2);
+    cluster.crash(restarted.id());
+    cluster.start(restarted.id());
+    GroupProcess.of(restarted).watchdog().fillHeapIn(HOUR);
+
+    hangInTurn(List.of(restarted), SECOND);
+
+    commit();
+  }
+
+  @Test
+  void shouldHoldQueriesUntilTheReplacementOfAHungVoterVotes() {
+    start(THREE);
+    final Edit replacement = new Edit.Replace(hangAndKill(nodes.get(1)), "node4:9000");
+    changeAndWait(replacement);
+    final ScanningClient culprit = scan(nodes.get(2), HOUR);
+    cluster.runFor(7 * SECOND);
+    culprit.close();
+    commit();
+
+    join(4);
+    changeAndWait(replacement);
+
+    assertAnswers(nodes.get(0));
+  }
+
   @Test
   void shouldNotTakeAProbeDuringATransferForTheSignOfAChange() {
     start(THREE_AND_OBSERVER);
@@ -247,7 +316,7 @@ class QuorumReserveTest {
     cluster.network().filter((from, to, message) -> to != successor);
     commit();
     cluster.act(leader, () -> leader.replica().transferLeadership(successor));
-    GroupProcess.of(leader).group().listMembers();
+    assertFalse(GroupProcess.of(leader).group().listMembers().isDone());
     cluster.runFor(20 * MILLISECOND);
 
     final ScanningClient reader = scan(cluster.node(4), MILLISECOND / 10);
@@ -394,6 +463,35 @@ class QuorumReserveTest {
     change(new Edit.Promote(4));
     assertTrue(cluster.runUntil(() -> configurationOf(nodes.get(0)) > number, 3 * SECOND));
     late.forEach(node -> assertEquals(number, configurationOf(node)));
+  }
+
+  /** Delays the votes for a change, as a disk would, until the leader has received the query. */
+  private void hangLeaderAfterProposing(final Edit edit) {
+    final SimulatedNode leader = nodes.get(0);
+    assertAnswers(leader);
+    cluster.runFor(100 * MILLISECOND);
+    final Replica replica = leader.replica();
+    final BooleanSupplier isProposed =
+        () -> replica.status().isDrainingForChange() && !replica.mayProposeChange();
+    change(edit);
+    assertTrue(cluster.runUntil(replica::mayProposeChange, SECOND));
+    assertTrue(cluster.runUntil(isProposed, SECOND));
+    cluster.network().filter((from, to, message) -> !(message instanceof Message.Accepted));
+    scan(leader, HOUR);
+    cluster.runFor(3 * MILLISECOND);
+    cluster.network().filter((from, to, message) -> true);
+    cluster.runFor(50 * MILLISECOND);
+  }
+
+  /** Starts a node that the cluster has added, and lets it catch up. */
+  private SimulatedNode join(final int id) {
+    cluster.join(id, cluster.leader().replica().status().configuration());
+    final SimulatedNode node = cluster.node(id);
+    node.inService(true);
+    cluster.start(id);
+    cluster.runFor(3 * SECOND);
+    GroupProcess.of(node).watchdog().fillHeapIn(HOUR);
+    return node;
   }
 
   private void healAndCommit() {
