@@ -4,6 +4,7 @@ import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.peers.wire.PermitHandler;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
@@ -165,11 +166,11 @@ final class QueryPermit implements PermitHandler {
     consentStep = step;
   }
 
-  /** Returns true if a peer's latest answer to an open request is a refusal. */
-  boolean isRefused() {
+  /** Returns true if a peer's latest answer is a refusal, and that peer is not down. */
+  boolean isRefused(final IntPredicate isDown) {
     boolean isRefused = false;
     for (final Peer peer : peers) {
-      isRefused |= peer.hasRefused && !peer.allowsQueries();
+      isRefused |= peer.hasRefused && !isDown.test(peer.id);
     }
     return isRefused;
   }

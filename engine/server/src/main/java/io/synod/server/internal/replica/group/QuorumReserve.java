@@ -100,12 +100,12 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
       return Verdict.RUN;
     }
     final boolean isReserved = isReserved();
-    if (isReserved && areAllOverdue()) {
+    if ((isReserved && areAllOverdue()) || permit.isRefused(isSilent)) {
       return Verdict.REJECT;
     }
     // A reserved node asks too, so that a series of slow queries on its peers cannot overtake it.
     if (!permit.tryAcquire() || isReserved) {
-      return permit.isRefused() ? Verdict.REJECT : Verdict.WAIT;
+      return Verdict.WAIT;
     }
     permit.onUsed();
     return Verdict.RUN;
@@ -140,7 +140,10 @@ final class QuorumReserve implements QueryQuarantine.Reserve {
   private boolean isStillLost(
       final Occupation occupation, final MemberSurvey survey, final long nowNs) {
     final int id = occupation.nodeId;
-    final boolean isNeeded = isVoter(id) || takesPart(replica.latestConfiguration(), id);
+    final boolean isNeeded =
+        takesPart(id)
+            || takesPart(replica.latestConfiguration(), id)
+            || (isVoter(id) && !canLoseAnother());
     if (occupation.query.state() != SlowQuery.State.RUNAWAY || !isNeeded) {
       return false;
     }

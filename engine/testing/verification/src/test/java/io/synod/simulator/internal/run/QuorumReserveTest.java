@@ -278,15 +278,22 @@ class QuorumReserveTest {
     assertTrue(culprit.answers() > 0, "a rejection");
   }
 
-  @Test
-  void shouldKeepAQuorumIfAHealthyVoterRestartsAfterTheHungOneWasKilled() {
+  /** The restarted voter must not presume the consent of a busy voter that has refused it. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 350})
+  void shouldKeepAQuorumIfAHealthyVoterRestartsAfterTheHungOneWasKilled(final int stallMs) {
     start(THREE);
     hangAndKill(nodes.get(1));
     final SimulatedNode restarted = nodes.get(2);
     cluster.crash(restarted.id());
     cluster.start(restarted.id());
     GroupProcess.of(restarted).watchdog().fillHeapIn(HOUR);
+    final ScanningClient reader = scan(restarted, MILLISECOND);
+    cluster.runFor(4 * SECOND);
+    reader.close();
 
+    nodes.get(0).spend((stallMs + 50) * MILLISECOND);
+    cluster.runFor(stallMs * MILLISECOND);
     hangInTurn(List.of(restarted), SECOND);
 
     commit();
@@ -304,6 +311,19 @@ class QuorumReserveTest {
 
     join(4);
     changeAndWait(replacement);
+
+    assertAnswers(nodes.get(0));
+  }
+
+  @Test
+  void shouldForgetAHungVoterWhoseReplacementWasAbandoned() {
+    start(THREE);
+    changeAndWait(new Edit.Replace(hangAndKill(nodes.get(1)), "node4:9000"));
+    changeAndWait(new Edit.Add("node5:9000", false));
+    changeAndWait(new Edit.Promote(join(5).id()));
+
+    cluster.crash(nodes.get(2).id());
+    cluster.runFor(3 * SECOND);
 
     assertAnswers(nodes.get(0));
   }
