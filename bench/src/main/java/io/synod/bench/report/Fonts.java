@@ -4,11 +4,11 @@ import java.awt.Font;
 import java.awt.font.FontRenderContext;
 
 /** Checks whether this JRE can draw text. A server often has neither fontconfig nor a font. */
-final class Fonts {
-  static final String MISSING =
+public final class Fonts {
+  public static final String MISSING =
       "plots cannot be drawn, because the JRE cannot load a font: install fontconfig and a font";
 
-  static final boolean ARE_AVAILABLE = canMeasureText();
+  public static final boolean ARE_AVAILABLE = canMeasureText();
 
   private Fonts() {}
 

@@ -78,6 +78,11 @@ public record LatencyReport(
 
   /** Writes the percentile distribution in HdrHistogram's text format, in microseconds. */
   public void writeHgrm(final Path file) throws IOException {
+    writeHgrm(file, latencies);
+  }
+
+  /** Writes latencies that were recorded in nanoseconds, as {@link #writeHgrm(Path)} does. */
+  public static void writeHgrm(final Path file, final Histogram latencies) throws IOException {
     try (OutputStream stream = Files.newOutputStream(file);
         PrintStream text = new PrintStream(stream, false, StandardCharsets.UTF_8)) {
       latencies.outputPercentileDistribution(text, TICKS_PER_HALF_DISTANCE, NS_PER_US);

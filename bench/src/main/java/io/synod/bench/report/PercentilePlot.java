@@ -26,7 +26,7 @@ public final class PercentilePlot {
   public static void write(
       final Path file, final String title, final String note, final Map<String, Histogram> curves)
       throws IOException {
-    final Plot plot = new Plot(title, "percentile of commands   (" + note + ")", "latency");
+    final Plot plot = new Plot(title, "percentile   (" + note + ")", "latency");
     plot.logarithmicX();
     plot.labelX(PercentilePlot::percentile);
     curves.forEach((name, latencies) -> addLine(plot, name, latencies));

@@ -33,7 +33,7 @@ public final class Plot {
   private static final float LINE_WIDTH = 2.4f;
   private static final int DOT_SIZE = 10;
   private static final int MAX_MARKED = 9;
-  private static final double MIN_US = 0.1;
+  private static final double ZERO_US = 0.1;
   private static final String PNG = ".png";
   private static final String SVG = ".svg";
   private static final String SVG_NAMESPACE = "http://www.w3.org/2000/svg";
@@ -116,7 +116,8 @@ public final class Plot {
   }
 
   private XYSeries add(final String name, final List<Double> x, final List<Double> us) {
-    final List<Double> positive = us.stream().map(each -> Math.max(MIN_US, each)).toList();
+    // A logarithmic axis has no zero.
+    final List<Double> positive = us.stream().map(each -> each > 0 ? each : ZERO_US).toList();
     positive.forEach(times::accept);
     x.forEach(positions::accept);
     final Color color = COLORS[seriesCount++ % COLORS.length];
@@ -181,8 +182,11 @@ public final class Plot {
     if (us >= 1e6 - 1) {
       return String.format(Locale.ROOT, "%.0f s", us / 1e6);
     }
+    if (us < 0.9) {
+      return String.format(Locale.ROOT, "%.0f ns", us * 1e3);
+    }
     return us >= 1e3 - 0.1
         ? String.format(Locale.ROOT, "%.0f ms", us / 1e3)
-        : String.format(Locale.ROOT, us < 0.9 ? "%.1f µs" : "%.0f µs", us);
+        : String.format(Locale.ROOT, "%.0f µs", us);
   }
 }
