@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.TearDown;
  * thread.
  */
 @State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
+@BenchmarkMode({Mode.SampleTime, Mode.AverageTime})
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ReadBenchmark extends ForkedBenchmark {
   /** Gives the checks enough to count, however short the run is. */
