@@ -5,11 +5,13 @@ import io.synod.bench.compare.HostCommand;
 import io.synod.bench.jmh.DiffCommand;
 import io.synod.bench.jmh.JmhCommand;
 import io.synod.bench.jmh.JmhSuite;
+import io.synod.bench.jmh.JmhSummary;
 import io.synod.cli.Arguments;
 import io.synod.cli.Choice;
 import io.synod.cli.FileProblem;
 import io.synod.cli.Table;
 import io.synod.cli.Termination;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,7 +55,8 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--json",
       paramLabel = "FILE",
       description =
-          "Write the results to this file (default: jmh-result.json in the temporary directory).")
+          "Write JMH's results to this file, and the plots and histograms beside it (default:"
+              + " jmh-result.json in the temporary directory).")
   private Path json = Path.of(System.getProperty("java.io.tmpdir"), "jmh-result.json");
 
   @Override
@@ -72,9 +75,23 @@ public final class BenchCommand implements Callable<Integer> {
     FileProblem.checkWritable("--json", json);
     final JmhSuite.Length length =
         smoke ? JmhSuite.Length.SMOKE : quick ? JmhSuite.Length.QUICK : JmhSuite.Length.FULL;
-    final int count = Termination.guard(() -> JmhSuite.run(suites, length, json));
-    spec.commandLine().getOut().println(count + " benchmarks passed the checks of their work");
+    final PrintWriter out = spec.commandLine().getOut();
+    final int count = Termination.guard(() -> JmhSuite.run(suites, length, json, out));
+    out.println(count + " benchmarks passed the checks of their work");
+    summarise(out);
     return 0;
+  }
+
+  private void summarise(final PrintWriter out) throws IOException {
+    final JmhSummary summary = JmhSummary.read(json);
+    out.printf("%n%s%n", summary.table());
+    if (quick || smoke) {
+      out.println("This run was too short for reliable results.");
+    }
+    final List<Path> files = summary.writeLatencies(out);
+    out.println("Files:");
+    out.println("  " + json);
+    files.forEach(file -> out.println("  " + file));
   }
 
   private void list() {
@@ -96,12 +113,8 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private JmhSuite suite(final String name) {
-    for (final JmhSuite suite : JmhSuite.values()) {
-      if (Choice.word(suite).equals(name)) {
-        return suite;
-      }
-    }
-    throw new ParameterException(
-        spec.commandLine(), "unknown benchmark '" + name + "': run synod bench to list them");
+    final String problem = "unknown benchmark '" + name + "': run synod bench to list them";
+    return JmhSuite.named(name)
+        .orElseThrow(() -> new ParameterException(spec.commandLine(), problem));
   }
 }

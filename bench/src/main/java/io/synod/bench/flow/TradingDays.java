@@ -42,7 +42,7 @@ public final class TradingDays {
   /** Adds a note to the output of JMH. */
   public static void reportEnded(final long days) {
     if (days > 0) {
-      System.out.print("(trading days that were ended for lack of ids: " + days + ") ");
+      System.out.println("  trading days that were ended for lack of ids: " + days);
     }
   }
 }

@@ -10,18 +10,21 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.HdrHistogram.Histogram;
 
-/** Reads the parts of JMH's JSON output that {@link DiffCommand} compares. */
+/** Reads the parts of JMH's JSON output that {@link DiffCommand} and {@link JmhSummary} use. */
 final class JmhResults {
+  private static final String SAMPLE = "sample";
   private static final String ALLOCATED = "gc.alloc.rate.norm";
+  private static final int HISTOGRAM_DIGITS = 3;
 
   /** One benchmark in one mode. */
   private static final class Run {
     private String benchmark;
     private String mode;
-    private Map<String, String> params;
+    private Map<String, String> params = Map.of();
     private Score primaryMetric;
-    private Map<String, Score> secondaryMetrics;
+    private Map<String, Score> secondaryMetrics = Map.of();
   }
 
   /**
@@ -34,6 +37,10 @@ final class JmhResults {
     private double[] scoreConfidence;
     private double[][] rawData;
     private String scoreUnit;
+    private Map<String, Double> scorePercentiles;
+
+    /** For each fork and iteration, the pairs of a sampled time and its count. */
+    private double[][][][] rawDataHistogram;
 
     double mean() {
       return mean;
@@ -58,6 +65,40 @@ final class JmhResults {
       return scoreUnit;
     }
 
+    double meanNs() {
+      return mean * nsPerUnit();
+    }
+
+    /** Returns one of the percentiles that JMH computes, such as 99.9. */
+    double percentileNs(final double percentile) {
+      return scorePercentiles.get(Double.toString(percentile)) * nsPerUnit();
+    }
+
+    boolean hasSamples() {
+      return rawDataHistogram != null;
+    }
+
+    /** Returns the samples of all forks and iterations in nanoseconds. */
+    Histogram samples() {
+      final Histogram samples = new Histogram(HISTOGRAM_DIGITS);
+      Arrays.stream(rawDataHistogram)
+          .flatMap(Arrays::stream)
+          .flatMap(Arrays::stream)
+          .forEach(
+              pair ->
+                  samples.recordValueWithCount(Math.round(pair[0] * nsPerUnit()), (long) pair[1]));
+      return samples;
+    }
+
+    private double nsPerUnit() {
+      return switch (scoreUnit) {
+        case "ns/op" -> 1;
+        case "us/op" -> 1e3;
+        case "ms/op" -> 1e6;
+        default -> throw new UserException("a JMH result has the unsupported unit " + scoreUnit);
+      };
+    }
+
     private double bound(final int index) {
       return scoreConfidence == null || !Double.isFinite(scoreConfidence[index])
           ? mean
@@ -66,19 +107,23 @@ final class JmhResults {
   }
 
   /**
-   * The results of one benchmark.
+   * The results of one benchmark in one mode.
    *
+   * @param benchmark the simple name of the class, a dot and the name of the method.
    * @param time the primary score, which is a time per operation or a rate.
    * @param allocated the bytes allocated per operation, or null if they were not measured.
    * @param costs the messages and bytes per operation by name, or empty if the benchmark runs no
    *     nodes.
    */
-  record Result(Score time, Score allocated, Map<String, Score> costs) {
+  record Result(
+      String benchmark,
+      Map<String, String> parameters,
+      String mode,
+      Score time,
+      Score allocated,
+      Map<String, Score> costs) {
     private static Result of(final Run run) {
       final Map<String, Score> costs = new TreeMap<>();
-      if (run.secondaryMetrics == null) {
-        return new Result(run.primaryMetric, null, costs);
-      }
       run.secondaryMetrics.forEach(
           (name, score) -> {
             if (name.startsWith(CostProfiler.PREFIX)) {
@@ -86,9 +131,24 @@ final class JmhResults {
             }
           });
       // In sample mode JMH itself allocates, and more so if the times vary widely.
-      final Score allocated =
-          "sample".equals(run.mode) ? null : run.secondaryMetrics.get(ALLOCATED);
-      return new Result(run.primaryMetric, allocated, costs);
+      final Score allocated = SAMPLE.equals(run.mode) ? null : run.secondaryMetrics.get(ALLOCATED);
+      return new Result(
+          shortName(run.benchmark),
+          new TreeMap<>(run.params),
+          run.mode,
+          run.primaryMetric,
+          allocated,
+          costs);
+    }
+
+    boolean isSampled() {
+      return SAMPLE.equals(mode);
+    }
+
+    private String key() {
+      return benchmark
+          + (parameters.isEmpty() ? "" : " " + parameters)
+          + ("avgt".equals(mode) ? "" : " " + mode);
     }
   }
 
@@ -113,12 +173,15 @@ final class JmhResults {
       if (run == null || run.benchmark == null || run.primaryMetric == null) {
         throw notJmh(file, null);
       }
-      final String name = run.benchmark.replaceFirst("^.*\\.(\\w+\\.\\w+)$", "$1");
-      final String parameters = run.params == null ? "" : " " + new TreeMap<>(run.params);
-      results.put(
-          name + parameters + ("avgt".equals(run.mode) ? "" : " " + run.mode), Result.of(run));
+      final Result result = Result.of(run);
+      results.put(result.key(), result);
     }
     return results;
+  }
+
+  /** Removes the package from the name of a benchmark. */
+  static String shortName(final String benchmark) {
+    return benchmark.replaceFirst("^.*\\.(\\w+\\.\\w+)$", "$1");
   }
 
   private static UserException notJmh(final Path file, final Throwable cause) {

@@ -1,9 +1,12 @@
 package io.synod.bench.jmh;
 
+import io.synod.cli.Choice;
 import io.synod.cli.JvmFlags;
 import io.synod.cli.UserException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.profile.GCProfiler;
@@ -13,7 +16,6 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
-import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** The JMH benchmarks, grouped by the names that {@code synod bench} accepts. */
 public enum JmhSuite {
@@ -46,6 +48,11 @@ public enum JmhSuite {
     this.benchmark = benchmark;
   }
 
+  /** Returns the suite that has this name on the command line, such as {@code order-book}. */
+  public static Optional<JmhSuite> named(final String name) {
+    return Stream.of(values()).filter(suite -> Choice.word(suite).equals(name)).findFirst();
+  }
+
   /** Returns a one-line description for the list of benchmarks. */
   public String description() {
     return description;
@@ -58,10 +65,15 @@ public enum JmhSuite {
   /**
    * Runs the suites, and returns the number of benchmarks that ran.
    *
-   * @param result the file to which the results are written as JSON.
+   * @param result the file to which the results are written as JSON, for {@link JmhSummary}.
+   * @param progress receives a line for each fork, and the output of the forks.
    * @throws UserException if a benchmark or one of its checks fails.
    */
-  public static int run(final List<JmhSuite> suites, final Length length, final Path result) {
+  public static int run(
+      final List<JmhSuite> suites,
+      final Length length,
+      final Path result,
+      final PrintWriter progress) {
     final ChainedOptionsBuilder options =
         new OptionsBuilder()
             // The first profiler starts first and stops last, so its allocations are not attributed
@@ -76,11 +88,10 @@ public enum JmhSuite {
     switch (length) {
       case FULL -> time(options, 3, 5, 5, 2_000);
       case QUICK -> time(options, 1, 3, 3, 1_000);
-      case SMOKE ->
-          time(options, 0, 0, 1, 100).mode(Mode.AverageTime).verbosity(VerboseMode.SILENT);
+      case SMOKE -> time(options, 0, 0, 1, 100).mode(Mode.AverageTime);
     }
     try {
-      return new Runner(options.build()).run().size();
+      return new Runner(options.build(), new JmhProgress(progress)).run().size();
     } catch (final RunnerException e) {
       throw new UserException(describe(e), e);
     }

@@ -1,6 +1,7 @@
 package io.synod.bench.jmh;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.JvmFlags;
@@ -39,15 +40,36 @@ class JmhMainTest {
   @ValueSource(strings = {"org.openjdk.jmh.Main", "io.synod.cli.Synod bench jmh --"})
   @Timeout(value = 3, unit = TimeUnit.MINUTES)
   void shouldRunWithJmhOptionsFromAJvmWithoutFlags(final String main) throws Exception {
-    final Path log = directory.resolve("jmh.log");
     final Path result = directory.resolve("result.json");
+    final String options =
+        " -f 1 -wi 0 -i 1 -r 10ms -bm sample -foe true JournalBenchmark.append -rf json -rff";
+    run(main + options, result);
+    assertTrue(JmhSummary.read(result).latencies().get("append a vote").getTotalCount() > 0);
+  }
+
+  @Tag("slow")
+  @Test
+  @Timeout(value = 3, unit = TimeUnit.MINUTES)
+  void shouldEndASuiteWithItsTableAndItsFiles() throws Exception {
+    final Path result = directory.resolve("result.json");
+    final String main = "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED io.synod.cli.Synod";
+    final String output = run(main + " bench sessions --smoke --json", result);
+    assertTrue(
+        output.matches("(?s).*ETA [^\\n]*new command, 1 session.*\\nbenchmark +mean.*"), output);
+    assertTrue(output.strip().endsWith(result.toString()), output);
+    assertFalse(output.contains("SessionBenchmark"), output);
+  }
+
+  /** Runs a JVM whose last argument is the result file, and returns its output. */
+  private String run(final String arguments, final Path result) throws Exception {
+    final Path log = directory.resolve("jmh.log");
     final List<String> command = new ArrayList<>();
     command.add(ChildJvm.executable());
     // JMH's lock file is in the temporary directory.
     command.add("-Djava.io.tmpdir=" + directory);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of((main + " -f 1 -wi 0 -i 1 -r 10ms -bm avgt -foe true").split(" ", -1)));
-    command.addAll(List.of("-rf", "json", "-rff", result.toString(), "JournalBenchmark.append"));
+    command.addAll(List.of(arguments.split(" ", -1)));
+    command.add(result.toString());
 
     final Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -56,6 +78,6 @@ class JmhMainTest {
     } finally {
       process.destroyForcibly();
     }
-    assertTrue(JmhResults.read(result).get("JournalBenchmark.append").time().mean() > 0);
+    return Files.readString(log);
   }
 }
