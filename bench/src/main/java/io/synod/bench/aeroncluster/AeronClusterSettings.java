@@ -3,6 +3,7 @@ package io.synod.bench.aeroncluster;
 import io.aeron.Aeron;
 import io.aeron.driver.Configuration;
 import io.synod.bench.baseline.BaselineSettings;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -74,6 +75,11 @@ public record AeronClusterSettings(BaselineSettings transport, Threads threads, 
         .collect(Collectors.joining("|"));
   }
 
+  /** Returns the ports of the members' ingress and of the client's egress. */
+  public List<Integer> clientPorts() {
+    return IntStream.rangeClosed(0, MEMBERS).mapToObj(id -> port(id, 0)).toList();
+  }
+
   String ingressEndpoints() {
     return IntStream.range(0, MEMBERS)
         .mapToObj(id -> id + "=" + endpoint(id, 0))
@@ -99,6 +105,10 @@ public record AeronClusterSettings(BaselineSettings transport, Threads threads, 
 
   private String endpoint(final int id, final int index) {
     final String host = id == MEMBERS ? transport.hosts().client() : transport.hosts().node(id);
-    return host + ":" + (transport.basePort() + id * PORTS_PER_MEMBER + index);
+    return host + ":" + port(id, index);
+  }
+
+  private int port(final int id, final int index) {
+    return transport.basePort() + id * PORTS_PER_MEMBER + index;
   }
 }

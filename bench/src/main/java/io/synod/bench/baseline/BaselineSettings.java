@@ -2,6 +2,8 @@ package io.synod.bench.baseline;
 
 import io.synod.bench.load.Idle;
 import io.synod.bench.process.Hosts;
+import java.net.InetSocketAddress;
+import java.util.List;
 
 /**
  * The settings that all processes of the baseline share. Buffer sizes match Synod's defaults.
@@ -32,6 +34,15 @@ public record BaselineSettings(
   /** Returns settings for loopback, 64-byte messages and an MTU of 8 KiB. */
   public static BaselineSettings of(final int basePort, final Idle idle) {
     return new BaselineSettings(Hosts.LOOPBACK, basePort, 64, 8 * 1024, idle);
+  }
+
+  /** Returns the ports of the ingress and of the egress. */
+  public List<Integer> clientPorts() {
+    return List.of(basePort, basePort + 1);
+  }
+
+  InetSocketAddress echoAddress() {
+    return new InetSocketAddress(hosts.node(0), basePort);
   }
 
   String ingress() {

@@ -4,6 +4,9 @@ import io.aeron.Aeron;
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
+import io.synod.bench.network.Network;
+import io.synod.bench.network.NetworkNamespace;
+import io.synod.bench.network.NetworkOptions;
 import io.synod.bench.orders.OrderMap;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.report.HostInfo;
@@ -14,6 +17,7 @@ import io.synod.cli.Choice;
 import io.synod.cli.DurationConverter;
 import io.synod.cli.JvmFlags;
 import io.synod.cli.UserException;
+import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,11 +46,11 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "compare",
     description = {
-      "Compares Synod, Aeron Cluster and plain Aeron.",
+      "Compares Synod, Aeron Cluster and bare Aeron.",
       "The systems run interleaved, each in new JVMs, on loopback or on --hosts. Writes a page with tables, plots"
           + " and all settings. Separate multiple values of an option with commas. --quick"
-          + " defaults to one short round of 64-byte commands at REPLICATED.",
-      "large-state defaults to --rate=5000, --duration=60s, and the idle strategy that each system ships with. It exits with 1 if Synod has an unplanned election."
+          + " defaults to one short round.",
+      "large-state defaults to --rate=5000 and the idle strategy that each system ships with. It exits with 1 if Synod has an unplanned election."
     })
 public final class CompareCommand implements Callable<Integer> {
   /** The headers of Aeron and Aeron Cluster that precede each command. */
@@ -62,6 +66,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
   @Mixin private ReportOptions options;
+  @Mixin private NetworkOptions networks;
 
   @Option(
       names = "--situations",
@@ -69,7 +74,7 @@ public final class CompareCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "steady",
       description =
-          "Any of steady, failover, loss and many-clients, or large-state alone (default: ${DEFAULT-VALUE}). Only steady covers several setups and --loads, and runs on --hosts.")
+          "Any of steady, failover and many-clients, or large-state alone (default: ${DEFAULT-VALUE}). Only steady covers several --loads, --payloads and kinds of storage, and runs on --hosts.")
   private List<Situation> situations;
 
   @Option(
@@ -79,11 +84,13 @@ public final class CompareCommand implements Callable<Integer> {
   private Integer sessions;
 
   @Option(
-      names = "--loss",
-      paramLabel = "PERCENT",
-      defaultValue = "0.1",
-      description = "Share of the packets that loss drops (default: ${DEFAULT-VALUE}).")
-  private double lossPercent;
+      names = "--storage",
+      paramLabel = "disk|memory",
+      split = ",",
+      defaultValue = "disk",
+      description =
+          "Whether the nodes keep their files in --data or in /dev/shm (default: ${DEFAULT-VALUE}).")
+  private List<Storage> storages;
 
   @Option(
       names = "--state-sizes",
@@ -134,25 +141,28 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--systems",
       paramLabel = "NAME",
       split = ",",
-      defaultValue = "aeron-cluster,synod,synod-tls,baseline,order-book,round-trip",
+      defaultValue = "aeron-cluster,synod,synod-tls,baseline,round-trip,tcp-echo",
       description =
-          "Systems under test (default: ${DEFAULT-VALUE}). synod-tls does not run on --hosts. baseline is plain Aeron. order-book runs in the first setup only."
+          "Systems under test (default: ${DEFAULT-VALUE}). synod-tls does not run on --hosts. baseline is bare Aeron. order-book runs the exchange on Synod."
               + " synod-adapter runs Aeron Cluster's echo service on Synod."
-              + " round-trip is one echo over plain Aeron; latencies are also given in multiples of it.")
+              + " round-trip is one echo over plain Aeron; latencies are also given in multiples of it."
+              + " tcp-echo is the reference for many-clients.")
   private List<SystemUnderTest> systems;
 
   @Option(
       names = "--payloads",
       paramLabel = "BYTES",
       split = ",",
-      description = "Command lengths, from 8 to 2048 (default: 64,1344).")
+      defaultValue = "64",
+      description = "Command lengths, from 8 to 2048 (default: ${DEFAULT-VALUE}).")
   private List<Integer> payloads;
 
   @Option(
       names = "--durability",
       paramLabel = "replicated|durable",
       split = ",",
-      description = "Whether to fsync before acknowledging (default: both).")
+      defaultValue = "replicated",
+      description = "Whether to fsync before acknowledging (default: ${DEFAULT-VALUE}).")
   private List<Level> levels;
 
   @Option(
@@ -170,7 +180,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       description =
-          "Commands per second of the open loop. A system stops at the first rate that overloads it (default: 12500, doubling up to 3200000; with --quick: 12500,50000).")
+          "Commands per second of the open loop. A system stops at the first rate that overloads it (default: 10000,50000,100000; with --quick: 10000).")
   private List<Long> rates;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Repetitions (default: 3).")
@@ -180,16 +190,14 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--warm-up",
       paramLabel = "TIME",
       converter = DurationConverter.class,
-      defaultValue = "60s",
-      description =
-          "Maximum warm-up of each trial; it ends when the JIT compilers are idle (default: ${DEFAULT-VALUE}).")
+      description = "Warm-up under each load (default: 60s; with --quick: 5s).")
   private Duration warmUp;
 
   @Option(
       names = "--duration",
       paramLabel = "TIME",
       converter = DurationConverter.class,
-      description = "How long each load or period is measured (default: 10s).")
+      description = "How long each load or period is measured (default: 60s; with --quick: 2s).")
   private Duration duration;
 
   @Option(
@@ -197,7 +205,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "busy-spin|yield|yield-only|back-off",
       description =
           "Aeron Cluster's idle strategy; yield also sleeps occasionally (default: try each and use"
-              + " the best, which takes two minutes; with --quick: yield,"
+              + " the best, which takes four minutes; with --quick: yield,"
               + " or auto with --hosts).")
   private Idle idle;
 
@@ -231,6 +239,9 @@ public final class CompareCommand implements Callable<Integer> {
           "Directory on the disk to measure, on the nodes' hosts (default: the temporary directory).")
   private Path data;
 
+  /** See {@link TrialRunner#saved}. */
+  private final Path saved;
+
   private RemoteHosts remote = RemoteHosts.NONE;
   private Plan plan;
   private Results results;
@@ -238,6 +249,11 @@ public final class CompareCommand implements Callable<Integer> {
   private enum Level {
     REPLICATED,
     DURABLE
+  }
+
+  private enum Storage {
+    DISK,
+    MEMORY
   }
 
   private static final class LoadConverter implements ITypeConverter<Integer> {
@@ -254,19 +270,35 @@ public final class CompareCommand implements Callable<Integer> {
     }
   }
 
+  /** Creates a command that runs all of its trials. */
+  public CompareCommand() {
+    this(null);
+  }
+
+  /**
+   * Creates a command that saves its trials in a directory, and skips those that it finds there.
+   */
+  CompareCommand(final Path saved) {
+    this.saved = saved;
+  }
+
+  /** Returns the results, or null before the command has run. */
+  Results results() {
+    return results;
+  }
+
   @Override
   public Integer call() throws Exception {
     Arguments.checkRange(spec, "--rounds", orDefault(rounds, 1, 3), 1, 1000);
     rates().forEach(rate -> Arguments.checkRange(spec, "--rate", rate, 1, Pacing.MAX_RATE));
     Arguments.checkRange(spec, "--port", port, Deployment.MIN_PORT, Deployment.MAX_PORT);
     Arguments.checkRange(spec, "--sessions", orDefault(sessions, 100, 1000), 20, 10_000);
-    Arguments.check(
-        spec, lossPercent > 0 && lossPercent <= 50, "--loss must be above 0 and at most 50");
     if (situations.contains(Situation.LARGE_STATE)) {
       applyLargeStateDefaults();
       checkLargeState();
     }
     checkHosts();
+    checkStorage();
     Arguments.checkRange(spec, "--mtu", mtu, Deployment.MIN_MTU, Deployment.MAX_MTU);
     Arguments.check(spec, mtu % 32 == 0, "--mtu=" + mtu + " is not a multiple of 32");
     final Idle clusterIdle = idle == null ? defaultIdle() : idle;
@@ -277,7 +309,7 @@ public final class CompareCommand implements Callable<Integer> {
     checkSystems();
     Arguments.createDirectory("--data", localData());
     final int exitCode =
-        options.run("comparison", "Synod, Aeron Cluster and plain Aeron", this::run);
+        options.run("comparison", "Synod, Aeron Cluster and bare Aeron", this::run);
     if (results != null) {
       results.checkLargeStates();
     }
@@ -286,7 +318,6 @@ public final class CompareCommand implements Callable<Integer> {
 
   private void applyLargeStateDefaults() {
     rates = Objects.requireNonNullElse(rates, List.of(5_000L));
-    duration = orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(60));
     idle = Objects.requireNonNullElse(idle, Idle.BACK_OFF);
   }
 
@@ -335,7 +366,6 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   private void checkHosts() {
-
     if (hosts != null) {
       Arguments.check(
           spec,
@@ -345,7 +375,21 @@ public final class CompareCommand implements Callable<Integer> {
           spec,
           situations.stream().allMatch(Situation.STEADY::equals),
           "only --situations=steady can run on several --hosts");
+      Arguments.check(
+          spec, networks.areLoopback(), "--round-trip cannot be emulated between --hosts");
+      Arguments.check(
+          spec,
+          !storages.contains(Storage.MEMORY),
+          "to measure in memory on --hosts, use --data=/dev/shm instead of --storage");
     }
+  }
+
+  private void checkStorage() {
+    Arguments.check(
+        spec,
+        !storages.contains(Storage.MEMORY)
+            || HostInfo.isMemory(HostInfo.disk(OwnedDirectory.memory())),
+        "--storage=memory needs a writable tmpfs at /dev/shm");
   }
 
   /** Returns the directory of the trials on this host. */
@@ -358,9 +402,9 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   private void run(final Report report) throws IOException, InterruptedException {
-    if (situations.contains(Situation.LOSS)) {
-      // Fail now if this host cannot drop packets, and not after the other situations.
-      LossyLoopback.launcher();
+    if (!networks.areLoopback()) {
+      // Fail now if this host cannot delay packets, and not after the trials on loopback.
+      NetworkNamespace.launcher();
     }
     if (hosts != null) {
       remote = RemoteHosts.contact(hosts, rsh, remoteSynod, data, report);
@@ -374,7 +418,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
     report.condition("Aeron", Aeron.class.getPackage().getImplementationVersion());
     report.condition("rounds", plan.rounds());
-    report.condition("maximum warm-up of each trial", plan.workload().warmUpMs() / 1e3 + " s");
+    report.condition("warm-up under each load", plan.workload().warmUpMs() / 1e3 + " s");
     report.condition("duration of each load", plan.workload().measuredMs() / 1e3 + " s");
     report.condition("Aeron Cluster's threads", threads);
     report.condition("idle strategy of the other systems", Choice.word(idleStrategy));
@@ -417,21 +461,19 @@ public final class CompareCommand implements Callable<Integer> {
         setups(),
         pacings(),
         new TrialSizes(
-            warmUp.toMillis(),
-            orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(10)).toMillis(),
+            orDefault(warmUp, Duration.ofSeconds(5), Duration.ofSeconds(60)).toMillis(),
+            orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(60)).toMillis(),
             rates().get(0),
             orDefault(sessions, 100, 1000),
-            lossPercent,
             statesMb()),
         port,
         tuning,
-        localData(),
+        new TrialRunner(localData(), saved),
         remote);
   }
 
   private List<Long> rates() {
-    final List<Long> doubling = Stream.iterate(12_500L, rate -> 2 * rate).limit(9).toList();
-    return orDefault(rates, List.of(12_500L, 50_000L), doubling);
+    return orDefault(rates, List.of(10_000L), List.of(10_000L, 50_000L, 100_000L));
   }
 
   /** The open loops come last and in ascending order, because an overload ends a trial. */
@@ -446,8 +488,7 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   private List<Setup> setups() {
-    final List<Integer> lengths = orDefault(payloads, List.of(64), List.of(64, 1344));
-    for (final int length : lengths) {
+    for (final int length : payloads) {
       Arguments.checkRange(
           spec, "--payloads", length, Deployment.MIN_PAYLOAD, Deployment.MAX_PAYLOAD);
       // The clients of Aeron Cluster and of the baseline do not fragment commands.
@@ -457,10 +498,14 @@ public final class CompareCommand implements Callable<Integer> {
           "--payloads=" + length + " does not fit into a datagram of --mtu=" + mtu);
     }
     final Set<Setup> setups = new LinkedHashSet<>();
-    for (final Level level :
-        orDefault(levels, List.of(Level.REPLICATED), List.of(Level.values()))) {
-      for (final int length : lengths) {
-        setups.add(new Setup(level == Level.DURABLE, length));
+    for (final Level level : levels) {
+      for (final Storage storage : storages) {
+        for (final int length : payloads) {
+          for (final Network network : networks.all()) {
+            setups.add(
+                new Setup(level == Level.DURABLE, storage == Storage.MEMORY, length, network, 0));
+          }
+        }
       }
     }
     return List.copyOf(setups);

@@ -16,7 +16,6 @@ final class Comparison {
   private static final Table PROGRESS =
       new Table(
           left("", 18),
-          right("", 12),
           left("", 18),
           right("", 12),
           left("", 13),
@@ -91,8 +90,7 @@ final class Comparison {
     final Outcome outcome;
     try {
       outcome =
-          TrialCommand.fork(
-              trial, plan.data(), step -> report.progress("  " + trial.system() + ": " + step));
+          plan.runner().run(trial, step -> report.progress("  " + trial.system() + ": " + step));
     } catch (final UserException e) {
       results.fail(trial, e.getMessage());
       report.progress("  " + trial.system() + " failed: " + e.getMessage());
@@ -113,7 +111,6 @@ final class Comparison {
       report.progress(
           PROGRESS.line(
               "  " + result.system(),
-              "%,d bytes,".formatted(result.setup().length()),
               Trial.describeLoad(result.load()),
               "%,.0f/s".formatted(result.perSecond()),
               "p50 " + Durations.format(result.percentileUs(50)),

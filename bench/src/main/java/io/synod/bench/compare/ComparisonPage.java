@@ -34,16 +34,16 @@ final class ComparisonPage {
 
   private static final String METHOD =
       """
-      Every trial starts new JVMs in an empty directory, and measures all lengths in turn. Only the \
-      baseline starts again for each length. Under steady load, CPU time covers all processes, including \
-      the client. The baseline is plain Aeron without a log or a protocol: the leader forwards a \
-      command to two followers and replies after the first acknowledgement.
+      Every trial starts new JVMs in an empty directory, and warms up under each load before it \
+      measures that load. Under steady load, CPU time covers all processes, including the client. \
+      Bare Aeron has no log and no protocol: its leader forwards a command to two followers and \
+      replies after the first acknowledgement.
 
-      At DURABLE, Synod and the baseline fsync before they acknowledge, and the file sync levels of \
+      At DURABLE, Synod and bare Aeron fsync before they acknowledge, and the file sync levels of \
       Aeron Cluster's archive, catalog and consensus module are 1 instead of 0.
 
       All systems use the same MTU, socket buffers, term lengths and flow control (by the fastest \
-      follower). Synod's client uses TCP, and the others run a media driver. The baseline and Aeron \
+      follower). Synod's client uses TCP, and the others run a media driver. Bare Aeron and Aeron \
       Cluster use Aeron's standard driver duty cycle, while Synod has its own. An Aeron Cluster node \
       has four polling threads (three if INVOKER) and the other systems have one, which explains \
       much of the difference if cores are scarce. In all systems the yielding idle strategy also \
@@ -118,6 +118,7 @@ final class ComparisonPage {
       for (final Pacing load : results.loads(setup)) {
         writeResults(setup, load);
         writePlot(setup, load);
+        TimePlot.write(results, setup, load, report);
       }
     }
   }
@@ -261,12 +262,8 @@ final class ComparisonPage {
         lines.put(system.toString(), sum);
       }
     }
-    final String name =
-        setup.fileName()
-            + (load.isOpen() ? "-rate-" + load.ratePerSecond() : "-" + load.window())
-            + ".png";
     PercentilePlot.write(
-        report.plot(name, "latency by percentile"),
+        report.plot(setup.fileName(load) + ".png", "latency by percentile"),
         Trial.describeLoad(load),
         setup + ", all rounds",
         lines);

@@ -4,6 +4,7 @@ import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.baseline.BaselineNode;
 import io.synod.bench.baseline.BaselineSettings;
+import io.synod.bench.baseline.TcpEchoServer;
 import io.synod.bench.orders.OrderMap;
 import io.synod.bench.process.Hosts;
 import io.synod.bench.process.LoopbackCluster;
@@ -38,7 +39,17 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
   static final String SETTINGS_FILE = "settings.txt";
 
   List<Integer> nodeIds() {
-    return system == SystemUnderTest.ROUND_TRIP ? List.of(1) : List.of(1, 2, 3);
+    return system.isEcho() ? List.of(1) : List.of(1, 2, 3);
+  }
+
+  /** Returns the ports at one end of all UDP datagrams between the client and the nodes. */
+  List<Integer> clientPorts() {
+    return switch (system) {
+      case AERON_CLUSTER -> aeronClusterSettings().clientPorts();
+      case BASELINE -> baselineSettings().clientPorts();
+      // The round trip measures the distance between two nodes, wherever the client is.
+      default -> List.of();
+    };
   }
 
   /** Returns a new context for a client of Synod's nodes, whose files are in a directory. */
@@ -99,6 +110,8 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
       node = new AeronClusterNode(aeronClusterSettings(), index, data);
     } else if (system == SystemUnderTest.ROUND_TRIP) {
       node = BaselineNode.echo(baselineSettings());
+    } else if (system == SystemUnderTest.TCP_ECHO) {
+      node = TcpEchoServer.start(baselineSettings());
     } else {
       node = new BaselineNode(baselineSettings(), index, setup.isDurable() ? data : null);
     }

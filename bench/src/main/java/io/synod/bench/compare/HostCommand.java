@@ -8,7 +8,6 @@ import io.synod.cli.Arguments;
 import io.synod.cli.Json;
 import io.synod.cli.Synod;
 import io.synod.cli.UserException;
-import io.synod.warmup.internal.CompilerActivity;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -56,8 +55,8 @@ public final class HostCommand implements Callable<Integer> {
 
   /** What a comparison can read from a running node. */
   enum Reading {
-    /** The nanoseconds that the node's JIT compilers have used. */
-    COMPILING,
+    /** True. Like every reading, it fails if the node has exited. */
+    ALIVE,
     /** The node's {@link Usage}, with the noise on its host. */
     USAGE,
     /** The settings of the first node. */
@@ -123,8 +122,7 @@ public final class HostCommand implements Callable<Integer> {
         node.checkAlive();
         print(
             switch (Json.parse(line, Reading.class)) {
-              case COMPILING ->
-                  node.processes().pids().stream().mapToLong(CompilerActivity::busyNs).sum();
+              case ALIVE -> true;
               case USAGE -> new Usage(node.usage().cpuNs(), takeStealShare(), pauses.take());
               case SETTINGS -> node.settings();
             });

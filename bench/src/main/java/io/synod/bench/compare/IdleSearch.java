@@ -19,6 +19,7 @@ final class IdleSearch {
   private static final int WINDOW = 256;
   private static final int LENGTH = 64;
   private static final int RATE = 50_000;
+  private static final TrialSizes SIZES = new TrialSizes(15_000, 10_000, 0, 0, List.of());
 
   private static final int THREADS_PER_NODE = 4;
 
@@ -41,8 +42,6 @@ final class IdleSearch {
     final String title = "Aeron Cluster's idle strategy";
     final List<Candidate> candidates = new ArrayList<>();
     report.progress("choosing " + title);
-    final List<Pacing> rates = plan.loads().stream().filter(Pacing::isOpen).toList();
-    final Pacing open = rates.isEmpty() ? Pacing.open(RATE) : rates.get(rates.size() / 4);
     for (final Idle idle : EnumSet.complementOf(EnumSet.of(Idle.AUTO))) {
       if (idle == Idle.BUSY_SPIN && !canSpin(plan.remote())) {
         continue;
@@ -53,15 +52,13 @@ final class IdleSearch {
               Situation.STEADY,
               SystemUnderTest.AERON_CLUSTER,
               setup,
-              List.of(LENGTH),
-              List.of(Trial.SINGLE, Pacing.closed(WINDOW), open),
-              plan.workload(),
+              List.of(Trial.SINGLE, Pacing.closed(WINDOW), Pacing.open(RATE)),
+              SIZES,
               plan.port(),
               plan.tuning().withIdle(idle),
               plan.remote());
       try {
-        final List<LoadResult> loads =
-            TrialCommand.fork(trial, plan.data(), report::progress).loads;
+        final List<LoadResult> loads = plan.runner().run(trial, report::progress).loads;
         final Candidate candidate =
             new Candidate(
                 idle,

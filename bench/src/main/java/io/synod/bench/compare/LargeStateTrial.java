@@ -84,6 +84,11 @@ abstract class LargeStateTrial extends SituationTrial {
   }
 
   @Override
+  final int window() {
+    return window(Pacing.open(workload.ratePerSecond()));
+  }
+
+  @Override
   final void measure() throws IOException, InterruptedException {
     final CommandSupplier source =
         OrderMap.commands(trial.setup().length(), () -> ordersPerCommand);

@@ -3,6 +3,7 @@ package io.synod.bench.compare;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.server.internal.latency.LatencyStats;
+import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -15,6 +16,7 @@ import org.HdrHistogram.Histogram;
  *     or -1 if that is unknown. With several hosts, it is the highest share.
  * @param pauses the pauses of all hosts during the measurement.
  * @param latencies the latencies in nanoseconds, as a compressed HdrHistogram in Base64.
+ * @param windows the p99 against time, from the start of the warm-up.
  */
 record LoadResult(
     int round,
@@ -25,7 +27,8 @@ record LoadResult(
     double cpuUs,
     double stealShare,
     Pauses pauses,
-    String latencies) {
+    String latencies,
+    List<Measurement.Window> windows) {
   /** A system keeps up with an open loop if it answers this share of the due commands in time. */
   private static final double KEPT_UP = 0.98;
 

@@ -1,6 +1,7 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterSessions;
+import io.synod.bench.baseline.TcpEchoConnection;
 import io.synod.bench.compare.Outcome.Chart;
 import io.synod.bench.compare.Outcome.Style;
 import io.synod.bench.load.Connection;
@@ -8,7 +9,6 @@ import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.report.PauseMeter;
-import io.synod.bench.run.Measurement;
 import io.synod.bench.run.SessionPool;
 import io.synod.cli.UserException;
 import io.synod.server.internal.runtime.metrics.Metric;
@@ -24,9 +24,11 @@ import org.agrona.concurrent.IdleStrategy;
  * long many sessions take to connect and to follow a failover.
  */
 final class ManyClientsTrial extends SituationTrial {
+  /** The number of loads that a cluster runs. */
+  static final int LOADS = 5;
+
   private static final int WINDOW = 256;
   private static final long IDLE_POLL_MS = 100;
-  private static final long MAX_SETTLE_MS = 5_000;
 
   private static final Chart CHART =
       new Chart(
@@ -47,6 +49,9 @@ final class ManyClientsTrial extends SituationTrial {
 
   /** The leader's time is that of its whole process, including the time in which it polls idly. */
   private record Load(double perSecond, double leaderUs) {}
+
+  /** A reading of the leader's process. Only Synod counts its batches. */
+  private record Counts(long cpuNs, long batches) {}
 
   private int killedId = Connection.NO_LEADER;
 
@@ -70,13 +75,21 @@ final class ManyClientsTrial extends SituationTrial {
 
   @Override
   void measure() throws InterruptedException {
-    measure(
-        system.connection(),
-        trial.source(),
-        Pacing.closed(WINDOW),
-        workload.warmUpMs(),
-        1,
-        () -> 0);
+    if (trial.system() == SystemUnderTest.TCP_ECHO) {
+      measureEcho(workload.sessions() / 10);
+      measureEcho(workload.sessions());
+    } else {
+      measureCluster();
+    }
+  }
+
+  private void measureEcho(final int count) throws InterruptedException {
+    try (Connection all = new TcpEchoConnection(trial.deployment().baselineSettings(), count)) {
+      measureActive(new Sessions(all, count, () -> count));
+    }
+  }
+
+  private void measureCluster() throws InterruptedException {
     final Load few;
     try (Sessions sessions = open(workload.sessions() / 10)) {
       await("connected", sessions);
@@ -195,26 +208,32 @@ final class ManyClientsTrial extends SituationTrial {
   private Load measureLoad(
       final String row, final int leader, final Connection connection, final int window)
       throws InterruptedException {
-    final List<Long> pid = List.of(system.processes().pid(leader));
-    final long settleMs = Math.min(MAX_SETTLE_MS, workload.warmUpMs());
-    final Measurement.Result<Long> result =
+    final Measurement.Result<Counts> result =
         measure(
             connection,
             trial.source(),
             Pacing.closed(window),
-            settleMs,
+            workload.warmUpMs(),
             workload.measuredMs(),
-            () -> Usage.of(pid).cpuNs());
+            () -> counts(leader));
+    final Counts before = result.before();
+    final Counts after = result.after();
     final Load load =
         new Load(
-            result.report().perSecond(),
-            (result.after() - result.before()) / 1e3 / result.commands());
+            result.report().perSecond(), (after.cpuNs - before.cpuNs) / 1e3 / result.commands());
     outcome
         .sample("Throughput and the leader's cost", row)
         .count("commands/s", load.perSecond())
         .time("leader CPU/command", load.leaderUs())
+        .ratio("commands/batch", result.commands(), (double) (after.batches - before.batches))
         .time("p99", result.report().percentileUs(99))
         .pauses(result.pauses());
     return load;
+  }
+
+  private Counts counts(final int leader) {
+    return new Counts(
+        Usage.of(List.of(system.processes().pid(leader))).cpuNs(),
+        system.sum(Metric.BATCHES_PROPOSED));
   }
 }

@@ -7,11 +7,6 @@ interface Nodes extends AutoCloseable {
   /** Reads the usage of the node processes. */
   Usage usage();
 
-  /** Returns the time that JIT compilers on other hosts have spent on these nodes. */
-  default long remoteCompilingNs() {
-    return 0;
-  }
-
   /** Returns all settings of the first node, including the defaults. */
   String settings() throws IOException;
 

@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.network.Network;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -7,6 +8,7 @@ import java.util.List;
 final class Outcome {
   final int round;
   final Situation situation;
+  final Network network;
   final String subject;
 
   /** The results of the steady situation. */
@@ -40,6 +42,7 @@ final class Outcome {
   Outcome(final Trial trial) {
     round = trial.round();
     situation = trial.situation();
+    network = trial.setup().network();
     subject = trial.system().toString();
   }
 

@@ -42,19 +42,13 @@ final class RemoteNodes implements Nodes {
   }
 
   @Override
-  public long remoteCompilingNs() {
-    return shells.stream().mapToLong(shell -> shell.read(Reading.COMPILING, Long.class)).sum();
-  }
-
-  @Override
   public String settings() {
     return shells.get(0).read(Reading.SETTINGS, String.class);
   }
 
-  /** Every reading of a node that has exited fails. */
   @Override
   public void checkAlive() {
-    shells.forEach(shell -> shell.read(Reading.COMPILING, Long.class));
+    shells.forEach(shell -> shell.read(Reading.ALIVE, Boolean.class));
   }
 
   @Override

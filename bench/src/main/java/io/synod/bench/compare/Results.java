@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -76,12 +75,17 @@ final class Results {
     return situations;
   }
 
+  /** Returns a section for each situation on each network, in the order of their first trials. */
   List<SituationSection> sections() {
     return situations.stream()
-        .collect(Collectors.groupingBy(each -> each.situation, TreeMap::new, Collectors.toList()))
-        .entrySet()
+        .collect(
+            Collectors.groupingBy(
+                each -> List.of(each.situation, each.network),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values()
         .stream()
-        .map(each -> new SituationSection(each.getKey(), each.getValue()))
+        .map(SituationSection::new)
         .toList();
   }
 

@@ -2,6 +2,7 @@ package io.synod.bench.compare;
 
 import io.synod.bench.aeroncluster.AeronClusterConnection;
 import io.synod.bench.baseline.BaselineConnection;
+import io.synod.bench.baseline.TcpEchoConnection;
 import io.synod.bench.load.Await;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.SynodConnection;
@@ -118,6 +119,7 @@ final class RunningSystem implements AutoCloseable {
       }
       case AERON_CLUSTER -> new AeronClusterConnection(deployment.aeronClusterSettings());
       case BASELINE, ROUND_TRIP -> new BaselineConnection(deployment.baselineSettings());
+      case TCP_ECHO -> new TcpEchoConnection(deployment.baselineSettings(), 1);
     };
   }
 }

@@ -2,10 +2,8 @@ package io.synod.bench.compare;
 
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.cli.Durations;
-import io.synod.server.internal.latency.LatencyStats;
 import java.util.ArrayList;
 import java.util.List;
-import org.HdrHistogram.Histogram;
 
 /** One measurement in a row of a table. The report gives the spread of all samples of a row. */
 final class Sample {
@@ -15,9 +13,6 @@ final class Sample {
 
   /** The pauses of the host during the measurement, or null if they do not apply. */
   Pauses pauses;
-
-  /** The latencies in nanoseconds, as a compressed HdrHistogram in Base64, or null. */
-  String latencies;
 
   enum Unit {
     MICROSECONDS,
@@ -55,12 +50,6 @@ final class Sample {
 
   Sample pauses(final Pauses value) {
     pauses = value;
-    return this;
-  }
-
-  /** The report gives the percentiles of all latencies of a row, and plots them. */
-  Sample latencies(final Histogram histogram) {
-    latencies = LatencyStats.encode(histogram);
     return this;
   }
 

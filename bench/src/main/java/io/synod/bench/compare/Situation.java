@@ -1,10 +1,13 @@
 package io.synod.bench.compare;
 
-import java.util.List;
+import java.util.EnumSet;
+import java.util.Set;
 
 /** What happens to a system while a trial measures it. */
 enum Situation {
-  /** Nothing happens. This is the only situation that covers several setups, loads and hosts. */
+  /**
+   * Nothing happens. This is the only situation that covers all setups and loads, and other hosts.
+   */
   STEADY("Steady load", ""),
 
   FAILOVER(
@@ -13,11 +16,6 @@ enum Situation {
       The client keeps one command in flight, and its wait is the longest gap between two replies. \
       Both systems have Synod's default heartbeat interval and election timeout. A frozen leader \
       gives no crash hint."""),
-
-  LOSS(
-      "Packet loss",
-      """
-      One command is in flight, and the kernel drops packets at random in every second period."""),
 
   MANY_CLIENTS(
       "Many clients",
@@ -46,9 +44,18 @@ enum Situation {
   }
 
   /** Returns the systems that can be measured in this situation. */
-  List<SystemUnderTest> systems() {
-    return this == STEADY
-        ? List.of(SystemUnderTest.values())
-        : List.of(SystemUnderTest.SYNOD, SystemUnderTest.SYNOD_TLS, SystemUnderTest.AERON_CLUSTER);
+  Set<SystemUnderTest> systems() {
+    return switch (this) {
+      case STEADY -> EnumSet.complementOf(EnumSet.of(SystemUnderTest.TCP_ECHO));
+      case MANY_CLIENTS ->
+          EnumSet.of(
+              SystemUnderTest.AERON_CLUSTER,
+              SystemUnderTest.SYNOD_TLS,
+              SystemUnderTest.SYNOD,
+              SystemUnderTest.TCP_ECHO);
+      default ->
+          EnumSet.of(
+              SystemUnderTest.AERON_CLUSTER, SystemUnderTest.SYNOD_TLS, SystemUnderTest.SYNOD);
+    };
   }
 }

@@ -5,16 +5,12 @@ import io.synod.bench.compare.Outcome.Point;
 import io.synod.bench.compare.Outcome.Style;
 import io.synod.bench.compare.Sample.Cell;
 import io.synod.bench.compare.Sample.Unit;
-import io.synod.bench.report.LatencyReport;
+import io.synod.bench.network.Network;
 import io.synod.bench.report.PauseMeter.Pauses;
-import io.synod.bench.report.PercentilePlot;
 import io.synod.bench.report.Plot;
 import io.synod.bench.report.Report;
 import io.synod.bench.report.Spread;
-import io.synod.cli.Choice;
-import io.synod.cli.Durations;
 import io.synod.cli.Table;
-import io.synod.server.internal.latency.LatencyStats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +22,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.HdrHistogram.Histogram;
 
 /** Turns the samples and the points of all trials of one situation into tables and plots. */
 final class SituationSection {
@@ -35,6 +30,7 @@ final class SituationSection {
   private static final String AERON_CLUSTER = SystemUnderTest.AERON_CLUSTER.toString();
 
   private final Situation situation;
+  private final Network network;
 
   /** The samples by their table and their row. */
   private final Map<String, Map<String, List<Sample>>> tables = new LinkedHashMap<>();
@@ -42,8 +38,10 @@ final class SituationSection {
   /** The points by their chart and their series. */
   private final Map<Chart, Map<String, List<Point>>> charts = new LinkedHashMap<>();
 
-  SituationSection(final Situation situation, final List<Outcome> outcomes) {
-    this.situation = situation;
+  /** Takes at least one outcome. All must have the same situation and the same network. */
+  SituationSection(final List<Outcome> outcomes) {
+    situation = outcomes.get(0).situation;
+    network = outcomes.get(0).network;
     for (final Outcome outcome : outcomes) {
       outcome.samples.forEach(
           each -> group(tables, each.table, name(outcome.subject, each.row)).add(each));
@@ -54,29 +52,30 @@ final class SituationSection {
 
   /** Prints the tables to the console. */
   void print(final Report report) {
-    tables.forEach((title, rows) -> report.progress("%n%s%n%s".formatted(title, table(rows))));
+    tables.forEach(
+        (title, rows) -> report.progress("%n%s%n%s".formatted(title + place(), table(rows))));
   }
 
   void write(final Report report) throws IOException {
     report.markdown(
         "## "
             + (situation == Situation.STEADY ? "The leader's heap" : situation.title)
+            + place()
             + "\n\n"
             + situation.method);
     for (final var table : tables.entrySet()) {
       report.markdown("### " + table.getKey() + "\n\n" + table(table.getValue()).toMarkdown());
-      final Map<String, Histogram> curves = new LinkedHashMap<>();
-      table.getValue().forEach((row, samples) -> curves.put(row, latencies(samples)));
-      curves.values().removeIf(each -> each.getTotalCount() == 0);
-      if (!curves.isEmpty()) {
-        final Path file = report.plot(Choice.word(situation) + ".png", "latency by percentile");
-        PercentilePlot.write(file, table.getKey(), "all rounds", curves);
-      }
     }
     for (final var chart : charts.entrySet()) {
-      final Path file = report.plot(chart.getKey().name() + ".png", chart.getKey().title());
+      final Path file =
+          report.plot(
+              chart.getKey().name() + network.fileSuffix() + ".png", chart.getKey().title());
       plot(chart.getKey(), chart.getValue()).write(file);
     }
+  }
+
+  private String place() {
+    return network.isLoopback() ? "" : " (" + network + ")";
   }
 
   private static Table table(final Map<String, List<Sample>> rows) {
@@ -108,15 +107,6 @@ final class SituationSection {
   private static Map<String, String> texts(final List<Sample> samples) {
     final Map<String, String> texts = new LinkedHashMap<>();
     texts.put("samples", Integer.toString(samples.size()));
-    final Histogram latencies = latencies(samples);
-    if (latencies.getTotalCount() > 0) {
-      for (final double each : LatencyReport.PERCENTILES) {
-        texts.put(
-            LatencyReport.label(each),
-            Durations.format(latencies.getValueAtPercentile(each) / 1e3));
-      }
-      texts.put("max", Durations.format(latencies.getMaxValue() / 1e3));
-    }
     columns(samples)
         .forEach(
             (column, cells) ->
@@ -179,14 +169,6 @@ final class SituationSection {
 
   private static Spread spread(final List<Cell> cells) {
     return Spread.of(cells.stream().mapToDouble(Cell::value));
-  }
-
-  private static Histogram latencies(final List<Sample> samples) {
-    final Histogram sum = new Histogram(3);
-    samples.stream()
-        .filter(each -> each.latencies != null)
-        .forEach(each -> sum.add(LatencyStats.decode(each.latencies)));
-    return sum;
   }
 
   private static String name(final String subject, final String row) {

@@ -4,7 +4,6 @@ import io.aeron.exceptions.AeronException;
 import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Connection;
 import io.synod.bench.load.Pacing;
-import io.synod.bench.run.Measurement;
 import io.synod.cli.UserException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +16,8 @@ abstract class SituationTrial {
 
   /** Marks the lines of the trial's output that the comparison shows. */
   static final String PROGRESS = "progress: ";
+
+  private static final int WINDOW_HEADROOM = 4;
 
   final Trial trial;
   final TrialSizes workload;
@@ -45,10 +46,15 @@ abstract class SituationTrial {
 
   /** Returns the most commands that the system's client will have in flight. */
   int window() {
-    return trial.loads().stream()
-        .mapToInt(load -> load.isOpen() ? 1 : load.window())
-        .max()
-        .orElse(1);
+    return trial.loads().stream().mapToInt(this::window).max().orElse(1);
+  }
+
+  /** An open loop gets the window that the page on placement recommends for its network. */
+  final int window(final Pacing load) {
+    final long inFlight = load.ratePerSecond() * trial.setup().network().minimumLatencyMs() / 1000;
+    return load.isOpen()
+        ? (int) Math.max(1, Math.min(load.window(), WINDOW_HEADROOM * inFlight))
+        : load.window();
   }
 
   static void progress(final String step) {
@@ -90,7 +96,7 @@ abstract class SituationTrial {
     return outcome;
   }
 
-  /** Warms up for at most a time, and then measures a load, with a meter's reading at each end. */
+  /** Warms up under a load and then measures it, with a meter's reading at each end. */
   final <T> Measurement.Result<T> measure(
       final Connection connection,
       final CommandSupplier source,
@@ -99,8 +105,7 @@ abstract class SituationTrial {
       final long measuredMs,
       final Supplier<T> meter)
       throws InterruptedException {
-    return new Measurement(
-            trial.tuning().otherIdle(), warmUpMs, measuredMs, system.nodes()::remoteCompilingNs)
+    return new Measurement(trial.tuning().otherIdle(), warmUpMs, measuredMs)
         .run(connection, source, pacing, meter);
   }
 }

@@ -3,19 +3,12 @@ package io.synod.bench.compare;
 import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.process.LoopbackCluster;
-import io.synod.bench.run.Measurement;
 import io.synod.server.internal.latency.LatencyStats;
 import io.synod.server.internal.runtime.metrics.Metric;
 import java.io.IOException;
 
-/** Measures the loads of a trial in sequence, for each of its lengths. */
+/** Measures the loads of a trial in sequence. Each has a warm-up of its own. */
 final class SteadyTrial extends SituationTrial {
-  private static final int WARM_UP_WINDOW = 256;
-  private static final long SETTLE_MS = 3_000;
-
-  /** Longer, because the small batches of an open loop may take paths that are not yet compiled. */
-  private static final long OPEN_LOOP_SETTLE_MS = 12_000;
-
   /** A reading of the leader's counters. The collections are those of its whole JVM. */
   private record Heap(long timeNs, long commands, long bytes, double collections, double seconds) {}
 
@@ -29,32 +22,15 @@ final class SteadyTrial extends SituationTrial {
       // The other systems start their leader on the first host.
       system.pollForLeader("a leader on the first host", id -> id == 1);
     }
-    for (final int length : trial.lengths()) {
-      measureLoads(trial.setup().withLength(length));
-    }
-  }
-
-  private void measureLoads(final Setup setup) throws IOException, InterruptedException {
-    final CommandSupplier source = trial.system().source(setup.length());
-    measure(
-        system.connection(),
-        source,
-        Pacing.closed(WARM_UP_WINDOW),
-        workload.warmUpMs(),
-        1,
-        () -> 0);
-    boolean hasRunOpenLoop = false;
+    final CommandSupplier source = trial.source();
     for (final Pacing load : trial.loads()) {
       final boolean showsHeap =
           trial.system().isSynod() && trial.remote().isEmpty() && !load.isOpen();
       final int leader = showsHeap ? system.pollForLeader() : 0;
       final Heap before = showsHeap ? heap(leader) : null;
-      final long settleMs = load.isOpen() && !hasRunOpenLoop ? OPEN_LOOP_SETTLE_MS : SETTLE_MS;
-      hasRunOpenLoop |= load.isOpen();
-      final LoadResult result =
-          measureLoad(setup, source, load, Math.min(settleMs, workload.warmUpMs()));
+      final LoadResult result = measureLoad(source, load);
       if (showsHeap) {
-        addHeap(setup, load, before, heap(leader));
+        addHeap(load, before, heap(leader));
       }
       outcome.loads.add(result);
       if (result.isOverloaded()) {
@@ -83,11 +59,12 @@ final class SteadyTrial extends SituationTrial {
         .sum();
   }
 
-  private void addHeap(final Setup setup, final Pacing load, final Heap before, final Heap after) {
+  private void addHeap(final Pacing load, final Heap before, final Heap after) {
     final double collections = after.collections - before.collections;
     outcome
         .sample(
-            "Allocation on the node's thread, and collections, " + setup, Trial.describeLoad(load))
+            "Allocation on the node's thread, and collections, " + trial.setup(),
+            Trial.describeLoad(load))
         .ratio(
             "bytes/command",
             (double) (after.bytes - before.bytes),
@@ -96,20 +73,26 @@ final class SteadyTrial extends SituationTrial {
         .time("mean collection", 1e6 * (after.seconds - before.seconds) / Math.max(1, collections));
   }
 
-  private LoadResult measureLoad(
-      final Setup setup, final CommandSupplier source, final Pacing load, final long settleMs)
+  private LoadResult measureLoad(final CommandSupplier source, final Pacing load)
       throws InterruptedException {
     final Measurement.Result<Usage> result =
-        measure(system.connection(), source, load, settleMs, workload.measuredMs(), system::usage);
+        measure(
+            system.connection(),
+            source,
+            load,
+            workload.warmUpMs(),
+            workload.measuredMs(),
+            system::usage);
     return new LoadResult(
         trial.round(),
         trial.system(),
-        setup,
+        trial.setup(),
         load,
         result.report().perSecond(),
         (result.after().cpuNs() - result.before().cpuNs()) / 1e3 / result.commands(),
         Math.max(result.stealShare(), result.after().stealShare()),
         result.pauses().plus(result.after().pauses()),
-        LatencyStats.encode(result.report().latencies()));
+        LatencyStats.encode(result.report().latencies()),
+        result.windows());
   }
 }

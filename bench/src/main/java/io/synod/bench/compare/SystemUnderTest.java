@@ -18,11 +18,13 @@ enum SystemUnderTest {
    * The messages of a commit over plain Aeron, without a protocol. It has no log, except that at
    * DURABLE each node syncs every message to a file.
    */
-  BASELINE("baseline"),
+  BASELINE("bare Aeron"),
   /** Synod with the exchange, driven by a generated order flow of one account. */
   ORDER_BOOK("Synod, order book"),
   /** One node that echoes over plain Aeron. It is measured only with one message in flight. */
-  ROUND_TRIP("bare round trip");
+  ROUND_TRIP("bare round trip"),
+  /** One node that echoes over TCP. It is measured only with many clients. */
+  TCP_ECHO("bare TCP echo");
 
   private static final int SYMBOLS = 8;
   private static final int ORDERS_PER_SYMBOL = 512;
@@ -44,6 +46,11 @@ enum SystemUnderTest {
   /** Returns true if the nodes are those of Synod. */
   boolean isSynod() {
     return this == SYNOD || this == SYNOD_TLS || this == SYNOD_ADAPTER || this == ORDER_BOOK;
+  }
+
+  /** Returns true if the system is one node that returns each message at once. */
+  boolean isEcho() {
+    return this == ROUND_TRIP || this == TCP_ECHO;
   }
 
   /** Returns a new source of commands for this system. */

@@ -9,8 +9,6 @@ import java.util.List;
  * One run of one system in one situation, in new JVMs.
  *
  * @param round the round, starting at 1.
- * @param lengths the lengths of commands, in bytes, for which the steady situation repeats its
- *     loads. The first is that of the setup.
  * @param loads the loads of the steady situation, which are measured in sequence.
  * @param port the first port.
  */
@@ -19,7 +17,6 @@ record Trial(
     Situation situation,
     SystemUnderTest system,
     Setup setup,
-    List<Integer> lengths,
     List<Pacing> loads,
     TrialSizes workload,
     int port,
@@ -39,9 +36,7 @@ record Trial(
 
   /** Names the part of the comparison in which all systems take turns. */
   String part() {
-    return situation == Situation.STEADY
-        ? setup.describeNodes()
-        : Choice.word(situation) + ", " + setup;
+    return situation == Situation.STEADY ? setup.toString() : Choice.word(situation) + ", " + setup;
   }
 
   static String describeLoad(final Pacing load) {

@@ -15,6 +15,7 @@ import java.util.function.Function;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.apache.batik.svggen.SVGGraphics2D;
+import org.knowm.xchart.AnnotationLine;
 import org.knowm.xchart.BitmapEncoder;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
@@ -110,9 +111,19 @@ public final class Plot {
     add(name, x, us).setMarker(x.size() <= MAX_MARKED ? SeriesMarkers.CIRCLE : SeriesMarkers.NONE);
   }
 
+  /** Marks a position on the x-axis with a vertical line. */
+  public void markX(final double x) {
+    chart.getStyler().setAnnotationLineColor(INK);
+    chart.addAnnotation(new AnnotationLine(x, true, false));
+  }
+
   /** Adds points whose times are in microseconds, without a line. */
   public void dots(final String name, final List<Double> x, final List<Double> us) {
     add(name, x, us).setXYSeriesRenderStyle(XYSeries.XYSeriesRenderStyle.Scatter);
+  }
+
+  public boolean isEmpty() {
+    return seriesCount == 0;
   }
 
   private XYSeries add(final String name, final List<Double> x, final List<Double> us) {

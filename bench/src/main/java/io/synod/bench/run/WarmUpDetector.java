@@ -41,11 +41,6 @@ public final class WarmUpDetector {
         () -> all.stream().mapToLong(each -> CompilerActivity.busyNs(each.pid())).sum());
   }
 
-  /** Starts watching the same compilers together with others. */
-  WarmUpDetector plus(final LongSupplier otherNs) {
-    return new WarmUpDetector(() -> compilingNs.getAsLong() + otherNs.getAsLong());
-  }
-
   /**
    * Returns true if the compilers were idle for the last fifteenth of the elapsed time. Call it
    * frequently.

@@ -1,5 +1,9 @@
 package io.synod.bench.compare;
 
+import java.util.stream.Stream;
+import io.synod.cli.UserException;
+import io.synod.bench.network.NetworkNamespace;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CompareCommandTest {
   @TempDir private Path directory;
 
+  private LoadResult[] measured;
+
   @Test
   void shouldMeasureEverySystemAndWriteAPage() throws IOException {
     final List<String> systems =
@@ -42,7 +48,7 @@ class CompareCommandTest {
     final String page = Files.readString(directory.resolve("comparison.html"));
     assertTrue(page.contains("<h2>Where Synod loses</h2>"), page);
     assertTrue(page.contains("<td>Aeron Cluster</td>"), page);
-    for (final String plot : List.of("replicated-64-16.png", "replicated-64-rate-2000.png")) {
+    for (final String plot : List.of("replicated-64-16.png", "replicated-64-rate-2000.png", "replicated-64-rate-2000-time.png")) {
       assertTrue(page.contains(plot), plot);
       assertTrue(Files.size(directory.resolve(plot)) > 0, plot);
     }
@@ -77,6 +83,48 @@ class CompareCommandTest {
     }
   }
 
+  /** The delay line is never early, so the lower limits hold however slow the host is. */
+  @Test
+  void shouldDelayTheClientOfEachSystemOnlyIfItIsFar() throws Exception {
+    assumeNamespaces();
+    compare("--round-trip=50ms", "--loads=1", "--systems=synod,aeron-cluster,baseline");
+
+    assertEquals(6, measured.length);
+    for (final LoadResult each : measured) {
+      final double roundTrips = each.histogram().getMinValue() / 50e6;
+      assertEquals(
+          each.setup().network().isClientFar() ? 2 : 1, (int) (roundTrips + 0.01), each::toString);
+    }
+  }
+
+  @Test
+  void shouldDropPackets() throws Exception {
+    assumeNamespaces();
+    compare(
+        "--round-trip=20ms",
+        "--client=near",
+        "--loss=0,20",
+        "--systems=round-trip");
+
+    assertTrue(measured[1].perSecond() < measured[0].perSecond(), "loss lowers the throughput");
+  }
+
+  @Test
+  void shouldKeepTheFilesOfANodeInMemory() throws IOException {
+    compare("--storage=memory", "--loads=1", "--systems=synod");
+
+    assertTrue(
+        Files.readString(directory.resolve("comparison.md")).contains("\ndata.dir=/dev/shm/"));
+  }
+
+  private static void assumeNamespaces() throws InterruptedException {
+    try {
+      NetworkNamespace.launcher();
+    } catch (final UserException e) {
+      abort(e.getMessage());
+    }
+  }
+
   /** Runs a comparison, and returns the system of each measured load. */
   private List<String> compare(final String... options) throws IOException {
     final List<String> arguments = new ArrayList<>(List.of("bench", "compare", "--quick"));
@@ -91,12 +139,8 @@ class CompareCommandTest {
     assertEquals(0, run.exitCode(), run::err);
     final JsonObject results = Json.read(directory.resolve("comparison.json"), JsonObject.class);
     assertTrue(results.getAsJsonArray("failures").isEmpty(), run::out);
-    final List<String> systems = new ArrayList<>();
-    for (final JsonElement each : results.getAsJsonArray("measured")) {
-      final JsonObject load = each.getAsJsonObject();
-      systems.add(load.get("system").getAsString());
-      assertTrue(load.get("perSecond").getAsDouble() > 0, run::out);
-    }
-    return systems;
+    measured = Json.parse(results.get("measured").toString(), LoadResult[].class);
+    assertTrue(Stream.of(measured).allMatch(each -> each.perSecond() > 0), run::out);
+    return Stream.of(measured).map(each -> each.system().name()).toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,7 +40,7 @@ class ComparisonPageTest {
             "| p99 | 256 in flight | REPLICATED, 64 bytes | 1.30 ms |"
                 + " 1.00 ms | 1.30 (0.90–1.50) | no |"),
         page);
-    assertTrue(page.contains("| Synod / baseline | 0.50 |"), page);
+    assertTrue(page.contains("| Synod / bare Aeron | 0.50 |"), page);
   }
 
   @Test
@@ -50,7 +51,7 @@ class ComparisonPageTest {
 
     final String page = page();
     assertTrue(page.contains("worse than Aeron Cluster in 0 of 5 results."), page);
-    assertTrue(page.contains("| Synod / baseline | 5.00 |"), page);
+    assertTrue(page.contains("| Synod / bare Aeron | 5.00 |"), page);
     assertTrue(page.contains(" | 1.2% |"), page);
   }
 
@@ -171,7 +172,8 @@ class ComparisonPageTest {
             1e6 / perSecond,
             0.012,
             new Pauses(1, 90 + round),
-            LatencyStats.encode(latencies)));
+            LatencyStats.encode(latencies),
+ List.of(new Measurement.Window(1, p99Ns / 1e3))));
     results.add(trial, outcome);
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.network.Network;
 import static io.synod.bench.compare.SystemUnderTest.AERON_CLUSTER;
 import static io.synod.bench.compare.SystemUnderTest.BASELINE;
 import static io.synod.bench.compare.SystemUnderTest.ORDER_BOOK;
@@ -42,15 +43,21 @@ class PlanTest {
   }
 
   @Test
-  void shouldMeasureAllLengthsInTheSameJvmsExceptForOrdersAndTheBaseline() {
-    setups = List.of(Trials.SETUP, Trials.SETUP.withLength(288), new Setup(true, 64));
+  void shouldMeasureOrdersAtOnlyOneLength() {
+    setups = List.of(Trials.SETUP, new Setup(false, 288), new Setup(true, 64));
 
     assertEquals(
-        List.of(SYNOD, BASELINE, BASELINE, ORDER_BOOK, SYNOD, BASELINE),
-        trials(1, Trial::system, SYNOD, BASELINE, ORDER_BOOK));
-    assertEquals(
-        List.of(2, 1, 1, 1, 1, 1),
-        trials(1, trial -> trial.lengths().size(), SYNOD, BASELINE, ORDER_BOOK));
+        List.of(SYNOD, ORDER_BOOK, SYNOD, SYNOD, ORDER_BOOK),
+        trials(1, Trial::system, SYNOD, ORDER_BOOK));
+  }
+
+  @Test
+  void shouldRunASituationOnEveryNetwork() {
+    final Setup distant = Trials.SETUP.withNetwork(new Network(20, true, 0));
+    situations = List.of(Situation.FAILOVER);
+    setups = List.of(Trials.SETUP, distant, new Setup(true, 64).withNetwork(distant.network()));
+
+    assertEquals(List.of(Trials.SETUP, distant), trials(1, Trial::setup, SYNOD));
   }
 
   @Test
@@ -60,7 +67,7 @@ class PlanTest {
 
   @Test
   void shouldInterleaveTheSystemsOfEachSituationInTheFirstSetupOnly() {
-    situations = List.of(Situation.FAILOVER, Situation.LOSS);
+    situations = List.of(Situation.FAILOVER, Situation.MANY_CLIENTS);
     setups = List.of(Trials.SETUP, new Setup(true, 64));
     assertEquals(
         List.of(SYNOD, AERON_CLUSTER, SYNOD, AERON_CLUSTER),
@@ -88,7 +95,7 @@ class PlanTest {
             Trials.WORKLOAD,
             9000,
             tuning,
-            Path.of("."),
+            new TrialRunner(Path.of("."), null),
             RemoteHosts.NONE)
         .trials(round).stream().map(property).toList();
   }

@@ -107,7 +107,7 @@ class RemoteShellTest {
 
   private static String failure(final RemoteShell shell) {
     try {
-      shell.read(Reading.COMPILING, Long.class);
+      shell.read(Reading.ALIVE, Boolean.class);
       return "";
     } catch (final UserException e) {
       return e.getMessage();

@@ -43,31 +43,10 @@ class SituationsTest {
   @Test
   @Tag("slow")
   @Tag("benchmarks")
-  void shouldDropDatagramsOnlyInTheLossyPeriodsAndSeeProbes() throws Exception {
-    try {
-      LossyLoopback.launcher();
-    } catch (final UserException e) {
-      abort(e.getMessage());
-    }
-    // The loss is high, because cold JVMs on a busy host send few datagrams.
-    compare("loss", "loss.png", "--loss=10", "--systems=synod,aeron-cluster");
-    assertEquals(6, values("no loss", "dropped").filter(count -> count == 0).count());
-    for (final String column : List.of("dropped", "client's probes", "leader's probes")) {
-      assertTrue(values("% loss", column).sum() > 0, column);
-    }
-  }
-
-  @Test
-  void shouldNeverDropTheDatagramsOfTheHost() {
-    assertThrows(UserException.class, () -> new LossyLoopback(LossyLoopback.namespace()));
-  }
-
-  @Test
-  @Tag("slow")
-  @Tag("benchmarks")
   void shouldMeasureAllLoadsOfManyClientsOnEachSystem() throws IOException {
     compare("many-clients", "many-clients.png", "--sessions=20");
-    assertEquals(15, values("", "commands/s").filter(rate -> rate > 0).count());
+    assertEquals(10, values("", "commands/batch").filter(count -> count > 0).count());
+    assertEquals(17, values("", "commands/s").filter(rate -> rate > 0).count());
     assertEquals(2, values("reached the next leader", "time").count());
   }
 

@@ -50,7 +50,9 @@ final class HostChecks {
         hugePages(),
         swap(),
         socketBuffer("rmem_max", "to receive"),
-        socketBuffer("wmem_max", "to send"));
+        socketBuffer("wmem_max", "to send"),
+        congestionControl(),
+        slowStartAfterIdle());
   }
 
   private Finding cores() {
@@ -238,6 +240,31 @@ final class HostChecks {
                         + wanted
                         + ": a burst that does not fit is dropped and must be retransmitted"))
         .orElseGet(() -> Finding.unknown("socket buffers " + use, "not reported"));
+  }
+
+  /** BBR measures the round trip every ten seconds, with only four packets in flight. */
+  private Finding congestionControl() {
+    return checkFile(
+        "TCP congestion control",
+        "proc/sys/net/ipv4/tcp_congestion_control",
+        name -> !name.startsWith("bbr"),
+        "sysctl -w net.ipv4.tcp_congestion_control=cubic, also on the clients' hosts: BBR slows a"
+            + " busy connection for 200 ms every ten seconds");
+  }
+
+  private Finding slowStartAfterIdle() {
+    final String subject = "TCP slow start";
+    return files
+        .number("proc/sys/net/ipv4/tcp_slow_start_after_idle")
+        .map(
+            setting ->
+                Finding.of(
+                    subject,
+                    setting == 0,
+                    setting == 0 ? "only on a new connection" : "also after idling",
+                    "sysctl -w net.ipv4.tcp_slow_start_after_idle=0, also on the clients' hosts:"
+                        + " otherwise a burst after a pause of 200 ms needs several round trips"))
+        .orElseGet(() -> Finding.unknown(subject, "not reported"));
   }
 
   /**

@@ -50,6 +50,8 @@ class DoctorCommandTest {
     write("proc/swaps", "Filename Type Size\n/swap file 1024\n");
     write("proc/sys/net/core/rmem_max", "212992\n");
     write("proc/sys/net/core/wmem_max", "212992\n");
+    write("proc/sys/net/ipv4/tcp_congestion_control", "bbr\n");
+    write("proc/sys/net/ipv4/tcp_slow_start_after_idle", "1\n");
     write("proc/sys/kernel/sched_autogroup_enabled", "1\n");
 
     final Map<String, Verdict> found = verdicts(16);
@@ -58,7 +60,7 @@ class DoctorCommandTest {
     assertEquals(Verdict.GOOD, found.remove("autogroup scheduling"), "enough cores for all");
     assertEquals(Verdict.CHANGE, verdicts(2).get("autogroup scheduling"));
     assertEquals(Verdict.GOOD, found.remove("timer tick"), "no core is isolated");
-    assertEquals(8, found.size());
+    assertEquals(10, found.size());
     found.forEach((subject, verdict) -> assertEquals(Verdict.CHANGE, verdict, subject));
   }
 
@@ -76,6 +78,8 @@ class DoctorCommandTest {
     write("proc/swaps", "Filename Type Size\n");
     write("proc/sys/net/core/rmem_max", "4194304\n");
     write("proc/sys/net/core/wmem_max", "4194304\n");
+    write("proc/sys/net/ipv4/tcp_congestion_control", "cubic\n");
+    write("proc/sys/net/ipv4/tcp_slow_start_after_idle", "0\n");
 
     verdicts(16).forEach((subject, verdict) -> assertEquals(Verdict.GOOD, verdict, subject));
   }

@@ -1,0 +1,123 @@
+package io.synod.bench.compare;
+
+import io.synod.bench.network.NetworkNamespace;
+import io.synod.bench.run.WorkDirectory;
+import io.synod.cli.ChildProcess;
+import io.synod.cli.Json;
+import io.synod.cli.UserException;
+import io.synod.server.internal.runtime.OwnedDirectory;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs each trial as a {@link TrialCommand} in a child process.
+ *
+ * @param data the parent of each trial's temporary directory, unless the trial runs in memory.
+ * @param saved an existing directory that keeps the outcomes of successful trials, so that an equal
+ *     trial need not run again, or null if no outcomes are kept.
+ */
+record TrialRunner(Path data, Path saved) {
+  /** A trial that exceeds these multiples of its warm-up and its duration by this time has hung. */
+  private static final long GRACE_S = 600;
+
+  private static final int MAX_WARM_UPS = 4;
+  private static final int MAX_PERIODS = 20;
+  private static final long MAX_S_PER_MB = 3;
+
+  /**
+   * Returns the outcome of a trial.
+   *
+   * @param progress receives the steps of a long trial.
+   * @throws UserException if the trial has failed before its first result.
+   */
+  Outcome run(final Trial trial, final Consumer<String> progress)
+      throws IOException, InterruptedException {
+    if (saved == null) {
+      return fork(trial, progress);
+    }
+    final UUID key = UUID.nameUUIDFromBytes(Json.line(trial).getBytes(StandardCharsets.UTF_8));
+    final Path file = saved.resolve(key + ".json");
+    if (Files.exists(file)) {
+      return Json.read(file, Outcome.class);
+    }
+    final Outcome outcome = fork(trial, progress);
+    if (outcome.failure == null) {
+      final Path partial = saved.resolve(key + ".partial");
+      Json.write(partial, outcome);
+      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+    return outcome;
+  }
+
+  private Outcome fork(final Trial trial, final Consumer<String> progress)
+      throws IOException, InterruptedException {
+    final Path parent = trial.setup().isInMemory() ? OwnedDirectory.memory() : data;
+    try (WorkDirectory directory = WorkDirectory.onIdleDisk(parent)) {
+      final Path input = directory.path().resolve("trial.json");
+      final Path output = directory.path().resolve(TrialCommand.OUTCOME_FILE);
+      final Path log = directory.path().resolve("client.log");
+      Json.write(input, trial);
+      try (ChildProcess client = start(trial, input, log)) {
+        awaitEnd(client, timeoutS(trial), log, progress);
+        if (!Files.exists(output)) {
+          client.checkAlive();
+        }
+      }
+      return Json.read(output, Outcome.class);
+    }
+  }
+
+  private static ChildProcess start(final Trial trial, final Path input, final Path log)
+      throws IOException, InterruptedException {
+    final boolean isLoopback = trial.setup().network().isLoopback();
+    return ChildProcess.start(
+        "the client",
+        log,
+        isLoopback ? List.of() : NetworkNamespace.launcher(),
+        trial.tuning().collector().jvmFlags(),
+        List.of("bench-trial", input.toString(), isLoopback ? "none" : NetworkNamespace.current()));
+  }
+
+  private static long timeoutS(final Trial trial) {
+    final long limitMs =
+        (MAX_WARM_UPS + trial.loads().size()) * trial.workload().warmUpMs()
+            + (MAX_PERIODS + trial.loads().size()) * trial.workload().measuredMs();
+    return GRACE_S
+        + TimeUnit.MILLISECONDS.toSeconds(limitMs)
+        + MAX_S_PER_MB * trial.setup().stateMb();
+  }
+
+  /** Waits for the trial's process, and passes on the progress that it logs. */
+  private static void awaitEnd(
+      final ChildProcess client,
+      final long timeoutS,
+      final Path log,
+      final Consumer<String> progress)
+      throws IOException, InterruptedException {
+    try (BufferedReader reader =
+        new BufferedReader(
+            new InputStreamReader(Files.newInputStream(log), StandardCharsets.UTF_8))) {
+      for (long waitedS = 0; waitedS < timeoutS; waitedS++) {
+        final boolean hasEnded = client.process().waitFor(1, TimeUnit.SECONDS);
+        reader
+            .lines()
+            .filter(line -> line.startsWith(SituationTrial.PROGRESS))
+            .forEach(line -> progress.accept(line.substring(SituationTrial.PROGRESS.length())));
+        if (hasEnded) {
+          return;
+        }
+      }
+    }
+    throw new UserException(
+        "the client has not ended after " + timeoutS + " s: " + client.lastLines());
+  }
+}
