@@ -9,8 +9,8 @@ import java.net.InetSocketAddress;
  * window is fixed. It overflows the queue of a narrow link, which then carries mostly
  * retransmissions.
  *
- * <p>Unlike in TCP, every gap halves the window, because Aeron repairs only one gap in a round
- * trip. Aeron's own CUBIC is not used, because it grows with time even if the stream is idle.
+ * <p>Unlike in TCP, every gap that the driver reports halves the window. Aeron's own CUBIC is not
+ * used, because it grows with time even if the stream is idle.
  */
 final class AdaptiveWindow implements CongestionControl {
   private static final int MIN_DATAGRAMS = 16;

@@ -49,10 +49,16 @@ final class InboundStream {
   private int stuckIntervals;
   private long stuckNs;
 
-  /** The end of the gap that {@link #isNakDue} has reported last. */
-  private long gapEnd;
+  /** The end of all received data before the datagram that was inserted last. */
+  private long previousEnd;
+
+  /** The end of the first gap, whose requests {@link #isNakDue} repeats. */
+  private long firstGapEnd;
 
   private long datagramsAfterGap;
+
+  /** The start of the gap that {@link #isNakDue} has reported last. */
+  private long gapStart;
 
   InboundStream(final SetupFlyweight setup, final InetSocketAddress source, final long nowNs) {
     this.source = source;
@@ -130,43 +136,49 @@ final class InboundStream {
     if (start == received.frontier()) {
       stuckIntervals = 0;
     }
+    previousEnd = received.end();
     if (end > start) {
       received.add(start, end);
     }
   }
 
   /**
-   * Returns true if the first gap should be requested now. Call this after {@link #onInserted}.
+   * Returns true if a gap should be requested now. Call this after {@link #onInserted}.
    *
    * <p>The driver needs several full duty cycles to send a NAK, and at least 10 ms to repeat a lost
-   * retransmission. A gap is therefore requested with the first datagram after it, and again with
-   * the 2nd, 4th, 8th and so on.
+   * retransmission. It also requests only the first gap, so a long link would repair one gap in
+   * each round trip. Every gap is therefore requested with the datagram that opens it. The first
+   * gap is requested again with the 2nd, 4th, 8th datagram after it, and so on.
    */
   boolean isNakDue() {
     if (!received.hasGap()) {
       return false;
     }
     final long frontier = received.frontier();
-    if (frontier >= gapEnd) {
-      final long termEnd = (frontier | (termLength - 1)) + 1;
-      gapEnd = Math.min(received.nextBoundary(frontier), termEnd);
+    gapStart = frontier;
+    if (frontier >= firstGapEnd) {
+      firstGapEnd = frontier + gapLength();
       datagramsAfterGap = 1;
+      return true;
+    }
+    if (end > start && start > previousEnd) {
+      gapStart = previousEnd;
       return true;
     }
     return start > frontier && Long.bitCount(++datagramsAfterGap) == 1;
   }
 
   int gapTermId() {
-    return LogBufferDescriptor.computeTermIdFromPosition(
-        received.frontier(), positionBits, initialTermId);
+    return LogBufferDescriptor.computeTermIdFromPosition(gapStart, positionBits, initialTermId);
   }
 
   int gapTermOffset() {
-    return (int) received.frontier() & (termLength - 1);
+    return (int) gapStart & (termLength - 1);
   }
 
+  /** A NAK cannot reach beyond the end of its term. */
   int gapLength() {
-    return (int) (gapEnd - received.frontier());
+    return (int) Math.min(received.nextBoundary(gapStart) - gapStart, termLength - gapTermOffset());
   }
 
   /**

@@ -28,6 +28,11 @@ final class ReceivedRanges {
     return frontier;
   }
 
+  /** Returns the end of the highest range, which is the frontier if there is no gap. */
+  long end() {
+    return size == 0 ? frontier : bounds[size - 1];
+  }
+
   boolean hasGap() {
     return size > 0;
   }

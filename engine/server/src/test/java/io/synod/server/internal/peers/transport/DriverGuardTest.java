@@ -203,15 +203,16 @@ class DriverGuardTest {
 
   /** The driver's own NAKs are delayed for longer than the test runs. */
   @Test
-  void shouldRequestAGapAtOnceAndThenLessAndLessOften() {
+  void shouldRequestEveryGapAtOnceAndTheFirstLessAndLessOften() {
     launch(ThreadingMode.INVOKER, "|nak-delay=3600s");
     connect();
     send(FRAMES.data(0, 64));
     assertEquals(List.of(FRAMES.nak(TERM_ID, 64, 64)), naksAfter(FRAMES.data(128, 64)));
+    assertEquals(List.of(FRAMES.nak(TERM_ID, 192, 128)), naksAfter(FRAMES.data(320, 64)));
 
     final List<Integer> counts = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      final List<ByteBuffer> naks = naksAfter(FRAMES.data(320 + 64 * i, 64));
+      final List<ByteBuffer> naks = naksAfter(FRAMES.data(384 + 64 * i, 64));
       naks.forEach(nak -> assertEquals(FRAMES.nak(TERM_ID, 64, 64), nak));
       counts.add(naks.size());
     }
@@ -220,7 +221,7 @@ class DriverGuardTest {
     assertEquals(List.of(FRAMES.nak(TERM_ID, 192, 128)), naksAfter(FRAMES.data(64, 64)));
     assertEquals(List.of(), naksAfter(FRAMES.data(192, 64)));
     assertEquals(List.of(), naksAfter(FRAMES.data(256, 64)));
-    assertEquals(13, fragments.size());
+    assertEquals(14, fragments.size());
   }
 
   /** Sends a datagram twice. If the duplicate has been dropped, the first one has been handled. */
