@@ -90,6 +90,7 @@ final class ManyClientsTrial extends SituationTrial {
   }
 
   private void measureCluster() throws InterruptedException {
+    system.pollForLeader();
     final Load few;
     try (Sessions sessions = open(workload.sessions() / 10)) {
       await("connected", sessions);

@@ -1,16 +1,14 @@
 package io.synod.bench.compare;
 
-import java.util.stream.Stream;
-import io.synod.cli.UserException;
-import io.synod.bench.network.NetworkNamespace;
-import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.synod.bench.network.NetworkNamespace;
 import io.synod.cli.CommandRun;
 import io.synod.cli.Json;
+import io.synod.cli.UserException;
 import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,7 +47,11 @@ class CompareCommandTest {
     final String page = Files.readString(directory.resolve("comparison.html"));
     assertTrue(page.contains("<h2>Where Synod loses</h2>"), page);
     assertTrue(page.contains("<td>Aeron Cluster</td>"), page);
-    for (final String plot : List.of("replicated-64-16.png", "replicated-64-rate-2000.png", "replicated-64-rate-2000-time.png")) {
+    for (final String plot :
+        List.of(
+            "replicated-64-16.png",
+            "replicated-64-rate-2000.png",
+            "replicated-64-rate-2000-time.png")) {
       assertTrue(page.contains(plot), plot);
       assertTrue(Files.size(directory.resolve(plot)) > 0, plot);
     }
@@ -100,11 +103,7 @@ class CompareCommandTest {
   @Test
   void shouldDropPackets() throws Exception {
     assumeNamespaces();
-    compare(
-        "--round-trip=20ms",
-        "--client=near",
-        "--loss=0,20",
-        "--systems=round-trip");
+    compare("--round-trip=20ms", "--client=near", "--loss=0,20", "--systems=round-trip");
 
     assertTrue(measured[1].perSecond() < measured[0].perSecond(), "loss lowers the throughput");
   }

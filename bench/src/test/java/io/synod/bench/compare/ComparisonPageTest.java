@@ -1,6 +1,5 @@
 package io.synod.bench.compare;
 
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +13,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -173,7 +173,7 @@ class ComparisonPageTest {
             0.012,
             new Pauses(1, 90 + round),
             LatencyStats.encode(latencies),
- List.of(new Measurement.Window(1, p99Ns / 1e3))));
+            List.of(new Measurement.Window(1, p99Ns / 1e3))));
     results.add(trial, outcome);
   }
 }

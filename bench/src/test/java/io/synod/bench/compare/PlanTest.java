@@ -1,6 +1,5 @@
 package io.synod.bench.compare;
 
-import io.synod.bench.network.Network;
 import static io.synod.bench.compare.SystemUnderTest.AERON_CLUSTER;
 import static io.synod.bench.compare.SystemUnderTest.BASELINE;
 import static io.synod.bench.compare.SystemUnderTest.ORDER_BOOK;
@@ -10,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
+import io.synod.bench.network.Network;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;

@@ -9,7 +9,7 @@ import org.agrona.concurrent.EpochNanoClock;
 /**
  * Batches commands and session entries on the leader, and proposes each batch as one log value. It
  * never waits for more entries (smart batching): the entries from one poll share a batch. A batch
- * grows over several polls only while the proposal window is full.
+ * grows over several polls only while the proposal window is full or the leader paces its batches.
  *
  * <p>The methods that add an entry return false on back pressure. The caller must then offer the
  * entry again later.

@@ -14,6 +14,10 @@ import java.util.concurrent.TimeUnit;
  * <p>The window times one proposal after another, and adapts until a proposal takes a little longer
  * than on empty links (Kumar et al., "Swift: Delay is Simple and Effective for Congestion Control
  * in the Datacenter", 2020). Distance and slow disks therefore do not limit throughput.
+ *
+ * <p>The window also paces batches that are not full. On a long link, a fast leader would otherwise
+ * use up its instances on single commands early in each round trip, and later commands would wait
+ * for the rest of it.
  */
 final class CongestionWindow implements ProposalRoom {
   /** This many bytes are assumed to build no queue. */
@@ -37,6 +41,9 @@ final class CongestionWindow implements ProposalRoom {
   private final long queueDelayNs;
   private final int turnBytes;
 
+  /** Paced batches use at most half of the instances that may be in flight. */
+  private final int batchesPerRoundTrip;
+
   private int bytes = INITIAL_BYTES;
 
   /** The time from proposal to choice on empty links. */
@@ -48,6 +55,8 @@ final class CongestionWindow implements ProposalRoom {
   private long timedInstance = NO_INSTANCE;
   private long timedSinceNs;
   private boolean isTimingBaseDelay;
+  private long lastInstance;
+  private long lastProposalNs;
 
   CongestionWindow(final ReplicaSettings settings, final ReplicaStatus replica) {
     this.replica = replica;
@@ -55,6 +64,7 @@ final class CongestionWindow implements ProposalRoom {
         Math.min(
             MAX_QUEUE_DELAY_NS, settings.electionTimeoutNs() / QUEUE_DELAYS_PER_ELECTION_TIMEOUT);
     turnBytes = Math.max(1, settings.windowBytes() / TURNS_PER_WINDOW);
+    batchesPerRoundTrip = Math.max(1, settings.windowInstances() / 2);
   }
 
   /** Forgets what was learned about the links, which may have ended the last leadership. */
@@ -67,7 +77,13 @@ final class CongestionWindow implements ProposalRoom {
 
   /** Starts or ends the timing of a proposal. The group calls this in every duty cycle. */
   void doWork(final long nowNs) {
-    if (timedInstance == NO_INSTANCE && replica.inFlightInstances() > 0) {
+    final boolean hasProposed = replica.proposedThrough() != lastInstance;
+    if (hasProposed) {
+      lastInstance = replica.proposedThrough();
+      lastProposalNs = nowNs;
+    }
+    // A proposal from an earlier cycle would look faster than the links are.
+    if (timedInstance == NO_INSTANCE && hasProposed && replica.inFlightInstances() > 0) {
       timedInstance = replica.chosenThrough() + replica.inFlightInstances();
       timedSinceNs = nowNs;
       isTimingBaseDelay = Math.min(bytes, replica.inFlightBytes()) <= MIN_BYTES;
@@ -75,6 +91,16 @@ final class CongestionWindow implements ProposalRoom {
       timedInstance = NO_INSTANCE;
       adapt(nowNs - timedSinceNs);
     }
+  }
+
+  /**
+   * Returns true if a batch may be proposed although it is not full. With production's settings, it
+   * waits at most 1/512 of the time that a proposal takes, and only if others are in flight.
+   */
+  boolean isBatchDue(final long nowNs) {
+    return replica.inFlightInstances() == 0
+        || baseDelayNs == UNKNOWN_DELAY_NS
+        || nowNs - lastProposalNs >= baseDelayNs / batchesPerRoundTrip;
   }
 
   @Override

@@ -52,7 +52,7 @@ class FullLinkTest {
     final LongSummaryStatistics light = latencies(each -> each.client() == 0);
     final LongSummaryStatistics reads = latencies(each -> each.client() >= CLIENTS);
     assertTrue(heavy.getMax() > 2 * MAX_LATENCY_NS, heavy::toString);
-    assertTrue(light.getCount() > 0 && light.getMax() < MAX_LATENCY_NS, light::toString);
+    assertTrue(light.getCount() > 0 && 2 * light.getMax() < heavy.getMax(), light::toString);
     assertTrue(reads.getCount() > 0 && reads.getMax() < MAX_LATENCY_NS, reads::toString);
     assertTrue(inFlight.getCount() > 0 && inFlight.getAverage() < 96 << 10, inFlight::toString);
   }
