@@ -2,6 +2,7 @@ package io.synod.bench;
 
 import io.synod.bench.compare.CompareCommand;
 import io.synod.bench.compare.HostCommand;
+import io.synod.bench.compare.ResultsCommand;
 import io.synod.bench.jmh.DiffCommand;
 import io.synod.bench.jmh.JmhCommand;
 import io.synod.bench.jmh.JmhSuite;
@@ -29,7 +30,13 @@ import picocli.CommandLine.Spec;
 /** Runs {@code synod bench}, which lists the benchmarks or runs the named JMH suites. */
 @Command(
     name = "bench",
-    subcommands = {CompareCommand.class, HostCommand.class, JmhCommand.class, DiffCommand.class},
+    subcommands = {
+      CompareCommand.class,
+      ResultsCommand.class,
+      HostCommand.class,
+      JmhCommand.class,
+      DiffCommand.class
+    },
     description = "Lists the benchmarks, or runs the named JMH suites.")
 public final class BenchCommand implements Callable<Integer> {
   private static final String ALL = "all";

@@ -29,7 +29,7 @@ public final class TcpEchoConnection implements Connection {
   private static final long CONNECT_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Queue<Socket> unused = new ArrayDeque<>();
-  private final Consumer<SelectionKey> onSelected = key -> ((Socket) key.attachment()).read();
+  private final Consumer<SelectionKey> onSelected = TcpEchoConnection::onSelected;
   private final Selector selector;
   private ReplyHandler handler;
   private long lastSequence;
@@ -75,6 +75,10 @@ public final class TcpEchoConnection implements Connection {
   public void close() {
     selector.keys().forEach(key -> CloseHelper.quietClose(key.channel()));
     CloseHelper.quietClose(selector);
+  }
+
+  private static void onSelected(final SelectionKey key) {
+    ((Socket) key.attachment()).read();
   }
 
   private static SocketChannel connect(final InetSocketAddress address) throws IOException {

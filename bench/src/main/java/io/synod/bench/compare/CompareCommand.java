@@ -4,7 +4,7 @@ import io.aeron.Aeron;
 import io.synod.bench.aeroncluster.AeronClusterSettings.Threads;
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
-import io.synod.bench.network.Network;
+import io.synod.bench.network.EmulatedNetwork;
 import io.synod.bench.network.NetworkNamespace;
 import io.synod.bench.network.NetworkOptions;
 import io.synod.bench.orders.OrderMap;
@@ -170,7 +170,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "N|open",
       split = ",",
       converter = LoadConverter.class,
-      defaultValue = "1,256,open",
+      defaultValue = "256,1,open",
       description =
           "Commands in flight in a closed loop, or an open loop at each --rate (default: ${DEFAULT-VALUE}).")
   private List<Integer> loads;
@@ -190,7 +190,7 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--warm-up",
       paramLabel = "TIME",
       converter = DurationConverter.class,
-      description = "Warm-up under each load (default: 60s; with --quick: 5s).")
+      description = "Warm-up under each load (default: 60s; with --quick: 15s).")
   private Duration warmUp;
 
   @Option(
@@ -282,13 +282,15 @@ public final class CompareCommand implements Callable<Integer> {
     this.saved = saved;
   }
 
-  /** Returns the results, or null before the command has run. */
-  Results results() {
-    return results;
-  }
-
   @Override
   public Integer call() throws Exception {
+    prepare();
+    compare().checkLargeStates();
+    return 0;
+  }
+
+  /** Checks the options and this host, and returns the plan. */
+  Plan prepare() throws IOException, InterruptedException {
     Arguments.checkRange(spec, "--rounds", orDefault(rounds, 1, 3), 1, 1000);
     rates().forEach(rate -> Arguments.checkRange(spec, "--rate", rate, 1, Pacing.MAX_RATE));
     Arguments.checkRange(spec, "--port", port, Deployment.MIN_PORT, Deployment.MAX_PORT);
@@ -308,12 +310,17 @@ public final class CompareCommand implements Callable<Integer> {
                 clusterIdle, clusterIdle, clusterIdle, threads, idleStrategy, mtu, collector));
     checkSystems();
     Arguments.createDirectory("--data", localData());
-    final int exitCode =
-        options.run("comparison", "Synod, Aeron Cluster and bare Aeron", this::run);
-    if (results != null) {
-      results.checkLargeStates();
+    if (!networks.areLoopback()) {
+      // Fail now if this host cannot delay packets, and not after the trials on loopback.
+      NetworkNamespace.launcher();
     }
-    return exitCode;
+    return plan;
+  }
+
+  /** Runs the plan that {@link #prepare} has made, and writes its report. */
+  Results compare() throws Exception {
+    options.run("comparison", "Synod, Aeron Cluster and bare Aeron", this::run);
+    return results;
   }
 
   private void applyLargeStateDefaults() {
@@ -402,10 +409,6 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   private void run(final Report report) throws IOException, InterruptedException {
-    if (!networks.areLoopback()) {
-      // Fail now if this host cannot delay packets, and not after the trials on loopback.
-      NetworkNamespace.launcher();
-    }
     if (hosts != null) {
       remote = RemoteHosts.contact(hosts, rsh, remoteSynod, data, report);
       plan = plan(plan.tuning());
@@ -461,7 +464,7 @@ public final class CompareCommand implements Callable<Integer> {
         setups(),
         pacings(),
         new TrialSizes(
-            orDefault(warmUp, Duration.ofSeconds(5), Duration.ofSeconds(60)).toMillis(),
+            orDefault(warmUp, Duration.ofSeconds(15), Duration.ofSeconds(60)).toMillis(),
             orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(60)).toMillis(),
             rates().get(0),
             orDefault(sessions, 100, 1000),
@@ -501,7 +504,7 @@ public final class CompareCommand implements Callable<Integer> {
     for (final Level level : levels) {
       for (final Storage storage : storages) {
         for (final int length : payloads) {
-          for (final Network network : networks.all()) {
+          for (final EmulatedNetwork network : networks.all()) {
             setups.add(
                 new Setup(level == Level.DURABLE, storage == Storage.MEMORY, length, network, 0));
           }

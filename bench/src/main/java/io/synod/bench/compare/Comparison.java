@@ -69,10 +69,12 @@ final class Comparison {
     if (!multiples.isEmpty()) {
       report.progress(System.lineSeparator() + RoundTrips.table(multiples));
     }
-    for (final Setup setup : results.setups()) {
-      new RateCurves(results, setup)
-          .sustained()
-          .ifPresent(table -> report.progress("%n%s".formatted(table)));
+    if (results.hasSeveralRates()) {
+      for (final Setup setup : results.setups()) {
+        new RateCurves(results, setup)
+            .sustained()
+            .ifPresent(table -> report.progress("%n%s".formatted(table)));
+      }
     }
     results.sections().forEach(section -> section.print(report));
     return results;

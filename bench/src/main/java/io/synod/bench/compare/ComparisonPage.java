@@ -3,26 +3,16 @@ package io.synod.bench.compare;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.report.PauseMeter;
 import io.synod.bench.report.PauseMeter.Pauses;
-import io.synod.bench.report.PercentilePlot;
 import io.synod.bench.report.Report;
 import io.synod.bench.report.Spread;
 import io.synod.cli.Table;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
-import org.HdrHistogram.Histogram;
 
 /** Writes the results of a comparison to a report. Every verdict is computed from the results. */
 final class ComparisonPage {
-  private static final List<SystemUnderTest> CONTRASTED =
-      List.of(SystemUnderTest.SYNOD_TLS, SystemUnderTest.SYNOD);
-
   private static final String INTRODUCTION =
       """
       All values are medians, with the minimum and maximum of the rounds in brackets. A ratio \
@@ -51,23 +41,8 @@ final class ComparisonPage {
       of `synod node`. An open loop measures latency from the intended send time. Its rate \
       rises until the system answers less than 80% of it.""";
 
-  /** The ratio at a rate that Synod has not run, because a lower one has overloaded it. */
-  private static final Spread UNREACHED = Spread.of(DoubleStream.of(Double.POSITIVE_INFINITY));
-
   private final Results results;
   private final Report report;
-
-  /** The ratio of Synod to Aeron Cluster in one statistic. */
-  private record Contrast(
-      SystemUnderTest system, Statistic statistic, Setup setup, Pacing load, Spread ratio) {
-    double timesWorse() {
-      return statistic.timesWorse(ratio.median());
-    }
-
-    boolean isWorseInEveryRound() {
-      return statistic.timesWorse(ratio.min()) > 1 && statistic.timesWorse(ratio.max()) > 1;
-    }
-  }
 
   ComparisonPage(final Results results, final Report report) {
     this.results = results;
@@ -104,93 +79,23 @@ final class ComparisonPage {
   }
 
   private void writeSteadyLoad() throws IOException {
-    if (results.all().stream().anyMatch(each -> each.load().isOpen())) {
+    if (results.hasSeveralRates()) {
       report.markdown("## Latency by offered rate");
       for (final Setup setup : results.setups()) {
         new RateCurves(results, setup).write(report);
       }
     }
-    writeLosses();
+    new Losses(results).write(report);
     writeRoundTrips();
     report.markdown("## " + Situation.STEADY.title);
     for (final Setup setup : results.setups()) {
       report.markdown("### " + setup);
       for (final Pacing load : results.loads(setup)) {
         writeResults(setup, load);
-        writePlot(setup, load);
-        TimePlot.write(results, setup, load, report);
+        LoadPlots.writePercentiles(results, setup, load, report);
+        LoadPlots.writeTimes(results, setup, load, report);
       }
     }
-  }
-
-  private List<Contrast> contrasts(final SystemUnderTest system) {
-    final List<Contrast> contrasts = new ArrayList<>();
-    for (final Setup setup : results.setups()) {
-      for (final Pacing load : results.loads(setup)) {
-        // The latency of an overloaded system depends only on the length of the measurement.
-        if (results.hasKeptUp(SystemUnderTest.AERON_CLUSTER, setup, load)) {
-          final boolean isUnreached =
-              load.isOpen()
-                  && results.rounds(system, setup) > 0
-                  && results.of(system, setup, load).isEmpty();
-          for (final Statistic statistic : Statistic.forLoad(load)) {
-            results
-                .ratio(statistic, system, SystemUnderTest.AERON_CLUSTER, setup, load)
-                .or(() -> isUnreached ? Optional.of(UNREACHED) : Optional.empty())
-                .ifPresent(
-                    ratio -> contrasts.add(new Contrast(system, statistic, setup, load, ratio)));
-          }
-        }
-      }
-    }
-    return contrasts;
-  }
-
-  private void writeLosses() {
-    final List<Contrast> contrasts =
-        CONTRASTED.stream().flatMap(system -> contrasts(system).stream()).toList();
-    final List<Contrast> losses =
-        contrasts.stream()
-            .filter(each -> each.timesWorse() > 1)
-            .sorted(Comparator.comparingDouble(Contrast::timesWorse).reversed())
-            .toList();
-    report.markdown("## Where Synod loses");
-    report.markdown(
-        contrasts.isEmpty()
-            ? "Synod and Aeron Cluster were not both measured."
-            : "Synod is worse than Aeron Cluster in %d of %d results."
-                .formatted(losses.size(), contrasts.size()));
-    final Table table =
-        new Table(
-            "system",
-            "statistic",
-            "load",
-            "setup",
-            "Synod",
-            "Aeron Cluster",
-            "ratio",
-            "in every round");
-    for (final Contrast loss : losses) {
-      final boolean isUnreached = loss.ratio().equals(UNREACHED);
-      table.row(
-          loss.system().toString(),
-          loss.statistic().toString(),
-          Trial.describeLoad(loss.load()),
-          loss.setup().toString(),
-          isUnreached ? "overloaded" : median(loss, loss.system()),
-          median(loss, SystemUnderTest.AERON_CLUSTER),
-          isUnreached ? "" : format(loss.ratio()),
-          loss.isWorseInEveryRound() ? "yes" : "no");
-    }
-    if (!losses.isEmpty()) {
-      report.markdown(table.toMarkdown());
-    }
-  }
-
-  private String median(final Contrast contrast, final SystemUnderTest system) {
-    final Statistic statistic = contrast.statistic();
-    return statistic.format(
-        results.spread(statistic, system, contrast.setup(), contrast.load()).median());
   }
 
   private void writeRoundTrips() {
@@ -226,14 +131,14 @@ final class ComparisonPage {
     }
     for (final SystemUnderTest reference :
         List.of(SystemUnderTest.AERON_CLUSTER, SystemUnderTest.SYNOD, SystemUnderTest.BASELINE)) {
-      for (final SystemUnderTest system : CONTRASTED) {
+      for (final SystemUnderTest system : Losses.CONTRASTED) {
         if (system != reference && systems.contains(reference) && systems.contains(system)) {
           final List<String> row = new ArrayList<>(List.of(system + " / " + reference));
           for (final Statistic statistic : statistics) {
             row.add(
                 results
                     .ratio(statistic, system, reference, setup, load)
-                    .map(ComparisonPage::format)
+                    .map(Spread::formatRatio)
                     .orElse(""));
           }
           table.row(row);
@@ -251,25 +156,5 @@ final class ComparisonPage {
             + Trial.describeLoad(load)
             + (overloaded.isEmpty() ? "**" : "; did not keep up:** " + overloaded));
     report.markdown(table.toMarkdown());
-  }
-
-  private void writePlot(final Setup setup, final Pacing load) throws IOException {
-    final Map<String, Histogram> lines = new LinkedHashMap<>();
-    for (final SystemUnderTest system : results.systems(setup, load)) {
-      final Histogram sum = new Histogram(3);
-      results.of(system, setup, load).forEach(each -> sum.add(each.histogram()));
-      if (sum.getTotalCount() > 0) {
-        lines.put(system.toString(), sum);
-      }
-    }
-    PercentilePlot.write(
-        report.plot(setup.fileName(load) + ".png", "latency by percentile"),
-        Trial.describeLoad(load),
-        setup + ", all rounds",
-        lines);
-  }
-
-  private static String format(final Spread ratio) {
-    return ratio.format(value -> "%.2f".formatted(value));
   }
 }

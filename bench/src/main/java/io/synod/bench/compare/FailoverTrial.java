@@ -28,8 +28,8 @@ import java.util.function.IntConsumer;
  * into the phases of the election.
  */
 final class FailoverTrial extends SituationTrial {
-  private static final String TITLE = "Client wait for a new leader";
-  private static final String KILLED = "leader killed";
+  static final String TITLE = "Client wait for a new leader";
+  static final String KILLED = "leader killed";
   private static final Chart CHART =
       new Chart("failover", TITLE, "events, sorted by their wait", "wait", Style.DOTS);
 

@@ -58,10 +58,18 @@ abstract class LargeStateTrial extends SituationTrial {
 
   private double longestGapUs;
 
+  /** The elections that nothing in the trial has asked for. */
+  private long unplannedElections;
+
   LargeStateTrial(final Trial trial) {
     super(trial);
     size = trial.setup().describeState();
     timeoutS = 5 * TIMEOUT_S + trial.setup().stateMb() / 2;
+  }
+
+  /** Returns the title of the table of a period, whose first column is the longest gap. */
+  static String table(final String period) {
+    return "Period: " + period;
   }
 
   /** Takes a snapshot from which a follower can restart, and waits until that has caught up. */
@@ -115,8 +123,11 @@ abstract class LargeStateTrial extends SituationTrial {
     outcome
         .sample("The whole run", size)
         .time("longest gap", longestGapUs)
-        .count("unplanned elections", (double) outcome.unplannedElections);
+        .count("unplanned elections", (double) unplannedElections);
     outcome.point(CHART, "whole run", trial.setup().stateMb(), longestGapUs);
+    if (trial.system().isSynod() && unplannedElections > 0) {
+      outcome.failure = "unplanned elections: " + unplannedElections;
+    }
   }
 
   /** Measures what the client sees during an event. */
@@ -253,7 +264,7 @@ abstract class LargeStateTrial extends SituationTrial {
     final double gapUs = load.generator().longestGapNs() / 1e3;
     final LoadRun.Sample interval = load.sample();
     longestGapUs = Math.max(longestGapUs, gapUs);
-    outcome.unplannedElections += unplannedElections;
+    this.unplannedElections += unplannedElections;
     if (period.equals(STEADY) || period.equals(SNAPSHOT)) {
       outcome.point(CHART, period, trial.setup().stateMb(), gapUs);
     }
@@ -261,7 +272,7 @@ abstract class LargeStateTrial extends SituationTrial {
         "  longest gap %,.1f ms, unplanned elections: %d"
             .formatted(gapUs / 1e3, unplannedElections));
     return outcome
-        .sample("Period: " + period, size)
+        .sample(table(period), size)
         .time("longest gap", gapUs)
         .time("longest latency", interval.latencies().getMaxValue() / 1e3)
         .count("unplanned elections", (double) unplannedElections)

@@ -1,6 +1,6 @@
 package io.synod.bench.compare;
 
-import io.synod.bench.network.Network;
+import io.synod.bench.network.EmulatedNetwork;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,7 +8,7 @@ import java.util.List;
 final class Outcome {
   final int round;
   final Situation situation;
-  final Network network;
+  final EmulatedNetwork network;
   final String subject;
 
   /** The results of the steady situation. */
@@ -22,11 +22,8 @@ final class Outcome {
   /** All settings of the system. */
   String settings = "";
 
-  /** The reason why the trial ended early, or null. Its results until then are valid. */
+  /** The reason why the trial has failed, or null. Its results until then are valid. */
   String failure;
-
-  /** The elections that nothing in the trial has asked for. Only the large state counts them. */
-  long unplannedElections;
 
   /** A plot of times. If it has dots, they are sorted by their time, and have no x of their own. */
   record Chart(String name, String title, String xAxis, String yAxis, Style style) {}

@@ -30,9 +30,6 @@ final class Results {
     if (outcome.failure != null) {
       fail(trial, outcome.failure);
     }
-    if (trial.system().isSynod() && outcome.unplannedElections > 0) {
-      fail(trial, "unplanned elections: " + outcome.unplannedElections);
-    }
     all.addAll(outcome.loads);
     settings.putIfAbsent(
         trial.system()
@@ -96,6 +93,10 @@ final class Results {
   /** Returns the full settings of each system by its name. */
   Map<String, String> settings() {
     return settings;
+  }
+
+  boolean hasSeveralRates() {
+    return all.stream().map(LoadResult::load).filter(Pacing::isOpen).distinct().count() > 1;
   }
 
   List<Setup> setups() {

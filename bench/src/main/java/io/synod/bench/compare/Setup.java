@@ -1,7 +1,7 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.load.Pacing;
-import io.synod.bench.network.Network;
+import io.synod.bench.network.EmulatedNetwork;
 import io.synod.bench.orders.OrderMap;
 import java.util.Locale;
 
@@ -13,20 +13,21 @@ import java.util.Locale;
  * @param length the length of a command in bytes.
  * @param stateMb the size of the {@link OrderMap} on the heap, or 0 for another service.
  */
-record Setup(boolean isDurable, boolean isInMemory, int length, Network network, int stateMb) {
+record Setup(
+    boolean isDurable, boolean isInMemory, int length, EmulatedNetwork network, int stateMb) {
   /** The part of a node's heap that does not depend on the state. */
   private static final int BASE_HEAP_MIB = 512;
 
   /** Creates a setup on the disk and on plain loopback. */
   Setup(final boolean isDurable, final int length) {
-    this(isDurable, false, length, Network.LOOPBACK, 0);
+    this(isDurable, false, length, EmulatedNetwork.LOOPBACK, 0);
   }
 
   Setup withState(final int otherMb) {
     return new Setup(isDurable, isInMemory, length, network, otherMb);
   }
 
-  Setup withNetwork(final Network other) {
+  Setup withNetwork(final EmulatedNetwork other) {
     return new Setup(isDurable, isInMemory, length, other, stateMb);
   }
 

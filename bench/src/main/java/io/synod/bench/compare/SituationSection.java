@@ -5,7 +5,7 @@ import io.synod.bench.compare.Outcome.Point;
 import io.synod.bench.compare.Outcome.Style;
 import io.synod.bench.compare.Sample.Cell;
 import io.synod.bench.compare.Sample.Unit;
-import io.synod.bench.network.Network;
+import io.synod.bench.network.EmulatedNetwork;
 import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.Plot;
 import io.synod.bench.report.Report;
@@ -27,10 +27,11 @@ import java.util.stream.Stream;
 final class SituationSection {
   private static final String SYNOD = SystemUnderTest.SYNOD.toString();
   private static final String SYNOD_TLS = SystemUnderTest.SYNOD_TLS.toString();
-  private static final String AERON_CLUSTER = SystemUnderTest.AERON_CLUSTER.toString();
+  private static final List<String> REFERENCES =
+      List.of(SystemUnderTest.AERON_CLUSTER.toString(), SYNOD, SystemUnderTest.TCP_ECHO.toString());
 
   private final Situation situation;
-  private final Network network;
+  private final EmulatedNetwork network;
 
   /** The samples by their table and their row. */
   private final Map<String, Map<String, List<Sample>>> tables = new LinkedHashMap<>();
@@ -50,6 +51,10 @@ final class SituationSection {
     }
   }
 
+  Situation situation() {
+    return situation;
+  }
+
   /** Prints the tables to the console. */
   void print(final Report report) {
     tables.forEach(
@@ -60,18 +65,28 @@ final class SituationSection {
     report.markdown(
         "## "
             + (situation == Situation.STEADY ? "The leader's heap" : situation.title)
-            + place()
             + "\n\n"
             + situation.method);
+    writeResults(report);
+  }
+
+  /** Writes the tables and the plots without a heading. */
+  void writeResults(final Report report) throws IOException {
     for (final var table : tables.entrySet()) {
-      report.markdown("### " + table.getKey() + "\n\n" + table(table.getValue()).toMarkdown());
+      report.markdown(
+          "### " + table.getKey() + place() + "\n\n" + table(table.getValue()).toMarkdown());
     }
-    for (final var chart : charts.entrySet()) {
-      final Path file =
-          report.plot(
-              chart.getKey().name() + network.fileSuffix() + ".png", chart.getKey().title());
-      plot(chart.getKey(), chart.getValue()).write(file);
+    for (final var entry : charts.entrySet()) {
+      final Chart chart = entry.getKey();
+      if (chart.style() == Style.DOTS || hasLines(entry.getValue())) {
+        final Path file = report.plot(chart.name() + network.fileSuffix() + ".png", chart.title());
+        plot(chart, entry.getValue()).write(file);
+      }
     }
+  }
+
+  private static boolean hasLines(final Map<String, List<Point>> series) {
+    return series.values().stream().flatMap(List::stream).map(Point::x).distinct().count() > 1;
   }
 
   private String place() {
@@ -84,10 +99,11 @@ final class SituationSection {
     rows.forEach(
         (row, samples) -> {
           final String system = row.startsWith(SYNOD_TLS) ? SYNOD_TLS : SYNOD;
-          final String other = row.startsWith(SYNOD_TLS) ? SYNOD : AERON_CLUSTER;
-          final List<Sample> reference = rows.get(row.replace(system, other));
-          if (row.startsWith(system) && reference != null) {
-            texts.put(row.replace(system, system + " / " + other), ratios(samples, reference));
+          for (final String other : REFERENCES) {
+            final List<Sample> reference = rows.get(row.replace(system, other));
+            if (row.startsWith(system) && !other.equals(system) && reference != null) {
+              texts.put(row.replace(system, system + " / " + other), ratios(samples, reference));
+            }
           }
         });
     texts.values().removeIf(Map::isEmpty);
@@ -135,8 +151,8 @@ final class SituationSection {
     return texts;
   }
 
-  private static Plot plot(final Chart chart, final Map<String, List<Point>> series) {
-    final Plot plot = new Plot(chart.title(), chart.xAxis(), chart.yAxis());
+  private Plot plot(final Chart chart, final Map<String, List<Point>> series) {
+    final Plot plot = new Plot(chart.title() + place(), chart.xAxis(), chart.yAxis());
     plot.labelX(x -> x == Math.rint(x) ? "%,.0f".formatted(x) : "");
     if (chart.style() == Style.LOGARITHMIC_LINES) {
       plot.logarithmicX();

@@ -1,6 +1,7 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.load.CommandSupplier;
+import io.synod.bench.load.LoadRun;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.server.internal.latency.LatencyStats;
@@ -23,6 +24,7 @@ final class SteadyTrial extends SituationTrial {
       system.pollForLeader("a leader on the first host", id -> id == 1);
     }
     final CommandSupplier source = trial.source();
+    awaitService(source);
     for (final Pacing load : trial.loads()) {
       final boolean showsHeap =
           trial.system().isSynod() && trial.remote().isEmpty() && !load.isOpen();
@@ -37,6 +39,15 @@ final class SteadyTrial extends SituationTrial {
         // The remaining loads have higher rates.
         break;
       }
+    }
+  }
+
+  /** An open loop that started before the nodes would spend its warm-up on a backlog. */
+  private void awaitService(final CommandSupplier source) throws InterruptedException {
+    try (LoadRun run =
+        LoadRun.start(system.connection(), source, Trial.SINGLE, trial.tuning().otherIdle())) {
+      run.awaitFirstReply();
+      run.finish("");
     }
   }
 

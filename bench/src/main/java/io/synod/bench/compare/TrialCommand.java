@@ -1,7 +1,7 @@
 package io.synod.bench.compare;
 
 import io.synod.bench.network.DelayLine;
-import io.synod.bench.network.Network;
+import io.synod.bench.network.EmulatedNetwork;
 import io.synod.bench.network.NetworkNamespace;
 import io.synod.cli.Json;
 import io.synod.cli.Termination;
@@ -55,7 +55,7 @@ public final class TrialCommand implements Callable<Integer> {
 
   /** Returns null for plain loopback. */
   private DelayLine emulateNetwork(final Trial trial) throws IOException, InterruptedException {
-    final Network network = trial.setup().network();
+    final EmulatedNetwork network = trial.setup().network();
     return network.isLoopback()
         ? null
         : NetworkNamespace.emulate(network, outerNamespace, trial.deployment().clientPorts());

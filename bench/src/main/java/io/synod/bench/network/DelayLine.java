@@ -54,7 +54,7 @@ public final class DelayLine implements AutoCloseable {
   private final AgentRunner runner;
 
   /** Attaches to an existing device, and starts the thread. */
-  DelayLine(final String device, final Network network) {
+  DelayLine(final String device, final EmulatedNetwork network) {
     descriptor = libc.open("/dev/net/tun", Libc.O_RDWR | O_NONBLOCK);
     final ByteBuffer request = ByteBuffer.allocate(IFREQ_LENGTH).order(ByteOrder.nativeOrder());
     request.put(device.getBytes(StandardCharsets.US_ASCII));

@@ -88,7 +88,7 @@ public final class NetworkNamespace {
    * @throws UserException if this process is still in the outer namespace.
    */
   public static DelayLine emulate(
-      final Network network, final String outerNamespace, final List<Integer> clientPorts)
+      final EmulatedNetwork network, final String outerNamespace, final List<Integer> clientPorts)
       throws IOException, InterruptedException {
     if (current().equals(outerNamespace)) {
       throw new UserException("packets are delayed only in a private network namespace");

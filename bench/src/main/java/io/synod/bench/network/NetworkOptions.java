@@ -60,16 +60,17 @@ public final class NetworkOptions {
   }
 
   /** Checks the options, and returns every combination of them. Plain loopback occurs only once. */
-  public List<Network> all() {
+  public List<EmulatedNetwork> all() {
     check();
-    final Set<Network> networks = new LinkedHashSet<>();
+    final Set<EmulatedNetwork> networks = new LinkedHashSet<>();
     for (final Duration roundTrip : roundTrips) {
       for (final double loss : lossPercents) {
         for (final Placement placement : placements) {
           networks.add(
               roundTrip.isZero()
-                  ? Network.LOOPBACK
-                  : new Network((int) roundTrip.toMillis(), placement == Placement.FAR, loss));
+                  ? EmulatedNetwork.LOOPBACK
+                  : new EmulatedNetwork(
+                      (int) roundTrip.toMillis(), placement == Placement.FAR, loss));
         }
       }
     }

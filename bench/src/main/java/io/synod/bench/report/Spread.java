@@ -22,6 +22,11 @@ public record Spread(double min, double median, double max) {
     return of(values.stream().mapToDouble(Double::doubleValue)).median();
   }
 
+  /** Formats ratios with two decimals. */
+  public String formatRatio() {
+    return format(value -> "%.2f".formatted(value));
+  }
+
   /** Formats the median, followed by the range in brackets if the values differ. */
   public String format(final DoubleFunction<String> formatter) {
     final String separator = min < 0 ? " to " : "–";

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
-import io.synod.bench.network.Network;
+import io.synod.bench.network.EmulatedNetwork;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -53,7 +53,7 @@ class PlanTest {
 
   @Test
   void shouldRunASituationOnEveryNetwork() {
-    final Setup distant = Trials.SETUP.withNetwork(new Network(20, true, 0));
+    final Setup distant = Trials.SETUP.withNetwork(new EmulatedNetwork(20, true, 0));
     situations = List.of(Situation.FAILOVER);
     setups = List.of(Trials.SETUP, distant, new Setup(true, 64).withNetwork(distant.network()));
 

@@ -57,13 +57,13 @@ class SituationsTest {
     compare(
         "large-state",
         "large-state.png",
-        "--state-sizes=5",
+        "--state-sizes=5,6",
         "--rate=1000",
         "--systems=synod,aeron-cluster");
 
     assertEquals(2, values("5 MB", "loadSnapshot").filter(us -> us > 0).count());
     assertEquals(
-        List.of("Synod"),
+        List.of("Synod", "Synod"),
         Stream.of(outcomes)
             .filter(
                 each ->
@@ -95,7 +95,7 @@ class SituationsTest {
   private static Results resultsWithElections(final SystemUnderTest system, final int unplanned) {
     final Trial trial = Trials.of(1, Situation.LARGE_STATE, system);
     final Outcome outcome = new Outcome(trial);
-    outcome.unplannedElections = unplanned;
+    outcome.failure = unplanned == 0 ? null : "unplanned elections: " + unplanned;
     final Results results = new Results();
     results.add(trial, outcome);
     return results;

@@ -13,6 +13,6 @@ class NetworkNamespaceTest {
         UserException.class,
         () ->
             NetworkNamespace.emulate(
-                new Network(1, true, 0), NetworkNamespace.current(), List.of()));
+                new EmulatedNetwork(1, true, 0), NetworkNamespace.current(), List.of()));
   }
 }

@@ -60,7 +60,7 @@ class ArgumentsTest {
         "load --nodes a:1 --plot a.gif|--plot=a.gif must end in .png or .svg",
         "bench nothing|unknown benchmark 'nothing'",
         "bench compare --payloads 4|--payloads=4 must be from 8 to 2048",
-        "bench compare --situations failover --systems baseline|needs one of these --systems: synod",
+        "bench compare --situations failover --systems baseline|needs one of these --systems: aeron-cluster",
         "bench compare --situations failover --hosts a,b,c|only --situations=steady can run",
         "bench compare --loss 1|--loss needs a --round-trip",
         "bench compare --round-trip 1s|--round-trip must be at most 100ms",

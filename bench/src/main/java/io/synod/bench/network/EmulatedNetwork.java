@@ -10,8 +10,8 @@ import java.math.BigDecimal;
  *     Otherwise the client reaches the nodes over plain loopback.
  * @param lossPercent the share of the delayed packets that is dropped at random.
  */
-public record Network(int roundTripMs, boolean isClientFar, double lossPercent) {
-  public static final Network LOOPBACK = new Network(0, false, 0);
+public record EmulatedNetwork(int roundTripMs, boolean isClientFar, double lossPercent) {
+  public static final EmulatedNetwork LOOPBACK = new EmulatedNetwork(0, false, 0);
 
   public boolean isLoopback() {
     return roundTripMs == 0;
