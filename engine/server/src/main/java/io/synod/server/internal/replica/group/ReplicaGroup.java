@@ -271,7 +271,9 @@ public final class ReplicaGroup implements AutoCloseable {
     }
     work += frontend.poll();
     timers.doWork();
-    work += propose(nowNs);
+    if (window.isBatchDue(nowNs)) {
+      work += proposer.propose();
+    }
     if (isDurable) {
       // Send the proposals before the fsync thread can take this core.
       peers.flush();
@@ -291,11 +293,6 @@ public final class ReplicaGroup implements AutoCloseable {
     work += logReaders.doWork();
     window.doWork(nowNs);
     return work;
-  }
-
-  /** A batch that is being paced counts as work, so that the host does not sleep past its time. */
-  private int propose(final long nowNs) {
-    return proposer.isEmpty() || window.isBatchDue(nowNs) ? proposer.propose() : 1;
   }
 
   /**
