@@ -20,6 +20,14 @@ record Checkout(Path root) {
 
   private static final String END = "<!-- end of the generated results -->";
 
+  /** An untracked file counts only if it is a source, so that logs and saved trials may stay. */
+  private static final String LIST_CHANGES =
+      """
+      cd "$1"
+      git status --porcelain --untracked-files=no -- . ":!$2" ":!$3" ":!$4"
+      git ls-files --others --exclude-standard -- '*/src/*'
+      """;
+
   private static final Pattern PLOT = Pattern.compile("(?<=]\\()[^/()]+\\.png(?=\\))");
 
   /**
@@ -34,13 +42,7 @@ record Checkout(Path root) {
           "run this command at the top of a Git checkout of Synod, or add --quick");
     }
     readme();
-    final String changes =
-        Shell.run(
-            "git -C \"$1\" status --porcelain -- . \":!$2\" \":!$3\" \":!$4\"",
-            root,
-            README,
-            PAGE,
-            PLOTS);
+    final String changes = Shell.run(LIST_CHANGES, root, README, PAGE, PLOTS);
     if (!changes.isBlank()) {
       throw new UserException(
           "the results must belong to one commit: commit or remove these changes first: "

@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -245,6 +246,7 @@ public final class CompareCommand implements Callable<Integer> {
   private RemoteHosts remote = RemoteHosts.NONE;
   private Plan plan;
   private Results results;
+  private Map<String, Object> conditions;
 
   private enum Level {
     REPLICATED,
@@ -323,6 +325,11 @@ public final class CompareCommand implements Callable<Integer> {
     return results;
   }
 
+  /** Returns the conditions in the report of {@link #compare}. */
+  Map<String, Object> conditions() {
+    return conditions;
+  }
+
   private void applyLargeStateDefaults() {
     rates = Objects.requireNonNullElse(rates, List.of(5_000L));
     idle = Objects.requireNonNullElse(idle, Idle.BACK_OFF);
@@ -394,6 +401,10 @@ public final class CompareCommand implements Callable<Integer> {
   private void checkStorage() {
     Arguments.check(
         spec,
+        !storages.contains(Storage.MEMORY) || !levels.contains(Level.DURABLE),
+        "an fsync does nothing in memory: measure --durability=durable with --storage=disk");
+    Arguments.check(
+        spec,
         !storages.contains(Storage.MEMORY)
             || HostInfo.isMemory(HostInfo.disk(OwnedDirectory.memory())),
         "--storage=memory needs a writable tmpfs at /dev/shm");
@@ -454,6 +465,7 @@ public final class CompareCommand implements Callable<Integer> {
       report.condition("Aeron Cluster's idle strategy", Choice.word(plan.tuning().idle()));
     }
     results = new Comparison(plan, report).run();
+    conditions = report.conditions();
   }
 
   private Plan plan(final Tuning tuning) {

@@ -39,7 +39,10 @@ final class ComparisonPage {
       much of the difference if cores are scarce. In all systems the yielding idle strategy also \
       sleeps occasionally, and the JVMs have the flags \
       of `synod node`. An open loop measures latency from the intended send time. Its rate \
-      rises until the system answers less than 80% of it.""";
+      rises until the system answers less than 80% of it.
+
+      A round trip is emulated by a thread that delays and drops the packets of a private network \
+      namespace. TCP uses Reno there, without slow start after idling.""";
 
   private final Results results;
   private final Report report;

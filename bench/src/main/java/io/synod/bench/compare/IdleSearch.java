@@ -4,6 +4,7 @@ import io.synod.bench.load.Idle;
 import io.synod.bench.load.Pacing;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.bench.report.Report;
+import io.synod.bench.report.Spread;
 import io.synod.cli.Choice;
 import io.synod.cli.Durations;
 import io.synod.cli.UserException;
@@ -41,7 +42,7 @@ final class IdleSearch {
     final Setup setup = new Setup(false, LENGTH);
     final String title = "Aeron Cluster's idle strategy";
     final List<Candidate> candidates = new ArrayList<>();
-    report.progress("choosing " + title);
+    report.progress("choosing " + title + ", which takes about four minutes");
     for (final Idle idle : EnumSet.complementOf(EnumSet.of(Idle.AUTO))) {
       if (idle == Idle.BUSY_SPIN && !canSpin(plan.remote())) {
         continue;
@@ -58,13 +59,14 @@ final class IdleSearch {
               plan.tuning().withIdle(idle),
               plan.remote());
       try {
-        final List<LoadResult> loads = plan.runner().run(trial, report::progress).loads;
+        final List<LoadResult> loads =
+            plan.runner().run(trial, step -> report.progress("  " + step)).loads;
         final Candidate candidate =
             new Candidate(
                 idle,
                 loads.get(0).percentileUs(50),
                 loads.get(1).perSecond(),
-                loads.get(2).percentileUs(99));
+                typicalP99Us(loads.get(2)));
         candidates.add(candidate);
         report.progress("  " + candidate);
       } catch (final UserException e) {
@@ -86,6 +88,15 @@ final class IdleSearch {
                 Choice.word(best.openLoopIdle()),
                 candidates));
     return best;
+  }
+
+  /** One pause of the host can decide the p99 of a short load, but not that of most windows. */
+  private static double typicalP99Us(final LoadResult load) {
+    return Spread.of(
+            load.windows().stream()
+                .filter(each -> each.endS() > 0)
+                .mapToDouble(Measurement.Window::p99Us))
+        .median();
   }
 
   /** Spinning needs a core for each polling thread. On loopback, the client is one more. */

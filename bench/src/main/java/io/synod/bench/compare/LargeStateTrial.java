@@ -52,7 +52,7 @@ abstract class LargeStateTrial extends SituationTrial {
   /** The limit of every wait. */
   final long timeoutS;
 
-  private final String size;
+  final String size;
   private volatile int ordersPerCommand;
   private LoadRun load;
 
@@ -228,7 +228,8 @@ abstract class LargeStateTrial extends SituationTrial {
       throws IOException, InterruptedException {
     final long startNs = restart(id);
     final StartTimes times = awaitStartFromSnapshot(id);
-    final double restUs = (times.engineNs() - emptyStartNs) / 1e3;
+    // For a small state, the difference is within the noise of two starts.
+    final double restUs = Math.max(0, times.engineNs() - emptyStartNs) / 1e3;
     outcome
         .sample("Restart from a snapshot", size)
         .time("restart", (times.caughtUpNs() - startNs) / 1e3)

@@ -50,11 +50,15 @@ final class LoadTable {
       final SystemUnderTest system,
       final Setup setup,
       final Pacing load) {
+    final boolean hasKeptUp = results.hasKeptUp(system, setup, load);
     final String text =
-        results.hasKeptUp(system, setup, load)
+        hasKeptUp
             ? results.spread(statistic, system, setup, load).format(statistic::format)
             : overload(results.of(system, setup, load));
-    return losses.contains(statistic, system, setup, load) ? "**" + text + "**" : text;
+    return losses.contains(statistic, system, setup, load)
+            || (!hasKeptUp && losses.contains(Statistic.THROUGHPUT, system, setup, load))
+        ? "**" + text + "**"
+        : text;
   }
 
   private static String overload(final List<LoadResult> rounds) {

@@ -46,10 +46,7 @@ final class Losses {
     for (final Results results : comparisons) {
       for (final Setup setup : results.setups()) {
         for (final Pacing load : results.loads(setup)) {
-          // The latency of an overloaded system depends only on the length of the measurement.
-          if (results.hasKeptUp(SystemUnderTest.AERON_CLUSTER, setup, load)) {
-            CONTRASTED.forEach(system -> contrast(results, system, setup, load));
-          }
+          CONTRASTED.forEach(system -> contrast(results, system, setup, load));
         }
       }
     }
@@ -108,9 +105,19 @@ final class Losses {
   private void contrast(
       final Results results, final SystemUnderTest system, final Setup setup, final Pacing load) {
     final boolean isOverloaded =
-        load.isOpen()
-            && results.rounds(system, setup) > 0
-            && !results.hasKeptUp(system, setup, load);
+        results.rounds(system, setup) > 0 && !results.hasKeptUp(system, setup, load);
+    if (!results.hasKeptUp(SystemUnderTest.AERON_CLUSTER, setup, load)) {
+      // The latency of an overloaded system depends only on the length of the measurement.
+      if (isOverloaded) {
+        results
+            .ratio(Statistic.THROUGHPUT, system, SystemUnderTest.AERON_CLUSTER, setup, load)
+            .ifPresent(
+                each ->
+                    contrasts.add(
+                        new Contrast(results, system, Statistic.THROUGHPUT, setup, load, each)));
+      }
+      return;
+    }
     for (final Statistic statistic : Statistic.forLoad(load)) {
       final Optional<Spread> ratio =
           isOverloaded

@@ -109,7 +109,9 @@ final class ManyClientsTrial extends SituationTrial {
           "leader CPU/command with idle sessions / without", idle.leaderUs(), busy.leaderUs());
       final Load many = measureActive(sessions);
       ratios.ratio(
-          "leader CPU/command with ten times the sessions", many.leaderUs(), few.leaderUs());
+          "leader CPU/command with many active sessions / with few",
+          many.leaderUs(),
+          few.leaderUs());
       if (trial.system().isSynod()) {
         killedId = system.pollForLeader();
         system.processes().kill(killedId);

@@ -25,6 +25,9 @@ final class Outcome {
   /** The reason why the trial has failed, or null. Its results until then are valid. */
   String failure;
 
+  /** Whether the trial has run to its end. It may have failed all the same. */
+  boolean isComplete;
+
   /** A plot of times. If it has dots, they are sorted by their time, and have no x of their own. */
   record Chart(String name, String title, String xAxis, String yAxis, Style style) {}
 

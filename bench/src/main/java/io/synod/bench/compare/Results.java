@@ -22,6 +22,7 @@ final class Results {
   private final List<String> failures = new ArrayList<>();
   private final List<String> fatalFailures = new ArrayList<>();
   private final Map<String, String> settings = new LinkedHashMap<>();
+  private int completeFailures;
 
   void add(final Trial trial, final Outcome outcome) {
     if (!outcome.samples.isEmpty()) {
@@ -29,6 +30,7 @@ final class Results {
     }
     if (outcome.failure != null) {
       fail(trial, outcome.failure);
+      completeFailures += outcome.isComplete ? 1 : 0;
     }
     all.addAll(outcome.loads);
     settings.putIfAbsent(
@@ -44,8 +46,7 @@ final class Results {
   }
 
   void fail(final Trial trial, final String reason) {
-    failures.add(
-        "round " + trial.round() + ", " + trial.system() + ", " + trial.part() + ": " + reason);
+    failures.add(trial.describe() + ": " + reason);
     if (trial.situation() == Situation.LARGE_STATE && trial.system().isSynod()) {
       fatalFailures.add(failures.get(failures.size() - 1));
     }
@@ -84,6 +85,11 @@ final class Results {
         .stream()
         .map(SituationSection::new)
         .toList();
+  }
+
+  /** Returns true if every trial has run to its end. */
+  boolean isComplete() {
+    return failures.size() == completeFailures;
   }
 
   List<String> failures() {

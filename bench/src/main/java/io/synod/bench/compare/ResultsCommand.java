@@ -38,6 +38,15 @@ import picocli.CommandLine.Spec;
     })
 public final class ResultsCommand implements Callable<Integer> {
   private static final String NAME = "results";
+  private static final List<String> SHARED_CONDITIONS =
+      List.of(
+          "disk",
+          "Aeron",
+          "MTU",
+          "collector",
+          "Aeron Cluster's threads",
+          "Aeron Cluster's idle strategy",
+          "idle strategy of the other systems");
 
   @Spec private CommandSpec spec;
 
@@ -76,12 +85,16 @@ public final class ResultsCommand implements Callable<Integer> {
     final Path directory = output.resolve(quick ? "quick" : commit + "-" + machineId());
     Arguments.createDirectory("--out", directory);
 
-    final Map<Study, Results> studies = compare(prepare(directory));
+    final Path saved = directory.resolve("trials");
+    final Map<Study, CompareCommand> commands =
+        prepare(directory, quick ? null : Files.createDirectories(saved));
+    final Map<Study, Results> studies = compare(commands);
     final JmhSummary jmh = Termination.guard(() -> runJmh(directory.resolve("commit.json")));
     final Report report = new Report(NAME, "Benchmark results", directory, out());
     report.condition("commit", quick ? "unknown; --quick: the results are not reliable" : commit);
-    report.condition("disk", HostInfo.disk(Path.of(System.getProperty("java.io.tmpdir"))));
-    new ResultsPage(studies, report).write(jmh);
+    final Map<String, Object> conditions = commands.get(Study.RATES_ON_DISK).conditions();
+    SHARED_CONDITIONS.forEach(name -> report.condition(name, conditions.get(name)));
+    new ResultsPage(studies, report).write(jmh, TrialRunner.aborted(saved));
     report.save();
     final String figures = ReadmeFigures.of(studies, jmh);
     out().println(figures);
@@ -93,9 +106,8 @@ public final class ResultsCommand implements Callable<Integer> {
   }
 
   /** Checks all comparisons before the first one starts. */
-  private Map<Study, CompareCommand> prepare(final Path directory)
+  private Map<Study, CompareCommand> prepare(final Path directory, final Path saved)
       throws IOException, InterruptedException {
-    final Path saved = quick ? null : Files.createDirectories(directory.resolve("trials"));
     final Map<Study, CompareCommand> commands = new EnumMap<>(Study.class);
     long estimatedMs = 0;
     for (final Study study : Study.values()) {
@@ -123,7 +135,10 @@ public final class ResultsCommand implements Callable<Integer> {
       studies.put(entry.getKey(), entry.getValue().compare());
     }
     final List<String> failures =
-        studies.values().stream().flatMap(each -> each.failures().stream()).toList();
+        studies.values().stream()
+            .filter(each -> !each.isComplete())
+            .flatMap(each -> each.failures().stream())
+            .toList();
     if (!failures.isEmpty()) {
       throw new UserException(
           "these trials have failed, and another run repeats them: " + String.join("; ", failures));

@@ -2,9 +2,11 @@ package io.synod.bench.compare;
 
 import io.synod.bench.jmh.JmhSummary;
 import io.synod.bench.load.Pacing;
+import io.synod.bench.report.PauseMeter.Pauses;
 import io.synod.bench.report.PercentilePlot;
 import io.synod.bench.report.Report;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 
 /** Writes the project's results page. It has no figure and no verdict that is not computed. */
@@ -23,8 +25,9 @@ final class ResultsPage {
 
       Unless its command says otherwise, a section has three interleaved rounds, in which each load \
       is warmed up for 60 s and then measured for 60 s. A value is the median of the rounds, with their \
-      range in brackets. **Bold** marks a result that Synod loses to Aeron Cluster, and \
-      [one table](#where-synod-loses) lists all of these.""";
+      range in brackets. **Bold** marks a result of a steady load that Synod loses to Aeron Cluster, \
+      and [one table](#where-synod-loses) lists all of these. The tables of failovers and large states \
+      have rows of ratios instead, in which Synod's time is the longer one above 1.""";
 
   private final Map<Study, Results> studies;
   private final Report report;
@@ -38,20 +41,27 @@ final class ResultsPage {
    * Adds all sections to the report.
    *
    * @param commit the results of the JMH suite {@code commit}.
+   * @param aborted the trials that had to be repeated.
    */
-  void write(final JmhSummary commit) throws IOException {
+  void write(final JmhSummary commit, final List<String> aborted) throws IOException {
     report.markdown(INTRODUCTION);
     for (final Map.Entry<Study, Results> study : studies.entrySet()) {
       write(study.getKey(), study.getValue());
     }
     writeCommit(commit);
     new Losses(studies.values().toArray(Results[]::new)).write(report);
+    if (!aborted.isEmpty()) {
+      report.markdown(
+          "## Repeated trials\n\nThese trials ended early, and were run again.\n\n- "
+              + String.join("\n- ", aborted));
+    }
   }
 
   private void write(final Study study, final Results results) throws IOException {
     writeHeading(study.title, study.introduction, "compare " + study.options);
     if (!results.all().isEmpty()) {
       report.markdown(new LoadTable(results).toMarkdown());
+      report.markdown(describeNoise(results.all()));
     }
     for (final Setup setup : results.setups()) {
       for (final Pacing load : results.loads(setup)) {
@@ -69,6 +79,17 @@ final class ResultsPage {
         section.writeResults(report);
       }
     }
+  }
+
+  private static String describeNoise(final List<LoadResult> loads) {
+    final double steal = loads.stream().mapToDouble(LoadResult::stealShare).max().orElseThrow();
+    return "Pauses of the machine in these %d measurements: %s."
+            .formatted(
+                loads.size(),
+                loads.stream().map(LoadResult::pauses).reduce(Pauses.NONE, Pauses::plus))
+        + (steal < 0
+            ? ""
+            : " The hypervisor took up to %.1f%% of the time.".formatted(100 * steal));
   }
 
   private void writeCommit(final JmhSummary commit) throws IOException {

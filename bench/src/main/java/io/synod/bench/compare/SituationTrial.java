@@ -87,6 +87,7 @@ abstract class SituationTrial {
         // A node that has exited by itself explains more than a timeout does.
         nodes.checkAlive();
       }
+      outcome.isComplete = true;
     } catch (final UserException | IllegalStateException | AeronException e) {
       if (outcome.samples.isEmpty()) {
         throw e;

@@ -22,7 +22,7 @@ enum Study {
       "--systems synod-tls,aeron-cluster --durability durable --payloads 64,1344 --loads 256,1 --warm-up 30s --rounds 1"),
   DISTANCE(
       "Distance",
-      "A commit needs at least one round trip if the client is near the leader, and two if it is far. The emulation adds up to 0.4 ms to each.",
+      "A commit needs at least one round trip if the client is near the leader, and two if it is far. The emulation adds up to 0.4 ms to each, and its TCP uses Reno.",
       "--systems synod-tls,aeron-cluster --round-trip 1ms,20ms --loads open --rate 10000 --rounds 1"),
   PACKET_LOSS(
       "Packet loss",
@@ -43,7 +43,7 @@ enum Study {
   CATCH_UP(
       "Catching up over distance",
       "In a replacement, a new member fetches a snapshot and the log after it, while the load continues.",
-      "--situations large-state --systems synod-tls --state-sizes 100 --round-trip 20ms --client near --warm-up 20s --duration 5s --rounds 1");
+      "--situations large-state --systems synod-tls --state-sizes 100 --round-trip 20ms --client near --loss 0,0.1 --warm-up 20s --duration 5s --rounds 1");
 
   final String title;
   final String introduction;

@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.bench.orders.StartTimes;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.cli.AdminClient;
 import io.synod.cli.Synod;
@@ -122,6 +123,7 @@ final class SynodLargeStateTrial extends LargeStateTrial {
     // Deleting the files would keep the disk busy, which all nodes share.
     final Path data = cluster.dataDirectory(replaced);
     Files.move(data, data.resolveSibling("lost"));
+    final long startNs = System.nanoTime();
     cluster.start(replaced, "--supervised", "--set=bootstrap=false");
     final List<String> command =
         List.of(
@@ -137,6 +139,14 @@ final class SynodLargeStateTrial extends LargeStateTrial {
     if (Synod.run(out, out, command.toArray(String[]::new)) != 0) {
       throw new UserException("the replacement failed: " + output.toString().strip());
     }
-    awaitStartFromSnapshot(replaced);
+    final StartTimes times = awaitStartFromSnapshot(replaced);
+    outcome
+        .sample("A new member, from the start of its JVM", size)
+        .time("caught up", (times.caughtUpNs() - startNs) / 1e3)
+        .time(
+            "joining and fetching the snapshot",
+            (times.firstCommandNs() - times.loadNs() - startNs) / 1e3)
+        .time("loadSnapshot", times.loadNs() / 1e3)
+        .time("fetching and applying the log", (times.caughtUpNs() - times.firstCommandNs()) / 1e3);
   }
 }

@@ -39,6 +39,10 @@ record Trial(
     return situation == Situation.STEADY ? setup.toString() : Choice.word(situation) + ", " + setup;
   }
 
+  String describe() {
+    return "round " + round + ", " + system + ", " + part();
+  }
+
   static String describeLoad(final Pacing load) {
     return load.isOpen()
         ? "%,d/s offered".formatted(load.ratePerSecond())

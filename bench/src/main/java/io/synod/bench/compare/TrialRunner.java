@@ -4,15 +4,19 @@ import io.synod.bench.network.NetworkNamespace;
 import io.synod.bench.run.WorkDirectory;
 import io.synod.cli.ChildProcess;
 import io.synod.cli.Json;
+import io.synod.cli.Termination;
 import io.synod.cli.UserException;
 import io.synod.server.internal.runtime.OwnedDirectory;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -22,10 +26,12 @@ import java.util.function.Consumer;
  * Runs each trial as a {@link TrialCommand} in a child process.
  *
  * @param data the parent of each trial's temporary directory, unless the trial runs in memory.
- * @param saved an existing directory that keeps the outcomes of successful trials, so that an equal
+ * @param saved an existing directory that keeps the outcomes of complete trials, so that an equal
  *     trial need not run again, or null if no outcomes are kept.
  */
 record TrialRunner(Path data, Path saved) {
+  private static final String ABORTED_FILE = "aborted.txt";
+
   /** A trial that exceeds these multiples of its warm-up and its duration by this time has hung. */
   private static final long GRACE_S = 600;
 
@@ -44,18 +50,62 @@ record TrialRunner(Path data, Path saved) {
     if (saved == null) {
       return fork(trial, progress);
     }
-    final UUID key = UUID.nameUUIDFromBytes(Json.line(trial).getBytes(StandardCharsets.UTF_8));
+    final String key = key(trial);
     final Path file = saved.resolve(key + ".json");
     if (Files.exists(file)) {
+      progress.accept("reusing " + file);
       return Json.read(file, Outcome.class);
     }
-    final Outcome outcome = fork(trial, progress);
-    if (outcome.failure == null) {
-      final Path partial = saved.resolve(key + ".partial");
-      Json.write(partial, outcome);
-      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+    try {
+      final Outcome outcome = fork(trial, progress);
+      checkSameBuild();
+      if (outcome.isComplete) {
+        final Path partial = saved.resolve(key + ".partial");
+        Json.write(partial, outcome);
+        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+      } else {
+        recordAbort(trial, outcome.failure);
+      }
+      return outcome;
+    } catch (final UserException e) {
+      checkSameBuild();
+      recordAbort(trial, e.getMessage());
+      throw e;
     }
-    return outcome;
+  }
+
+  /** Describes the trials of all runs so far that did not reach their end, and were not saved. */
+  static List<String> aborted(final Path saved) throws IOException {
+    final Path file = saved.resolve(ABORTED_FILE);
+    return Files.exists(file) ? Files.readAllLines(file) : List.of();
+  }
+
+  /** Trials that differ only in their port have the same key. */
+  private static String key(final Trial trial) {
+    final String text = Json.line(trial).replace("\"port\":" + trial.port(), "");
+    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  private void recordAbort(final Trial trial, final String reason) throws IOException {
+    if (!Termination.isInProgress()) {
+      Files.write(
+          saved.resolve(ABORTED_FILE),
+          List.of(trial.describe() + ": " + String.valueOf(reason).replace('\n', ' ')),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+    }
+  }
+
+  /** Each trial loads the jars again, so a new build would change what the later ones measure. */
+  private static void checkSameBuild() throws IOException {
+    final long startMs = ManagementFactory.getRuntimeMXBean().getStartTime();
+    for (final String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      if (entry.endsWith(".jar") && new File(entry).lastModified() > startMs) {
+        throw new IOException(
+            entry
+                + " was rebuilt during the run: run the command again, and leave this checkout alone meanwhile");
+      }
+    }
   }
 
   private Outcome fork(final Trial trial, final Consumer<String> progress)

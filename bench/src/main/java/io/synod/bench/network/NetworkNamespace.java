@@ -31,7 +31,7 @@ public final class NetworkNamespace {
         echo 1 >$device/accept_local
         echo 0 >$device/rp_filter
       done
-      grep -qx cubic tcp_congestion_control || echo reno >tcp_congestion_control
+      echo reno >tcp_congestion_control
       echo 0 >tcp_slow_start_after_idle
       ip route add 127.0.0.0/8 dev $1 src 127.0.0.1 table 100
       ip rule add pref 10 iif lo to 127.0.0.0/8 table 100
@@ -71,7 +71,7 @@ public final class NetworkNamespace {
         throw new UserException(
             "cannot delay packets ("
                 + e.getMessage()
-                + "): install iproute2, provide /dev/net/tun, and run as root or allow"
+                + "): install iproute2, make /dev/net/tun writable, and run as root or allow"
                 + " unprivileged user namespaces",
             e);
       }

@@ -81,7 +81,7 @@ public final class NetworkOptions {
     Arguments.check(
         spec,
         roundTrips.stream().allMatch(each -> each.toMillis() <= MAX_ROUND_TRIP_MS),
-        "--round-trip must be at most " + MAX_ROUND_TRIP_MS + "ms");
+        "--round-trip must be at most " + MAX_ROUND_TRIP_MS + "ms, and needs a unit, as in 20ms");
     Arguments.check(
         spec,
         lossPercents.stream().allMatch(each -> each >= 0 && each <= MAX_LOSS_PERCENT),

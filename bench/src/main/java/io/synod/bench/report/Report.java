@@ -78,6 +78,10 @@ public final class Report {
     conditions.put(key, value);
   }
 
+  public Map<String, Object> conditions() {
+    return Map.copyOf(conditions);
+  }
+
   /** Adds a value to the JSON results. */
   public void result(final String key, final Object value) {
     results.put(key, value);

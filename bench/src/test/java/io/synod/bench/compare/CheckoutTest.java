@@ -63,9 +63,10 @@ class CheckoutTest {
         root);
     final String commit = checkout.commit();
     checkout.install(run.resolve("results.md"), "new");
+    Files.writeString(root.resolve("run.log"), "");
     assertEquals(commit, checkout.commit());
 
-    Files.writeString(root.resolve("Changed.java"), "");
+    Files.writeString(Files.createDirectory(root.resolve("bench/src")).resolve("Changed.java"), "");
     final String error = assertThrows(UserException.class, checkout::commit).getMessage();
     assertTrue(error.contains("Changed.java"), error);
   }

@@ -108,11 +108,14 @@ class ComparisonPageTest {
     measured(1, SystemUnderTest.SYNOD_TLS, Pacing.open(1000), 1000, 1_000, 7_000);
     measured(1, SystemUnderTest.AERON_CLUSTER, Pacing.open(2000), 2000, 2_000, 5_000);
     measured(1, SystemUnderTest.SYNOD_TLS, Pacing.open(2000), 1500, 1_000, 1_000);
+    measured(1, SystemUnderTest.AERON_CLUSTER, Pacing.open(3000), 2900, 2_000, 5_000);
+    measured(1, SystemUnderTest.SYNOD_TLS, Pacing.open(3000), 1600, 1_000, 1_000);
 
     final String table = new LoadTable(results).toMarkdown();
     assertTrue(table.contains("| p50 | 2.0 µs | 1.0 µs |"), table);
     assertTrue(table.contains("| p99 | 5.0 µs | **7.0 µs** |"), table);
     assertTrue(table.contains("| p50 | 2.0 µs | **overloaded at 1,500/s** |"), table);
+    assertTrue(table.contains("| overloaded at 2,900/s | **overloaded at 1,600/s** |"), table);
   }
 
   @Test

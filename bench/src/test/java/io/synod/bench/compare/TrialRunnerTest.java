@@ -2,6 +2,7 @@ package io.synod.bench.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.UserException;
 import io.synod.test.TestPorts;
@@ -14,18 +15,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("benchmarks")
 class TrialRunnerTest {
-  private final int port = TestPorts.cluster();
-
   @TempDir private Path directory;
 
   @Test
-  void shouldRunOnlyTheTrialsThatAreNotSaved() throws Exception {
+  void shouldRunOnlyTheTrialsThatAreNotSavedAndRememberFailures() throws Exception {
     final Outcome first = new TrialRunner(directory, directory).run(trial(1), step -> {});
     // No trial can run in this runner, because its data directory is a device.
     final TrialRunner resumed = new TrialRunner(Path.of("/dev/null"), directory);
 
     assertEquals(first.loads, resumed.run(trial(1), step -> {}).loads);
     assertThrows(UserException.class, () -> resumed.run(trial(2), step -> {}));
+    final List<String> aborted = TrialRunner.aborted(directory);
+    assertEquals(1, aborted.size());
+    assertTrue(aborted.get(0).startsWith("round 2, bare round trip"), aborted::toString);
   }
 
   private Trial trial(final int round) {
@@ -36,7 +38,7 @@ class TrialRunnerTest {
         Trials.SETUP,
         List.of(Trial.SINGLE),
         Trials.WORKLOAD,
-        port,
+        TestPorts.cluster(),
         Trials.TUNING,
         RemoteHosts.NONE);
   }

@@ -75,7 +75,8 @@ public final class DoctorCommand implements Callable<Integer> {
       directory = HostLimits.nearestExisting(node == null ? Path.of("") : node.dataDirectory());
     }
     if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-      throw new UserException("not a writable directory: " + directory);
+      throw new UserException(
+          "not a writable directory: " + directory + "; name one on the disk to check");
     }
     final int cores = files.cores(Runtime.getRuntime().availableProcessors());
     final HostChecks system = new HostChecks(files, cores);
