@@ -576,6 +576,12 @@
               </goals>
               <configuration>
                 <skip>false</skip>
+                <!-- A package takes its version from the jar of the first class that is loaded. -->
+                <archive>
+                  <manifest>
+                    <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+                  </manifest>
+                </archive>
               </configuration>
             </execution>
           </executions>

@@ -61,7 +61,7 @@ class SituationsTest {
         "--rate=1000",
         "--systems=synod,aeron-cluster");
 
-    assertEquals(2, values("5 MB", "loadSnapshot").filter(us -> us > 0).count());
+    assertEquals(3, values("5 MB", "loadSnapshot").filter(us -> us > 0).count());
     assertEquals(
         List.of("Synod", "Synod"),
         Stream.of(outcomes)
