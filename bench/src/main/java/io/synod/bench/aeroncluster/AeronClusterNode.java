@@ -57,6 +57,7 @@ public final class AeronClusterNode implements AutoCloseable {
   private final Archive.Context archiveContext;
   private final ConsensusModule.Context consensusContext;
   private final ClusteredServiceContainer.Context serviceContext;
+  private final String description;
 
   /** The most recently started component comes first, which is the order of closing. */
   private final Deque<AutoCloseable> components = new ArrayDeque<>();
@@ -93,6 +94,9 @@ public final class AeronClusterNode implements AutoCloseable {
     archiveContext = archiveContext();
     consensusContext = consensusContext();
     serviceContext = serviceContext().clusteredService(service);
+    // After the launch, the contexts also print collections that other threads are changing.
+    description =
+        driverContext + "\n" + archiveContext + "\n" + consensusContext + "\n" + serviceContext;
     try {
       launch();
     } catch (final RuntimeException e) {
@@ -206,7 +210,7 @@ public final class AeronClusterNode implements AutoCloseable {
   /** Returns the effective settings of all components, on multiple lines. */
   @Override
   public String toString() {
-    return driverContext + "\n" + archiveContext + "\n" + consensusContext + "\n" + serviceContext;
+    return description;
   }
 
   @Override
