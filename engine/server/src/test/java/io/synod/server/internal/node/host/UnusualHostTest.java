@@ -181,7 +181,10 @@ class UnusualHostTest {
         cluster.await(
             "another leader",
             () -> {
-              client.offer(command, 0, command.capacity());
+              // On a fast host, more commands would fill the last segment before the transfer.
+              if (!cluster.node(old).notReadyReason().contains("journal")) {
+                client.offer(command, 0, command.capacity());
+              }
               return cluster.leader() > 0 && cluster.leader() != old;
             });
         assertTrue(cluster.runner(old).events(0).toString().contains("transferring leadership"));
