@@ -41,7 +41,8 @@ class AeronClusterTest {
       for (int id = 0; id < AeronClusterSettings.MEMBERS; id++) {
         nodes.add(new AeronClusterNode(settings, id, directory.resolve("member-" + id)));
       }
-      assertTrue(nodes.get(0).toString().contains("fileSyncLevel=1"));
+      final String description = nodes.get(0).toString();
+      assertTrue(description.contains("fileSyncLevel=1"));
       try (AeronClusterConnection connection = new AeronClusterConnection(settings)) {
         final LoadGenerator load =
             new LoadGenerator(connection, new SomeCommands(LENGTH, COMMANDS), Pacing.closed(16));
@@ -52,6 +53,7 @@ class AeronClusterTest {
         }
         assertEquals(COMMANDS, load.replied());
       }
+      assertEquals(description, nodes.get(0).toString(), "it must not read the running member");
     } finally {
       CloseHelper.closeAll(nodes);
     }

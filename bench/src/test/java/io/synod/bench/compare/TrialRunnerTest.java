@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.cli.UserException;
 import io.synod.test.TestPorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +30,22 @@ class TrialRunnerTest {
     final List<String> aborted = TrialRunner.aborted(directory);
     assertEquals(1, aborted.size());
     assertTrue(aborted.get(0).startsWith("round 2, bare round trip"), aborted::toString);
+  }
+
+  @Test
+  void shouldEndTheRunWithoutBlamingTheTrialIfAJarIsNewerThanTheProcess() throws Exception {
+    final TrialRunner runner = new TrialRunner(Path.of("/dev/null"), directory);
+    final Path jar = Files.createFile(directory.resolve("new.jar"));
+    final String classPath = System.setProperty("java.class.path", jar.toString());
+    try {
+      final String error =
+          assertThrows(IOException.class, () -> runner.run(trial(1), step -> {})).getMessage();
+
+      assertTrue(error.startsWith(jar + " was rebuilt"), error);
+      assertEquals(List.of(), TrialRunner.aborted(directory));
+    } finally {
+      System.setProperty("java.class.path", classPath);
+    }
   }
 
   private Trial trial(final int round) {

@@ -3,17 +3,13 @@ package io.synod.simulator.internal.run;
 import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.paxos.Configuration;
-import io.synod.paxos.ReplicaSettings;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedStore;
 import io.synod.simulator.internal.history.Operation;
 import io.synod.simulator.internal.history.Text;
 import io.synod.simulator.internal.plan.SimulationPlan;
-import io.synod.verification.workload.StandardWorkload;
 import java.util.LongSummaryStatistics;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +20,7 @@ class FullLinkTest {
   private static final long MAX_LATENCY_NS = 1_000 * MILLISECOND;
   private static final long FAR_NS = 30 * MILLISECOND;
 
-  private final SimulationPlan plan = plan();
+  private final SimulationPlan plan = Plans.production(MILLISECOND).withLoad(CLIENTS, 256, 1);
   private final String padding = "-".repeat(SimulationPlan.MAX_COMMAND_LENGTH - 100);
   private final SimulationRun run =
       new SimulationRun(
@@ -83,35 +79,6 @@ class FullLinkTest {
             });
     run.clients().extend(600);
     run.run();
-  }
-
-  /** Returns a plan without faults that has production's window and timeouts. */
-  private static SimulationPlan plan() {
-    final Configuration servers = Configuration.servers(1, 2, 3);
-    final ReplicaSettings production = ReplicaSettings.defaults(1, servers);
-    return new SimulationPlan(
-        1,
-        new StandardWorkload(2),
-        servers,
-        production.windowInstances(),
-        production.windowBytes(),
-        1280,
-        production.heartbeatIntervalNs(),
-        production.electionTimeoutNs(),
-        production.retryIntervalNs(),
-        false,
-        0,
-        CLIENTS,
-        256,
-        1,
-        MILLISECOND,
-        1_000 * MILLISECOND,
-        MILLISECOND,
-        1_000,
-        10,
-        2_000 * MILLISECOND,
-        Set.of(),
-        SimulationPlan.UNLIMITED);
   }
 
   private LongSummaryStatistics latencies(final Predicate<Operation> filter) {

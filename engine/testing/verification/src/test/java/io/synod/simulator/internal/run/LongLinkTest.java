@@ -3,16 +3,12 @@ package io.synod.simulator.internal.run;
 import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.paxos.Configuration;
-import io.synod.paxos.ReplicaSettings;
 import io.synod.simulator.internal.client.SimulatedClient;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedStore;
 import io.synod.simulator.internal.history.Text;
 import io.synod.simulator.internal.plan.SimulationPlan;
-import io.synod.verification.workload.StandardWorkload;
 import java.util.LongSummaryStatistics;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Distant nodes, and a client beside their leader. All times are simulated. */
@@ -24,7 +20,7 @@ class LongLinkTest {
 
   private static final int COMMANDS = 16_000;
 
-  private final SimulationPlan plan = plan();
+  private final SimulationPlan plan = Plans.production(COMMAND_GAP_NS).withLoad(1, 8192, 0);
   private final SimulationRun run =
       new SimulationRun(
           plan,
@@ -66,34 +62,5 @@ class LongLinkTest {
 
   private void awaitReplies() {
     assertTrue(cluster.runUntil(client::isDone, 10_000 * MILLISECOND), client::describe);
-  }
-
-  /** Returns a plan without faults that has production's window and timeouts. */
-  private static SimulationPlan plan() {
-    final Configuration servers = Configuration.servers(1, 2, 3);
-    final ReplicaSettings production = ReplicaSettings.defaults(1, servers);
-    return new SimulationPlan(
-        1,
-        new StandardWorkload(1),
-        servers,
-        production.windowInstances(),
-        production.windowBytes(),
-        1280,
-        production.heartbeatIntervalNs(),
-        production.electionTimeoutNs(),
-        production.retryIntervalNs(),
-        false,
-        0,
-        1,
-        8192,
-        0,
-        COMMAND_GAP_NS,
-        1_000 * MILLISECOND,
-        COMMAND_GAP_NS,
-        100_000,
-        0,
-        0,
-        Set.of(),
-        SimulationPlan.UNLIMITED);
   }
 }

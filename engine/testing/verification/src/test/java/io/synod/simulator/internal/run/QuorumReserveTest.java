@@ -522,7 +522,7 @@ class QuorumReserveTest {
   }
 
   private void start(final Configuration members) {
-    run = new SimulationRun(SuccessorTest.plan().withMembers(members));
+    run = new SimulationRun(Plans.small().withMembers(members));
     cluster = run.cluster();
     client = run.clients().all().get(0);
     cluster.network().ordered(true);

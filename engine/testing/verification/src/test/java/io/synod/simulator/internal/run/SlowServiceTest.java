@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class SlowServiceTest {
   private static final long SECOND = 1000 * MILLISECOND;
 
-  private final SimulationRun run = new SimulationRun(SuccessorTest.plan());
+  private final SimulationRun run = new SimulationRun(Plans.small());
   private final SimulatedCluster cluster = run.cluster();
   private final SimulatedClient client = run.clients().all().get(0);
   private SimulatedNode leader;

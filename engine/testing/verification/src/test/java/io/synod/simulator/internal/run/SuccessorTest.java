@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.paxos.Configuration;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.group.TransferCoordinator;
 import io.synod.server.internal.replica.health.HostState;
@@ -19,8 +18,6 @@ import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SimulationPlan;
-import io.synod.verification.workload.StandardWorkload;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,7 +37,7 @@ class SuccessorTest {
   @Test
   void shouldPassOverEitherFollowerIfItsDiskHangs() {
     for (int distance = 0; distance < 2; distance++) {
-      start(plan());
+      start(Plans.small());
       victim = (leader + distance) % 3 + 1;
       group(victim).health().onStorageFault(HUNG);
 
@@ -50,7 +47,7 @@ class SuccessorTest {
 
   @Test
   void shouldKeepTheLeadershipIfNoFollowerCouldTakeOver() {
-    start(plan());
+    start(Plans.small());
     group(victim).health().onStorageFault(HUNG);
     assertExcluded(HUNG);
     group(other()).health().onStorageFault(HUNG);
@@ -60,7 +57,7 @@ class SuccessorTest {
 
   @Test
   void shouldWaitUntilThePreferredLeaderCouldTakeOver() {
-    final SimulationPlan plan = plan(Fault.PREFERRED_LEADER);
+    final SimulationPlan plan = Plans.small(Fault.PREFERRED_LEADER);
     final int preferred = plan.preferredLeader();
     start(plan);
     until(() -> cluster.leader() == cluster.node(preferred));
@@ -78,7 +75,7 @@ class SuccessorTest {
    */
   @Test
   void shouldKeepTheLeaderAfterOneSlowCallWhileThePreferredLeaderIsFaulty() {
-    final SimulationPlan plan = plan(Fault.PREFERRED_LEADER);
+    final SimulationPlan plan = Plans.small(Fault.PREFERRED_LEADER);
     start(plan);
     group(plan.preferredLeader()).health().onStorageFault(HUNG);
     cluster.runFor(10 * SECOND);
@@ -94,7 +91,7 @@ class SuccessorTest {
 
   @Test
   void shouldExcludeANodeUntilItsJournalIsRepaired() {
-    start(plan());
+    start(Plans.small());
     cluster.network().filter((from, to, message) -> !(message instanceof Message.FetchChosen));
     cluster.crash(victim);
     cluster.node(victim).disk().corrupt(cluster.node(leader).appliedThrough());
@@ -107,7 +104,7 @@ class SuccessorTest {
 
   @Test
   void shouldExcludeANodeWhileItsSnapshotThreadHangs() {
-    start(plan());
+    start(Plans.small());
     cluster.node(victim).disk().stallsState(true);
     final CompletableFuture<Long> snapshot = group(victim).takeSnapshot();
     assertExcluded("is saving a snapshot that makes no progress");
@@ -119,7 +116,7 @@ class SuccessorTest {
 
   @Test
   void shouldExcludeANodeWhileItsDiskIsFull() {
-    start(plan());
+    start(Plans.small());
     cluster.node(victim).disk().refuses(true);
     assertExcluded("cannot extend its journal");
 
@@ -129,7 +126,7 @@ class SuccessorTest {
 
   @Test
   void shouldExcludeANodeWhileItRecoversItsVotes() {
-    start(plan());
+    start(Plans.small());
     cluster.crashHost(victim);
     cluster
         .network()
@@ -145,7 +142,7 @@ class SuccessorTest {
 
   @Test
   void shouldNotBlameTheDiskForAPauseOfTheProcess() {
-    start(plan());
+    start(Plans.small());
     cluster.pause(victim, true);
     cluster.runFor(10 * SECOND);
     cluster.pause(victim, false);
@@ -219,31 +216,5 @@ class SuccessorTest {
 
   private void until(final BooleanSupplier condition) {
     assertTrue(cluster.runUntil(condition, 20 * SECOND), this::notReadyReason);
-  }
-
-  static SimulationPlan plan(final Fault... faults) {
-    return new SimulationPlan(
-        1,
-        new StandardWorkload(1),
-        Configuration.servers(1, 2, 3),
-        16,
-        1 << 16,
-        1024,
-        50 * MILLISECOND,
-        250 * MILLISECOND,
-        5 * MILLISECOND,
-        false,
-        0,
-        1,
-        1,
-        0,
-        10 * MILLISECOND,
-        400 * MILLISECOND,
-        MILLISECOND / 10,
-        32,
-        0,
-        0,
-        Set.of(faults),
-        SimulationPlan.UNLIMITED);
   }
 }

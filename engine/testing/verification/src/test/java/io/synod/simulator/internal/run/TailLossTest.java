@@ -4,7 +4,6 @@ import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.paxos.Configuration;
 import io.synod.paxos.ReplicaCounter;
 import io.synod.server.internal.peers.wire.PeerStream;
 import io.synod.simulator.internal.client.SimulatedClient;
@@ -12,8 +11,6 @@ import io.synod.simulator.internal.client.SimulatedConnection;
 import io.synod.simulator.internal.cluster.DatagramLoss;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.plan.Fault;
-import io.synod.simulator.internal.plan.SimulationPlan;
-import io.synod.verification.workload.StandardWorkload;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +26,8 @@ class TailLossTest {
   private static final int WARM_UP_REQUESTS = 30;
   private static final int LOSSES = 10;
 
-  private final SimulationRun run = new SimulationRun(plan());
+  private final SimulationRun run =
+      new SimulationRun(Plans.small(MILLISECOND / 2, MILLISECOND / 10, Fault.TAIL_LOSS));
   private final SimulatedCluster cluster = run.cluster();
   private final SimulatedClient client = run.clients().all().get(0);
 
@@ -154,31 +152,5 @@ class TailLossTest {
 
   private static Predicate<Object> ofClient(final boolean isToNode) {
     return stream -> stream instanceof SimulatedConnection.End each && each.isToNode() == isToNode;
-  }
-
-  private static SimulationPlan plan() {
-    return new SimulationPlan(
-        1,
-        new StandardWorkload(1),
-        Configuration.servers(1, 2, 3),
-        16,
-        1 << 16,
-        1024,
-        50 * MILLISECOND,
-        250 * MILLISECOND,
-        MILLISECOND / 2,
-        false,
-        0,
-        1,
-        1,
-        0,
-        MILLISECOND / 10,
-        400 * MILLISECOND,
-        MILLISECOND / 10,
-        32,
-        0,
-        0,
-        Set.of(Fault.TAIL_LOSS),
-        SimulationPlan.UNLIMITED);
   }
 }
