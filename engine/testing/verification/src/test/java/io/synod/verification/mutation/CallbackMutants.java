@@ -36,7 +36,7 @@ final class CallbackMutants {
       List.of(
           mutant("no rest after slow queries", "the cluster recovers during slow queries")
               .edit("TimeShare", "Math.max(0, debtNs + elapsedNs)", "0")
-              .caughtBy("series of slow queries"),
+              .failsTest(SERVICE_TEST, "shouldFailOverDuringSlowQueriesOnBothFollowers"),
           mutant("applying ignores a full feed", "no event is dropped because the feed is behind")
               .edit("ReplicaGroup", "if (events.hasRoom())", "if (events != null)")
               .failsTest(SERVICE_TEST, "shouldTransferFromEachNodeWithAStuckFeedInTurn"),
