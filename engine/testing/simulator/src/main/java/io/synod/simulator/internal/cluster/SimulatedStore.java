@@ -454,7 +454,6 @@ public class SimulatedStore implements SimulatedDisk {
   public void chosenThrough(final long instance) {
     lastChosen = instance;
     if (instance >= chosenNoted + CHOSEN_INTERVAL) {
-      chosenNoted = instance;
       append(new Entry(Kind.CHOSEN, instance, Ballot.NONE, null));
     }
   }
