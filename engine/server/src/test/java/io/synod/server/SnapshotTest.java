@@ -3,6 +3,7 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.synod.client.SynodClient;
 import io.synod.server.common.StateHash;
@@ -310,14 +311,24 @@ class SnapshotTest {
 
   /** Checks that both followers write identical snapshot files for the same instance. */
   private void assertSameSnapshots(final TestCluster cluster) throws IOException {
-    cluster.awaitHashes(1, 2, 3);
-    final int[] followers = others(cluster.awaitLeader());
-    for (final int id : followers) {
-      final CompletableFuture<Long> taken = cluster.node(id).takeSnapshot();
-      cluster.await("a snapshot", taken::isDone);
+    for (int attempt = 0; attempt < 10; attempt++) {
+      cluster.awaitHashes(1, 2, 3);
+      final int[] followers = others(cluster.awaitLeader());
+      final Path first = takeSnapshot(cluster, followers[0]);
+      final Path second = takeSnapshot(cluster, followers[1]);
+      // The names differ if the leader has appended an entry of its own between the two snapshots.
+      if (first.getFileName().equals(second.getFileName())) {
+        assertEquals(-1, Files.mismatch(first, second));
+        return;
+      }
     }
-    assertEquals(
-        -1, Files.mismatch(snapshots(followers[0]).get(0), snapshots(followers[1]).get(0)));
+    fail("the followers have not saved the same instance");
+  }
+
+  private Path takeSnapshot(final TestCluster cluster, final int id) throws IOException {
+    final CompletableFuture<Long> taken = cluster.node(id).takeSnapshot();
+    cluster.await("a snapshot", taken::isDone);
+    return snapshots(id).get(0);
   }
 
   private static void assertSameState(final TestCluster cluster, final int... ids) {
