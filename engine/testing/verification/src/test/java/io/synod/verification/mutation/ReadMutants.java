@@ -36,8 +36,8 @@ final class ReadMutants {
           mutant(
                   "read by the index of a former incarnation",
                   "a read index belongs to one incarnation")
-              .failsTest(
-                  "paxos.ReadBarrierTest", "shouldDropAnIndexThatAnEarlierIncarnationRequested")
+              .needs(Fault.DOUBLE_RESTART)
+              .caughtBy("not linearizable")
               .edit("ReadBarrier", "incarnation == log.incarnation() && ", ""),
           mutant("read index sent before it is confirmed", "a follower's read is confirmed, too")
               .needs(Fault.PARTITIONED_LEADER)

@@ -1,9 +1,9 @@
 package io.synod.simulator.internal.fault;
 
-import io.synod.paxos.Replica;
 import io.synod.simulator.internal.client.SimulatedClients;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
+import io.synod.simulator.internal.cluster.SimulatedNetwork;
 import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
@@ -15,6 +15,9 @@ import java.util.List;
  * writes in between. The node must not serve a read from that stale index.
  */
 final class DoubleRestart {
+  /** The response is held for this many election timeouts, unless the script releases it first. */
+  private static final int MAX_HOLD_ELECTIONS = 10;
+
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
   private final SimulatedClients clients;
@@ -43,43 +46,46 @@ final class DoubleRestart {
       return;
     }
     final SimulatedNode node = others.get(random.nextInt(others.size()));
-    // A reader needs up to five messages to authenticate and send its query.
-    final long uptimeNs = plan.heartbeatNs() + 5 * plan.clientDelayNs() + 2 * plan.retryNs();
-    final long betweenNs = random.nextLong(plan.electionNs());
-    final long answeredNs = cluster.nowNs() + 2 * uptimeNs + betweenNs;
-    cluster
-        .network()
-        .delayNs(10_000, 100_000)
-        .faults(0, 0, 0, 0)
-        .ordered(false)
-        .filter((from, to, message) -> true)
-        .clog((from, to, message) -> isAnswer(node, to, message) ? answeredNs : 0);
+    final SimulatedNetwork network = cluster.network().calm().ordered(false);
     clients.network().faults(0, 0);
-    restart(node, uptimeNs);
-    cluster.runFor(betweenNs);
-    cluster
-        .network()
-        .filter(
-            (from, to, message) ->
-                to != node.id()
-                    || message instanceof Message.Heartbeat
-                    || isAnswer(node, to, message));
-    restart(node, uptimeNs);
-    cluster.runFor(SimulationPlan.MILLISECOND);
+    if (!restart(node)) {
+      return;
+    }
+    final long heldUntilNs = cluster.nowNs() + MAX_HOLD_ELECTIONS * plan.electionNs();
+    network.clog((from, to, message) -> isAnswer(node, to, message) ? heldUntilNs : 0);
+    read(node);
+    network.clog((from, to, message) -> 0);
+    if (restart(node)) {
+      network.filter((from, to, message) -> to != node.id() || isWithoutProgress(message));
+      cluster.runFor(random.nextLong(plan.electionNs()));
+      read(node);
+    }
+    network.release(node.id());
+    cluster.runFor(2 * plan.retryNs());
   }
 
-  /** Restarts the node and makes a read index request its first request. */
-  private void restart(final SimulatedNode node, final long uptimeNs) {
-    final long endNs = cluster.nowNs() + uptimeNs;
+  /**
+   * Restarts the node, and returns true once it has used the read index that ends its replay. Its
+   * next request then has the same number in each incarnation.
+   */
+  private boolean restart(final SimulatedNode node) {
     if (node.isUp()) {
       cluster.crash(node.id());
     }
     cluster.start(node.id());
-    cluster.runUntil(
-        () -> node.isUp() && node.replica().status().leaderId() != Replica.NO_LEADER,
-        plan.heartbeatNs() + plan.retryNs());
+    return cluster.runUntil(
+        () -> node.isUp() && node.replica().reads().readable() > 0, plan.electionNs());
+  }
+
+  private void read(final SimulatedNode node) {
     clients.readers().ask(node.id());
-    cluster.runFor(Math.max(0, endNs - cluster.nowNs()));
+    // A reader needs up to five messages to authenticate and send its query.
+    cluster.runFor(5 * plan.clientDelayNs() + plan.retryNs());
+  }
+
+  /** Returns true for the messages that let a node answer queries, but teach it no value. */
+  private static boolean isWithoutProgress(final Message message) {
+    return message instanceof Message.Heartbeat || message instanceof Message.QueryPermit;
   }
 
   private static boolean isAnswer(final SimulatedNode node, final int to, final Message message) {
