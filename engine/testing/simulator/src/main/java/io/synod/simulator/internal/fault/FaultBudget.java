@@ -6,6 +6,8 @@ import io.synod.paxos.Quorums;
 import io.synod.simulator.internal.check.SafetyChecker;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
+import io.synod.simulator.internal.plan.Fault;
+import io.synod.simulator.internal.plan.SeededRandom;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -80,6 +82,31 @@ public final class FaultBudget {
             .orElseThrow();
   }
 
+  /**
+   * Draws the nodes that stay down after the faults have stopped. These are the lost ones, and in
+   * half of the runs also spare acceptors, if some server is certain to be able to lead.
+   */
+  public Set<Integer> drawDead(final SeededRandom random) {
+    final Set<Integer> dead = new HashSet<>(lost);
+    final Configuration latest = cluster.configuration();
+    final boolean reconfigures = plan.has(Fault.RECONFIGURATION);
+    final int spare = spare();
+    if (!random.nextBoolean()
+        || (reconfigures && spare <= 0)
+        || latest.members().stream().noneMatch(this::canLead)) {
+      return dead;
+    }
+    final int server = SimulationPlan.draw(latest, this::canLead, random);
+    for (int i = 0; i < spare; i++) {
+      final int id = SimulationPlan.draw(latest, Member::isAcceptor, random);
+      final boolean isAdded = id != server && id != plan.fragile() && dead.add(id);
+      if (isAdded && reconfigures && !hasServerBeside(dead)) {
+        dead.remove(id);
+      }
+    }
+    return dead;
+  }
+
   /** Returns true if a configuration could make progress in spite of the damaged disks. */
   boolean tolerates(final Configuration next) {
     return tolerance(next) >= 0
@@ -97,7 +124,7 @@ public final class FaultBudget {
   }
 
   /** Returns true if a node is an acceptor whose disk records that it may have lost votes. */
-  public boolean isRecoveringVotes(final int id) {
+  private boolean isRecoveringVotes(final int id) {
     final SimulatedNode node = cluster.node(id);
     return node.disk().mayHaveLostVotes()
         && needed().stream().anyMatch(each -> node.memberOf(each).isAcceptor());
@@ -106,7 +133,7 @@ public final class FaultBudget {
   /**
    * A recovering node cannot lead, so another server must remain even if the fragile node fails.
    */
-  public boolean hasServerBeside(final Set<Integer> ids) {
+  boolean hasServerBeside(final Set<Integer> ids) {
     return needed().stream()
         .allMatch(
             each ->
@@ -116,6 +143,12 @@ public final class FaultBudget {
                             !ids.contains(member.id())
                                 && isSoundServer(each, member)
                                 && !isRecoveringVotes(member.id())));
+  }
+
+  private boolean canLead(final Member member) {
+    return SimulationPlan.serves(member)
+        && !lost.contains(member.id())
+        && !isRecoveringVotes(member.id());
   }
 
   private boolean isSoundServer(final Configuration configuration, final Member member) {

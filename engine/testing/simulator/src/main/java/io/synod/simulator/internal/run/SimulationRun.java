@@ -4,7 +4,6 @@ import io.synod.api.StateMachine;
 import io.synod.api.StateMachineException;
 import io.synod.api.Throttle;
 import io.synod.paxos.Ballot;
-import io.synod.paxos.Member;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.simulator.CommandSource;
 import io.synod.simulator.OutputInvariant;
@@ -443,7 +442,7 @@ public final class SimulationRun {
     unreachableLeader.stop();
     cluster.datagramLoss().stop();
     final Set<Integer> away = faults.finish();
-    dead.addAll(away.isEmpty() ? drawDead() : away);
+    dead.addAll(away.isEmpty() ? faults.budget().drawDead(random) : away);
     faults.stop(dead);
     clients.extend(LAST_COMMANDS);
     slowSeries.checkRecovery(checker::chosenCount);
@@ -540,35 +539,6 @@ public final class SimulationRun {
         throw new SimulationFailure("a timer is overdue: at " + deadlineNs + state());
       }
     }
-  }
-
-  private Set<Integer> drawDead() {
-    final Set<Integer> drawn = new HashSet<>(faults.budget().lost());
-    final int spare = faults.budget().spare();
-    if (random.nextBoolean() && (spare > 0 || !plan.has(Fault.RECONFIGURATION))) {
-      final int needed = drawServer(drawn);
-      for (int i = 0; i < spare; i++) {
-        final int id = SimulationPlan.draw(cluster.configuration(), Member::isAcceptor, random);
-        if (id != needed
-            && id != plan.fragile()
-            && drawn.add(id)
-            && plan.has(Fault.RECONFIGURATION)
-            && !faults.budget().hasServerBeside(drawn)) {
-          drawn.remove(id);
-        }
-      }
-    }
-    return drawn;
-  }
-
-  private int drawServer(final Set<Integer> excluded) {
-    return SimulationPlan.draw(
-        cluster.configuration(),
-        member ->
-            SimulationPlan.serves(member)
-                && !excluded.contains(member.id())
-                && !faults.budget().isRecoveringVotes(member.id()),
-        random);
   }
 
   private boolean isCaughtUp() {
