@@ -281,6 +281,9 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private void report(final long seed, final SimulationFailure failure, final RunTrace trace) {
     say("violation: %s", failure.getMessage());
+    if (spec.findOption("--debug").<Boolean>getValue()) {
+      failure.printStackTrace(out);
+    }
     if (shrink == null && changes == null) {
       say("for a run that is small enough to read: %s --shrink", command(seed, ""));
     }
