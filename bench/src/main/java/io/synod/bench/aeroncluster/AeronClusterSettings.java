@@ -21,15 +21,25 @@ public record AeronClusterSettings(BaselineSettings transport, Threads threads, 
   public static final int MEMBERS = 3;
 
   /**
-   * The system properties that give Aeron Cluster the heartbeat interval and the election timeout
-   * of Synod. By default, it waits 10 seconds for a silent leader.
+   * The system properties for a failover. They give Aeron Cluster the heartbeat interval and the
+   * election timeout of Synod, because by default it waits 10 seconds for a silent leader.
+   *
+   * <p>Term buffers are sparse, because each election creates new ones. Filling them would prolong
+   * the election, and could keep a member out for good: the heartbeat timeout also limits the time
+   * in which the replication of a missed term must begin.
    */
-  public static final Map<String, String> SYNOD_TIMEOUTS =
+  public static final Map<String, String> FAST_FAILOVER =
       Map.of(
-          "aeron.cluster.leader.heartbeat.interval", "25ms",
-          "aeron.cluster.leader.heartbeat.timeout", "200ms",
-          "aeron.cluster.election.timeout", "200ms",
-          "aeron.cluster.election.status.interval", "25ms");
+          Configuration.TERM_BUFFER_SPARSE_FILE_PROP_NAME,
+          "true",
+          "aeron.cluster.leader.heartbeat.interval",
+          "25ms",
+          "aeron.cluster.leader.heartbeat.timeout",
+          "200ms",
+          "aeron.cluster.election.timeout",
+          "200ms",
+          "aeron.cluster.election.status.interval",
+          "25ms");
 
   /**
    * The system properties for a large state. Sessions outlast a snapshot, whose channel has longer

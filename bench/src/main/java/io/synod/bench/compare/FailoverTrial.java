@@ -75,7 +75,7 @@ final class FailoverTrial extends SituationTrial {
 
   @Override
   Map<String, String> prepare() {
-    return trial.system().isSynod() ? Map.of() : AeronClusterSettings.SYNOD_TIMEOUTS;
+    return trial.system().isSynod() ? Map.of() : AeronClusterSettings.FAST_FAILOVER;
   }
 
   @Override
