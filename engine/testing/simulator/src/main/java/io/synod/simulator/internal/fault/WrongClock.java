@@ -100,19 +100,30 @@ public final class WrongClock {
     stopped.stream().filter(node -> !node.isUp()).forEach(node -> cluster.start(node.id()));
   }
 
-  /** Leaves the leader and just enough acceptors for both quorums, and returns the other nodes. */
+  /**
+   * Leaves the leader and just enough acceptors for both quorums, and returns the other nodes. The
+   * fragile acceptor does not count, because it may lose votes in the restart that follows.
+   */
   private List<SimulatedNode> stopSpareAcceptors() {
-    final Quorums quorums = cluster.configuration().quorums();
-    final List<SimulatedNode> acceptors =
-        live().filter(node -> cluster.member(node.id()).isAcceptor()).toList();
     final SimulatedNode leader = cluster.leader();
+    if (leader == null) {
+      return List.of();
+    }
+    final Quorums quorums = cluster.configuration().quorums();
+    final List<SimulatedNode> sound =
+        live().filter(node -> cluster.member(node.id()).isAcceptor() && !isFragile(node)).toList();
+    final int surplus = Math.max(0, sound.size() - Math.max(quorums.phase1(), quorums.phase2()));
     final List<SimulatedNode> spare =
-        acceptors.stream()
-            .filter(node -> leader != null && node != leader)
-            .limit(acceptors.size() - Math.max(quorums.phase1(), quorums.phase2()))
+        Stream.concat(
+                sound.stream().filter(node -> node != leader).limit(surplus),
+                live().filter(node -> node != leader && isFragile(node)))
             .toList();
     spare.forEach(node -> cluster.crash(node.id()));
     return spare;
+  }
+
+  private boolean isFragile(final SimulatedNode node) {
+    return node.id() == plan.fragile();
   }
 
   private Stream<SimulatedNode> live() {
