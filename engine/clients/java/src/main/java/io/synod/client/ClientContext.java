@@ -194,7 +194,8 @@ public final class ClientContext {
   /**
    * Sets how many milliseconds the leader may be silent before the client reports a disconnection
    * and reconnects. It must be at least twice {@link #keepAliveIntervalMs(long)}. The default is
-   * 400.
+   * 400. A leader that cannot take more commands may need 100 ms to answer a keep-alive, so the
+   * timeout should exceed that interval by more than 100 ms and a round trip.
    */
   public ClientContext leaderTimeoutMs(final long milliseconds) {
     leaderTimeoutMs = milliseconds;

@@ -33,8 +33,11 @@ public final class SlowCallbacks {
 
   private static final long BACKLOG_CALLBACK_NS = 3 * SimulationPlan.MILLISECOND;
 
-  /** A client with a shorter timeout may give up between two keep-alives. */
-  private static final long MIN_CLIENT_TIMEOUT_NS = 100 * SimulationPlan.MILLISECOND;
+  /**
+   * A leader that waits for a slow acceptor answers the keep-alives behind a client's commands only
+   * every 100 ms. A client waits for three quarters of its timeout, including a round trip.
+   */
+  private static final long MIN_CLIENT_TIMEOUT_NS = 160 * SimulationPlan.MILLISECOND;
 
   private static final int MAX_ELECTION_TIMEOUTS = 50;
 
