@@ -76,6 +76,13 @@ final class Leader {
   private long awaited;
   private long progressNs;
   private long syncAllowanceNs;
+
+  /**
+   * The extra time for re-proposals, which grows with each ballot that has waited for their votes
+   * in vain. The acceptors' disks may be slower than this node's, and a new ballot needs new votes.
+   */
+  private long voteAllowanceNs;
+
   private long heldAtLastProgress;
   private int reproposalSource;
 
@@ -239,6 +246,11 @@ final class Leader {
   }
 
   void stop() {
+    if (active) {
+      final boolean awaitsVotes = isReproposing && chosenThrough < tail();
+      final long longerNs = 2 * voteAllowanceNs + settings.electionTimeoutNs();
+      voteAllowanceNs = awaitsVotes ? Math.min(longerNs, settings.maxAllowanceNs()) : 0;
+    }
     active = false;
     inFlightBytes = 0;
   }
@@ -287,8 +299,9 @@ final class Leader {
    * the first rule).
    */
   boolean isOverdue(final long nowNs) {
+    final long allowanceNs = Math.max(syncAllowanceNs, isReproposing ? voteAllowanceNs : 0);
     return !progress.quorumHeard(nowNs, settings.electionTimeoutNs())
-        || nowNs - progressNs > settings.electionTimeoutNs() + syncAllowanceNs;
+        || nowNs - progressNs > settings.electionTimeoutNs() + allowanceNs;
   }
 
   /** Tells the two causes of {@link #isOverdue} apart. */

@@ -3,7 +3,13 @@ package io.synod.simulator.internal.cluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.Configuration;
+import io.synod.paxos.Member;
+import io.synod.paxos.Quorums;
 import io.synod.paxos.ReplicaSettings;
+import io.synod.paxos.Role;
+import java.util.EnumSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,8 +35,41 @@ class SlowDiskTest {
     }
   }
 
+  /**
+   * The proposers' own disks are fast, so they say nothing about the time that a vote takes. The
+   * successor has to re-propose more values than its window holds.
+   */
+  @Test
+  void shouldFinishReproposingIfOnlyTheAcceptorsAreSlow() {
+    final Configuration members =
+        new Configuration(
+            1,
+            List.of(
+                new Member(1, EnumSet.of(Role.PROPOSER, Role.LEARNER)),
+                new Member(2, EnumSet.of(Role.PROPOSER, Role.LEARNER)),
+                new Member(3, EnumSet.of(Role.ACCEPTOR))),
+            Quorums.majority(1));
+    final SimulatedCluster cluster =
+        new SimulatedCluster(members, id -> settings(id, members, id == 1 ? 4 : 1), true, 1);
+    cluster.startAll();
+    final SimulatedNode first = cluster.node(1);
+    assertTrue(cluster.elect(first, 10_000 * MS));
+    cluster.node(3).disk().syncDelayNs(1000 * MS, 1000 * MS);
+    for (byte value = 0; value < 4; value++) {
+      first.request(new byte[] {value});
+    }
+    cluster.runFor(50 * MS);
+    cluster.crash(1);
+
+    assertTrue(cluster.runUntil(() -> cluster.leader() != null, 60_000 * MS));
+  }
+
   private static ReplicaSettings settings(final int id) {
-    return new ReplicaSettings(
-        id, Configuration.servers(1, 2, 3), 16, 1 << 20, 25 * MS, 250 * MS, 5 * MS, 16);
+    return settings(id, Configuration.servers(1, 2, 3), 16);
+  }
+
+  private static ReplicaSettings settings(
+      final int id, final Configuration members, final int window) {
+    return new ReplicaSettings(id, members, window, 1 << 20, 25 * MS, 250 * MS, 5 * MS, 16);
   }
 }
