@@ -76,13 +76,7 @@ final class Leader {
   private long awaited;
   private long progressNs;
   private long syncAllowanceNs;
-
-  /**
-   * The extra time for re-proposals, which grows with each ballot that has waited for their votes
-   * in vain. The acceptors' disks may be slower than this node's, and a new ballot needs new votes.
-   */
   private long voteAllowanceNs;
-
   private long heldAtLastProgress;
   private int reproposalSource;
 
@@ -246,11 +240,6 @@ final class Leader {
   }
 
   void stop() {
-    if (active) {
-      final boolean awaitsVotes = isReproposing && chosenThrough < tail();
-      final long longerNs = 2 * voteAllowanceNs + settings.electionTimeoutNs();
-      voteAllowanceNs = awaitsVotes ? Math.min(longerNs, settings.maxAllowanceNs()) : 0;
-    }
     active = false;
     inFlightBytes = 0;
   }
@@ -258,6 +247,21 @@ final class Leader {
   /** Extends the time that this leader may spend without progress, because fsyncs are slow. */
   void allowForSyncs(final long allowanceNs) {
     syncAllowanceNs = allowanceNs;
+  }
+
+  /**
+   * Doubles the time that the next ballot waits for votes, if this one has waited for them in vain.
+   * The acceptors' disks may be slower than this node's, and each ballot needs new votes.
+   */
+  void onNoProgress() {
+    if (awaitsVotes()) {
+      voteAllowanceNs =
+          Math.min(2 * voteAllowanceNs + settings.electionTimeoutNs(), settings.maxAllowanceNs());
+    }
+  }
+
+  private boolean awaitsVotes() {
+    return isReproposing && chosenThrough < tail() && log.hasCapacity();
   }
 
   void onStall(final long lengthNs) {
@@ -299,7 +303,7 @@ final class Leader {
    * the first rule).
    */
   boolean isOverdue(final long nowNs) {
-    final long allowanceNs = Math.max(syncAllowanceNs, isReproposing ? voteAllowanceNs : 0);
+    final long allowanceNs = Math.max(syncAllowanceNs, awaitsVotes() ? voteAllowanceNs : 0);
     return !progress.quorumHeard(nowNs, settings.electionTimeoutNs())
         || nowNs - progressNs > settings.electionTimeoutNs() + allowanceNs;
   }
@@ -522,6 +526,7 @@ final class Leader {
       return work;
     }
     isReproposing = false;
+    voteAllowanceNs = 0;
     return work + 1;
   }
 
@@ -642,6 +647,9 @@ final class Leader {
       inFlightBytes -= lengths[(int) (i & settings.windowInstances() - 1)];
     }
     chosenThrough = through;
+    if (isReproposing) {
+      progressNs = nowNs;
+    }
     BYTES_RELEASED.check(through < tail() || inFlightBytes == 0, through, inFlightBytes);
     unannounced = (1 << observers.length) - 1;
     tracer.onQuorum(through);

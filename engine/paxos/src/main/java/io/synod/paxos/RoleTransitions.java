@@ -195,7 +195,11 @@ final class RoleTransitions {
     election.onLeading(nowNs);
     final int work = leader.doWork(nowNs);
     if (leader.hasResigned() || leader.isOverdue(nowNs) || transfer.doWork(nowNs)) {
-      stepDown(causeOfResigning(nowNs));
+      final TransitionCause cause = causeOfResigning(nowNs);
+      if (cause == TransitionCause.NO_PROGRESS) {
+        leader.onNoProgress();
+      }
+      stepDown(cause);
       election.postpone(nowNs);
     } else if (leader.isSteady() && !leading) {
       leading = true;
