@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * A fault that restarts a node twice in quick succession. The response to a read index request of
- * the first incarnation reaches the second, which has sent the same request and has missed all
- * writes in between. The node must not serve a read from that stale index.
+ * the first incarnation reaches the second, which has sent the same request and has missed the
+ * latest writes. The node must not serve a read from that stale index.
  */
 final class DoubleRestart {
   /** The response is held for this many election timeouts, unless the script releases it first. */

@@ -147,7 +147,7 @@ public final class FaultBudget {
 
   private boolean canLead(final Member member) {
     return SimulationPlan.serves(member)
-        && !lost.contains(member.id())
+        && member.id() != plan.fragile()
         && !isRecoveringVotes(member.id());
   }
 

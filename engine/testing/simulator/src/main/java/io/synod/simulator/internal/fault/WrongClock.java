@@ -102,11 +102,11 @@ public final class WrongClock {
 
   /**
    * Leaves the leader and just enough acceptors for both quorums, and returns the other nodes. The
-   * fragile acceptor does not count, because it may lose votes in the restart that follows.
+   * fragile node can fill neither place, because it may lose votes in the restart that follows.
    */
   private List<SimulatedNode> stopSpareAcceptors() {
     final SimulatedNode leader = cluster.leader();
-    if (leader == null) {
+    if (leader == null || isFragile(leader)) {
       return List.of();
     }
     final Quorums quorums = cluster.configuration().quorums();
@@ -116,7 +116,7 @@ public final class WrongClock {
     final List<SimulatedNode> spare =
         Stream.concat(
                 sound.stream().filter(node -> node != leader).limit(surplus),
-                live().filter(node -> node != leader && isFragile(node)))
+                live().filter(this::isFragile))
             .toList();
     spare.forEach(node -> cluster.crash(node.id()));
     return spare;
