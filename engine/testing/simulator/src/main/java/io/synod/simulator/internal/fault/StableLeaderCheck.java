@@ -21,6 +21,12 @@ public final class StableLeaderCheck {
   private static final int PARTITION_TIMEOUTS = 2;
   private static final long TIMEOUT_NS = 60_000 * SimulationPlan.MILLISECOND;
 
+  /**
+   * A leader notices only after this time that it is no longer slow. Until then, one more pause
+   * would make it transfer its leadership.
+   */
+  private static final long SLOWNESS_CHECK_NS = 1_000 * SimulationPlan.MILLISECOND;
+
   private final SimulationPlan plan;
   private final Configuration configuration;
   private final SimulatedCluster cluster;
@@ -78,10 +84,12 @@ public final class StableLeaderCheck {
 
   private boolean hasLasted() {
     final long now = leadingBallot();
-    if (now != ballot
-        || (now != Ballot.NONE && GroupProcess.of(cluster.leader()).group().isSlow())) {
+    if (now != ballot) {
       ballot = now;
       sinceNs = cluster.nowNs();
+    }
+    if (now != Ballot.NONE && GroupProcess.of(cluster.leader()).group().isSlow()) {
+      sinceNs = cluster.nowNs() + SLOWNESS_CHECK_NS;
     }
     return ballot != Ballot.NONE
         && cluster.nowNs() - sinceNs >= STABLE_TIMEOUTS * plan.electionNs();
