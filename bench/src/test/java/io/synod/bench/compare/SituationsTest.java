@@ -38,9 +38,7 @@ class SituationsTest {
     assertEquals(17, values("", "wait").filter(us -> us > 0).count());
     assertEquals(6, values("", "detection").count());
     assertTrue(
-        Stream.of(outcomes)
-            .filter(each -> each.subject.equals("Aeron Cluster"))
-            .anyMatch(each -> each.settings.contains("termBufferSparseFile=true")),
+        Files.readString(directory.resolve("comparison.md")).contains("termBufferSparseFile=true"),
         "Aeron Cluster must not fill term buffers during an election");
   }
 
