@@ -250,7 +250,7 @@ final class Leader {
   }
 
   /**
-   * Doubles the time that the next ballot waits for votes, if this one has waited for them in vain.
+   * Doubles the time that the next ballot waits for votes, if this one has timed out without them.
    * The acceptors' disks may be slower than this node's, and each ballot needs new votes.
    */
   void onNoProgress() {
