@@ -118,18 +118,9 @@ final class RecoveryCheck implements VoteStore.Recovery {
       return;
     } else if (recovered == null || recovered.ballot() != entry.ballot) {
       throw failure("an intact record was not recovered: " + entry);
-    } else if (!reads(journal, entry) && !isHiddenByGap(journal, entry)) {
+    } else if (!reads(journal, entry)) {
       throw failure("the value read differs from the value written: " + entry);
     }
-  }
-
-  /**
-   * Recovery skips a torn record inside a gap, but a later read finds its header. The read then
-   * cannot account for its block, and reports the records before the gap as faulty.
-   */
-  private boolean isHiddenByGap(final Journal journal, final Entry entry) {
-    return records.values().stream().anyMatch(each -> each.state() == VoteRanges.FAULTY)
-        && journal.read(entry.instance, new ValueView()) == VoteStore.FAULTY;
   }
 
   private void checkLost(final Entry entry) {

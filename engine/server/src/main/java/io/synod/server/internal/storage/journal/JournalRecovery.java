@@ -192,16 +192,13 @@ final class JournalRecovery {
         : -1;
   }
 
-  /**
-   * Whether a record that was found after corruption fits into the sequence. A record in an
-   * incomplete frame was never acknowledged, and may be only partly written.
-   */
+  /** Whether a record that was found after corruption fits into the sequence. */
   private boolean isCredible(final Segment segment, final long successor) {
     final RecordDecoder record = scanner.record().record();
     return record.incarnation() == segment.incarnation()
         && record.recordNumber() >= state.nextRecord
         && (successor < 0 || record.recordNumber() < successor)
-        && (scanner.isCommitted() || scanner.record().isBodyIntact());
+        && !scanner.isTorn();
   }
 
   private void onRecord(final Segment segment, final long successor) {

@@ -131,6 +131,9 @@ final class SegmentReader {
     long previous = Long.MAX_VALUE;
     while (offset < lastOffset
         && (scanner.next() == SegmentScanner.Found.RECORD || scanner.resync())) {
+      if (scanner.isTorn()) {
+        continue;
+      }
       final RecordDecoder found = scanner.record().record();
       final long step = found.recordNumber() - previous;
       if (step == 2) {

@@ -63,9 +63,12 @@ public final class SegmentScanner {
     return record;
   }
 
-  /** Whether the record's frame was complete, so that it may have been acknowledged. */
-  public boolean isCommitted() {
-    return isCommitted;
+  /**
+   * Whether the record is only partly written. Its frame is incomplete, so it was never
+   * acknowledged, and every reader of the journal must ignore it.
+   */
+  public boolean isTorn() {
+    return !isCommitted && !record.isBodyIntact();
   }
 
   public int position() {

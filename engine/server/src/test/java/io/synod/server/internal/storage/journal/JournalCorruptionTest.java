@@ -303,6 +303,30 @@ class JournalCorruptionTest {
     }
   }
 
+  /** Regression test for seed 20270104904411. */
+  @Test
+  void shouldReadAnIntactRecordBeforeAGapThatHoldsATornRecord() throws IOException {
+    try (Journal journal = bootstrap(original)) {
+      vote(journal, 1, BALLOT, "chosen");
+      journal.chosenThrough(1);
+      for (long instance = 2; instance <= 9; instance++) {
+        vote(journal, instance, BALLOT, "value of " + instance + ".");
+      }
+    }
+    final Path file = segments(original).get(0);
+    for (final String lost : List.of("value of 3.", "value of 4.")) {
+      flip(file, offsetOf(file, lost) - RecordView.HEADER_LENGTH, 0);
+    }
+    final int torn = offsetOf(file, "value of 5.");
+    flip(file, torn, 0);
+    write(file, torn - RecordView.HEADER_LENGTH - Integer.BYTES, new byte[Integer.BYTES]);
+    try (Journal journal =
+        Held.opened(Held.settings(original).withRecentInstances(2), new Held())) {
+      assertEquals("1.3:chosen", read(journal, 1));
+      assertEquals("faulty", read(journal, 5));
+    }
+  }
+
   @Test
   void shouldReadAnOlderBlockIfALostRecordIsKnownToBeOfAnotherInstance() throws IOException {
     writeSecondBlock();

@@ -318,7 +318,7 @@ public final class JournalReader implements AutoCloseable {
       if (record.incarnation() == segment.incarnation()
           && record.recordNumber() >= nextRecord
           && (successor < 0 || record.recordNumber() < successor)
-          && (scanner.isCommitted() || scanner.record().isBodyIntact())) {
+          && !scanner.isTorn()) {
         return true;
       }
     }
