@@ -9,6 +9,11 @@ import static io.synod.paxos.Invariant.BALLOT_OWNED;
  */
 final class Candidate {
   /**
+   * Bounds {@link #syncAllowanceNs} in election timeouts, because a disk may have hung for hours.
+   */
+  private static final int MAX_ALLOWANCE_TIMEOUTS = 64;
+
+  /**
    * Bounds the delay of a late promise, relative to the timeout of its campaign. The acceptor may
    * have been paused for hours, and a waiting candidate keeps the others from campaigning.
    */
@@ -79,7 +84,7 @@ final class Candidate {
   /** Returns the time to allow for two fsyncs, judging by that of this node's last ballot. */
   long syncAllowanceNs() {
     final long syncNs = asked ? preparedNs - startedNs : 0;
-    return Math.min(2 * syncNs, settings.maxAllowanceNs());
+    return Math.min(2 * syncNs, MAX_ALLOWANCE_TIMEOUTS * settings.electionTimeoutNs());
   }
 
   void stop() {

@@ -213,6 +213,10 @@ final class Leader {
     if (!promises.plan(chosen + 1, reproposals)) {
       return false;
     }
+    if (chosen > chosenThrough) {
+      // The votes for which the previous ballot waited have arrived, so that wait is out of date.
+      voteAllowanceNs = 0;
+    }
     this.ballot = ballot;
     firstInstanceOfBallot = chosen + 1;
     next = firstInstanceOfBallot;
@@ -255,8 +259,7 @@ final class Leader {
    */
   void onNoProgress() {
     if (awaitsVotes()) {
-      voteAllowanceNs =
-          Math.min(2 * voteAllowanceNs + settings.electionTimeoutNs(), settings.maxAllowanceNs());
+      voteAllowanceNs = 2 * voteAllowanceNs + settings.electionTimeoutNs();
     }
   }
 

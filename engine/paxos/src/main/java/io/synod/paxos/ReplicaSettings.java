@@ -30,8 +30,6 @@ public record ReplicaSettings(
   /** The upper bound of {@link #windowInstances}. */
   public static final int MAX_WINDOW_INSTANCES = 1 << 16;
 
-  private static final int MAX_ALLOWANCE_TIMEOUTS = 64;
-
   /**
    * Validates the settings.
    *
@@ -101,11 +99,6 @@ public record ReplicaSettings(
   /** Returns the lease settings of the configuration. */
   public LeaseSettings lease() {
     return configuration.agreed().lease();
-  }
-
-  /** Bounds the extra time for slow fsyncs, because a disk may have hung for hours. */
-  long maxAllowanceNs() {
-    return MAX_ALLOWANCE_TIMEOUTS * electionTimeoutNs;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.synod.paxos;
 import static io.synod.paxos.ScriptedCluster.TIMEOUT_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.stream.IntStream;
@@ -95,5 +96,30 @@ class SlowDiskTest {
     cluster.pass(4 * TIMEOUT_NS);
 
     assertEquals(ballot, candidate.status().ballot());
+  }
+
+  /** A disk that once hung must not delay the failovers of later days. */
+  @Test
+  void shouldWaitLongerForVotesOnlyUntilAnotherLeaderHasMadeProgress() {
+    final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
+    for (int instance = 1; instance <= 40; instance++) {
+      fixture.accept(RIVAL, 1, instance, 0, "a");
+    }
+    final int first = heartbeatsUntilStepDown(fixture, 0);
+
+    assertTrue(heartbeatsUntilStepDown(fixture, 0) > first);
+    assertEquals(first, heartbeatsUntilStepDown(fixture, 1));
+  }
+
+  /** Elects node 1. Node 2 answers its heartbeats, but acknowledges none of its re-proposals. */
+  private static int heartbeatsUntilStepDown(final ReplicaFixture fixture, final long chosen) {
+    final long ballot = fixture.campaign();
+    fixture.promise(2, ballot, chosen, ReplicaFixture.none());
+    int heartbeats = 0;
+    for (; fixture.replica.status().isRecoveringLeader(); heartbeats++) {
+      fixture.pass(ReplicaFixture.HEARTBEAT_NS);
+      fixture.accepted(2, ballot, chosen);
+    }
+    return heartbeats;
   }
 }

@@ -9,7 +9,6 @@ import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.Role;
 import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,8 +38,9 @@ class SlowDiskTest {
    * The proposers' own disks are fast, so they say nothing about the time that a vote takes. The
    * successor has to re-propose more values than its window holds.
    */
-  @Test
-  void shouldFinishReproposingIfOnlyTheAcceptorsAreSlow() {
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, 30_000})
+  void shouldFinishReproposingIfOnlyTheAcceptorsAreSlow(final int syncMs) {
     final Configuration members =
         new Configuration(
             1,
@@ -54,14 +54,14 @@ class SlowDiskTest {
     cluster.startAll();
     final SimulatedNode first = cluster.node(1);
     assertTrue(cluster.elect(first, 10_000 * MS));
-    cluster.node(3).disk().syncDelayNs(1000 * MS, 1000 * MS);
+    cluster.node(3).disk().syncDelayNs(syncMs * MS, syncMs * MS);
     for (byte value = 0; value < 4; value++) {
       first.request(new byte[] {value});
     }
     cluster.runFor(50 * MS);
     cluster.crash(1);
 
-    assertTrue(cluster.runUntil(() -> cluster.leader() != null, 60_000 * MS));
+    assertTrue(cluster.runUntil(() -> cluster.leader() != null, 60 * syncMs * MS));
   }
 
   private static ReplicaSettings settings(final int id) {
