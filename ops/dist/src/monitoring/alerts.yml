@@ -107,7 +107,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A node does not vote.
+          summary: A node takes no part in elections.
           description: "{{ $labels.instance }} may have lost votes and has not caught up. Do not stop another node."
           runbook_url: file:///opt/synod/doc/operations/alerts.md#synodnoderecoveringvotes
 

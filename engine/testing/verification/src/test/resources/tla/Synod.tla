@@ -168,15 +168,11 @@ Raise(n, b) ==
 Votes(n) == {<<n, i, records[n][i].ballot, records[n][i].value>> :
                 i \in {j \in Instances : records[n][j].kind = "vote"}}
 
-\* A recovering node acknowledges only its chosen prefix, and only while that needs a repair.
-Acknowledged(n, b) ==
-    IF ~recovering[n] THEN AcceptedThrough(n, b) ELSE IF Holes(n) # {} THEN chosen[n] ELSE 0
-
 Answer(n, ballots) ==
     accepted' = [b \in Ballots |->
         IF b \in ballots /\ b >= promised[n] /\ base[b] # 0 /\ Follows(n, b)
              /\ n \in Effective(n).servers
-        THEN [accepted[b] EXCEPT ![n] = Higher(@, Acknowledged(n, b))]
+        THEN [accepted[b] EXCEPT ![n] = Higher(@, AcceptedThrough(n, b))]
         ELSE accepted[b]]
 
 Ask(n) ==
@@ -448,7 +444,7 @@ Crash(n) ==
 (***************************************************************************)
 (* At replicated durability, a crash of the host also loses votes that     *)
 (* were acknowledged. It keeps the promise and everything up to the seal.  *)
-(* The node then serves no ballot until it has recovered.                  *)
+(* The node then neither promises nor campaigns until it has recovered.    *)
 (***************************************************************************)
 LoseVotes(n) ==
     LET s == SealedAt(n)

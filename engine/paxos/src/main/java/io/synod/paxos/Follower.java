@@ -177,11 +177,7 @@ final class Follower {
     if (votes) {
       progress.written(log.lastPosition(), through);
       work += voteRecovery.doWork(ballot, firstInstanceOfBallot);
-      work +=
-          answer(
-              voteRecovery.isActive()
-                  ? voteRecovery.acknowledged(firstInstanceOfBallot)
-                  : progress.durableThrough(log.durablePosition()));
+      work += answer(progress.durableThrough(log.durablePosition()));
     }
     return work;
   }

@@ -104,7 +104,7 @@ public interface PeerSender {
    *
    * @param acceptedThrough for every instance from the ballot's base up to this one, the sender has
    *     durably stored either a vote in {@code ballot} or the chosen value. It is base - 1 if there
-   *     is no such instance or the sender is in vote recovery.
+   *     is no such instance.
    * @param appliedThrough the sender's last applied instance, or {@link #CANNOT_LEAD}.
    * @param sequence the sequence number of the last heartbeat received in {@code ballot}.
    */

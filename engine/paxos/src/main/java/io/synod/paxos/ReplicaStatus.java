@@ -205,7 +205,7 @@ public final class ReplicaStatus {
 
   /**
    * Returns true if this acceptor may have lost votes and has not recovered them yet. Until it has,
-   * its votes do not count, and it neither promises nor campaigns. See {@link VoteRecovery}.
+   * it neither promises nor campaigns. See {@link VoteRecovery}.
    */
   public boolean isRecoveringVotes() {
     return state.voteRecovery.isActive();

@@ -1,11 +1,11 @@
 package io.synod.paxos;
 
 /**
- * Keeps an acceptor that may have lost votes out of all quorums until it has recovered them. This
- * is needed after a host crash, because votes may be acknowledged before they are synced. Promises
- * are always synced and are never lost. Without recovery, the acceptor could report no vote for a
- * value that it helped to choose. The idea is that of the recovery protocol in "Viewstamped
- * Replication Revisited" (Liskov and Cowling, 4.3), with the incarnation as the nonce.
+ * Keeps an acceptor that may have lost votes out of elections until it has recovered them. This is
+ * needed after a host crash, because votes may be acknowledged before they are synced. Promises are
+ * always synced and are never lost. Without recovery, the acceptor could report no vote for a value
+ * that it helped to choose. The idea is that of the recovery protocol in "Viewstamped Replication
+ * Revisited" (Liskov and Cowling, 4.3), with the incarnation as the nonce.
  *
  * <p>Recovery ends once the acceptor durably holds everything that one heartbeat reports as chosen
  * or in flight. The heartbeat must list the acceptor's current incarnation, in a ballot at or above
@@ -23,9 +23,8 @@ package io.synod.paxos;
  * value, but a later candidate cannot know that, so two such acceptors out of three would block
  * elections.
  *
- * <p>A corrupt record may belong to an instance that this node knows to be chosen and the heartbeat
- * reports as in flight. The other nodes can repair it only once they know that it is chosen, which
- * may require this node's acknowledgement. See {@link #acknowledged}.
+ * <p>The acceptor's new votes count like any others. Phase 2 depends only on its promise, and the
+ * leader may need these votes before it can end the recovery.
  */
 final class VoteRecovery {
   private final Log log;
@@ -56,16 +55,6 @@ final class VoteRecovery {
 
   boolean isActive() {
     return active;
-  }
-
-  /**
-   * Returns the instance that this node acknowledges while it recovers. Its votes must not count.
-   * If it awaits a repair, it reports its chosen prefix, which needs no more votes.
-   *
-   * @param base the first instance of the ballot that this node follows.
-   */
-  long acknowledged(final long base) {
-    return Math.max(base - 1, log.heldThrough() < log.chosenThrough() ? log.chosenThrough() : 0);
   }
 
   /**

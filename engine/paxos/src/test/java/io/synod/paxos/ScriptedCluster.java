@@ -32,6 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class ScriptedCluster {
   static final long TIMEOUT_NS = ReplicaFixture.TIMEOUT_NS;
+  static final int WINDOW = 16;
   static final Set<Role> SERVER = EnumSet.allOf(Role.class);
   static final Set<Role> OBSERVER = Set.of(Role.LEARNER);
   static final Set<Role> WITNESS = Set.of(Role.ACCEPTOR);
@@ -150,7 +151,7 @@ final class ScriptedCluster {
             id,
             node.applies,
             origin,
-            16,
+            WINDOW,
             1000,
             ReplicaFixture.HEARTBEAT_NS,
             TIMEOUT_NS,

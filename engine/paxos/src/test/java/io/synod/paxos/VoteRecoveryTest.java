@@ -33,14 +33,64 @@ class VoteRecoveryTest {
   }
 
   @Test
-  void shouldAcknowledgeNoVotesWhileRecovering() {
+  void shouldAcknowledgeNewVotesWhileRecovering() {
     final ReplicaFixture fixture = recovering();
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.accept(B12, 1, 2, 1, "b");
     assertEquals(
-        List.of("accepted to=2 ballot=1.2 acceptedThrough=0 appliedThrough=0 sequence=0"),
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=2 appliedThrough=0 sequence=0"),
         fixture.run());
-    assertEquals(B12, fixture.store.durableBallot(2));
+    assertTrue(fixture.replica.status().isRecoveringVotes());
+  }
+
+  /**
+   * Nodes 2 and 3 elect a leader, but are no phase-2 quorum. Each holds one window of values, so
+   * the leader needs the votes of a recovering node before it can finish its re-proposals.
+   */
+  @Test
+  void shouldRecoverIfTheLeaderNeedsItsVotesToFinishReproposing() {
+    final ScriptedCluster cluster =
+        ScriptedCluster.led(
+            new Configuration(
+                1, Configuration.servers(1, 2, 3, 4).members(), new Quorums(4, 2, 3)));
+    for (final int excluded : new int[] {3, 2}) {
+      cluster.partition(excluded);
+      for (int i = 0; i < ScriptedCluster.WINDOW; i++) {
+        cluster.propose(1, "without " + excluded);
+      }
+      cluster.drain();
+    }
+    cluster.kill(1, 4);
+    cluster.heal();
+    cluster.store(1).crashHost();
+    cluster.restart(1);
+
+    cluster.commit("afterwards");
+
+    assertEquals(
+        2 * ScriptedCluster.WINDOW,
+        cluster.log().stream().filter(v -> v.startsWith("without")).count());
+    assertFalse(cluster.replica(1).status().isRecoveringVotes());
+  }
+
+  /**
+   * Node 3 has corrupt records beyond the leader's window. The leader can replace them only after
+   * earlier instances are chosen, and node 2 is not there to vote for those.
+   */
+  @Test
+  void shouldRecoverIfTheLeaderNeedsItsVotesToReplaceItsCorruptRecords() {
+    final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
+    final long beyondWindow = 2 * ScriptedCluster.WINDOW;
+    cluster.kill(2, 3);
+    final MemoryVoteStore store = cluster.store(3);
+    store.vote(beyondWindow, store.promised(), ReplicaFixture.bytes("x"), 0, 1);
+    store.corrupt(beyondWindow);
+    store.crashHost();
+    cluster.restart(3);
+
+    cluster.until(() -> !cluster.replica(3).status().isRecoveringVotes());
+
+    cluster.commit("afterwards");
   }
 
   @Test
@@ -139,7 +189,7 @@ class VoteRecoveryTest {
     final List<String> sent = fixture.run();
     assertTrue(
         sent.stream()
-            .anyMatch(each -> each.startsWith("accepted to=3 ballot=2.3 acceptedThrough=8 ")),
+            .anyMatch(each -> each.startsWith("accepted to=3 ballot=2.3 acceptedThrough=9 ")),
         sent::toString);
     assertTrue(fixture.replica.status().isRecoveringVotes());
 

@@ -212,7 +212,7 @@ final class Monitor {
         return "node " + id + " does not have " + members + " members";
       } else if (status.metric(Metric.IS_RECOVERING_VOTES) == 1
           || status.metric(Metric.JOURNAL_HAS_CAPACITY) == 0) {
-        return "node " + id + " does not vote";
+        return "node " + id + " takes no part in elections";
       } else if (status.metric(Metric.CHOSEN_INSTANCE) < chosen) {
         return "node " + id + " has not caught up";
       }

@@ -340,13 +340,13 @@ public final class StatusCommand implements Callable<Integer> {
       return;
     }
     out.println(
-        "recovering (non-voting) because of possibly lost votes: "
+        "recovering (excluded from elections) because of possibly lost votes: "
             + (ids.size() == 1 ? "node " : "nodes ")
             + String.join(", ", ids));
     out.println(
         NodeStatus.leaderId(nodes) >= 0
-            ? "the leader brings them up to date, and then they vote again"
-            : "if no leader is elected, too few voting nodes are left: see synod unsafe-recover --help");
+            ? "the leader brings them up to date, and then they take part again"
+            : "if no leader is elected, too few other nodes are left: see synod unsafe-recover --help");
   }
 
   private static String role(final NodeStatus node) {

@@ -11,7 +11,7 @@ final class VoteRecoveryMutants {
       List.of(
           mutant(
                   "lost votes forgotten at a restart",
-                  "a node that may have lost votes does not vote")
+                  "a node that may have lost votes does not promise")
               .edit(
                   "VoteRecovery",
                   "active = isAcceptor && log.mayHaveLostVotes();",
@@ -27,8 +27,14 @@ final class VoteRecoveryMutants {
           mutant("recovering node campaigns", "a recovering node does not campaign")
               .edit(
                   "Election", "!own.isProposer() || voteRecovery.isActive()", "!own.isProposer()"),
-          mutant("votes of a recovering node counted", "a recovering node reports no votes")
-              .edit("Follower", "voteRecovery.isActive()", "false"),
+          mutant("recovering node withholds its votes", "a recovering node reports its new votes")
+              .failsTest(
+                  "paxos.VoteRecoveryTest",
+                  "shouldRecoverIfTheLeaderNeedsItsVotesToFinishReproposing")
+              .edit(
+                  "Follower",
+                  "answer(progress.",
+                  "answer(voteRecovery.isActive() ? firstInstanceOfBallot - 1 : progress."),
           mutant("recovery ended by any heartbeat", "only a heartbeat for this incarnation counts")
               .edit("VoteRecovery", "active && incarnation == log.incarnation() &&", "active &&"),
           mutant(
@@ -57,10 +63,10 @@ final class VoteRecoveryMutants {
               .edit("VoteRecovery", "|| awaitsNoOps()", "")
               .edit("Leader", "wantedThrough = Math.max(wantedThrough,", "Math.max(wantedThrough,"),
           mutant(
-                  "votes again before its recovery is durable",
-                  "recovered votes are durable before voting resumes")
+                  "promises again before its recovery is durable",
+                  "recovered votes are durable before recovery ends")
               .edit("VoteRecovery", "log.durablePosition() < position", "false"),
-          mutant("recovery never ends", "a node that has caught up votes again")
+          mutant("recovery never ends", "a node that has caught up promises again")
               .edit(
                   "VoteRecovery", "log.votesRecovered(); active = false; return 1;", "return 1;"));
 

@@ -11,8 +11,8 @@ import io.synod.paxos.Member;
  * @param diskId identifies the node's data directory; not 0.
  * @param configuration the number of the node's effective configuration.
  * @param storedThrough the instance through which the node holds the log without a gap.
- * @param isRecovering whether the node must fetch something before it votes. For a voter these are
- *     votes that it may have lost. For an observer they are the events that other nodes have
+ * @param isRecovering whether the node must fetch something before it is ready. For a voter these
+ *     are votes that it may have lost. For an observer they are the events that other nodes have
  *     stored, which would be lost if a promotion were followed by the removal of those nodes.
  * @param fitness whether its storage and threads work, and whether it is ready.
  * @param hasForeignDisk whether the node may vote or lead only with another data directory.

@@ -241,8 +241,8 @@ public final class NodeHealth {
         isRecovering ? Level.WARN : Level.INFO,
         Kind.RECOVERY,
         isRecovering
-            ? "does not vote: it may have lost votes, because its host crashed at durability=replicated or its journal lost its end; it votes again after a leader has brought it up to date"
-            : "has recovered its votes and votes again");
+            ? "may have lost votes, because its host crashed at durability=replicated or its journal lost its end; it takes no part in elections until a leader has brought it up to date"
+            : "has recovered its votes and takes part in elections again");
   }
 
   private void logCorruption() {

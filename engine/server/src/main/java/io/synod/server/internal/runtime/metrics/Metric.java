@@ -19,7 +19,8 @@ public enum Metric {
   // Role and log
   IS_LEADER(GAUGE, "1 if this node is the leader and has ended its replay."),
   LEADER_ID(GAUGE, "Id of the node that this node knows as the leader, or -1 if it knows none."),
-  IS_RECOVERING_VOTES(GAUGE, "1 if this node does not vote because it may have lost votes."),
+  IS_RECOVERING_VOTES(
+      GAUGE, "1 if this node takes no part in elections because it may have lost votes."),
   FIRST_CORRUPT_INSTANCE(
       GAUGE, "First instance whose record is corrupt and not yet repaired, or 0."),
   BALLOT(GAUGE, "Highest ballot that this node has promised or has seen a leader use."),

@@ -112,7 +112,7 @@ public final class SafetyChecker {
     answers = new ResponseLedger(history);
     promises = new PromiseCheck(votes, chosen);
     proposals = new ProposalCheck(cluster, promisers, votes, proposed, recorded, chosen);
-    voteRecovery = new VoteRecoveryCheck(votes, chosen, bases);
+    voteRecovery = new VoteRecoveryCheck(votes, chosen);
     clusterTime = new ClusterTimeCheck(cluster);
     durability = new DurabilityCheck(cluster, chosen, plan.fragile());
     leaseGrant = new LeaseGrantCheck(cluster);
@@ -202,13 +202,13 @@ public final class SafetyChecker {
               || node.sealedNumber() == 1
               || voteRecovery.wasNamed(node),
           () ->
-              "resumed voting without a leader, although it may have voted in this configuration: node="
+              "ended its recovery without a leader, although it may have voted in this configuration: node="
                   + node.id());
       final long lacking = voteRecovery.lacking(node);
       require(
           lacking == 0,
           () ->
-              "resumed voting without a value that it helped to choose: node="
+              "ended its recovery without a value that it helped to choose: node="
                   + node.id()
                   + " instance="
                   + lacking);
@@ -216,7 +216,7 @@ public final class SafetyChecker {
       require(
           volatileInstance == 0,
           () ->
-              "resumed voting before its recovered votes were durable: node="
+              "ended its recovery before its recovered votes were durable: node="
                   + node.id()
                   + " instance="
                   + volatileInstance);
@@ -307,10 +307,7 @@ public final class SafetyChecker {
       require(
           voteRecovery.allows(message),
           () ->
-              "took part in the protocol while recovering lost votes: node="
-                  + from
-                  + " "
-                  + message);
+              "took part in an election while recovering lost votes: node=" + from + " " + message);
     }
     if (message instanceof Message.Prepare prepare) {
       onPrepareSent(from, node, mine, prepare);

@@ -14,19 +14,18 @@ import java.util.Set;
 
 /**
  * Checks an acceptor whose disk records that it may have lost votes. It must not take part in
- * elections or vote while it recovers. When it resumes voting, it must again hold every value that
- * its lost votes helped to choose.
+ * elections while it recovers. When its recovery ends, it must again hold every value that its lost
+ * votes helped to choose.
  */
 final class VoteRecoveryCheck {
 
   private final Map<Long, Map<Long, Votes>> votes;
   private final Map<Long, Chosen> chosen;
-  private final Map<Long, Long> bases;
 
   /** The instances whose chosen value each node has learned durably. */
   private final Map<SimulatedNode, Set<Long>> learned = new HashMap<>();
 
-  /** The log that each node must hold before its current incarnation may vote again. */
+  /** The log that each node must hold before its current incarnation may promise again. */
   private final Map<SimulatedNode, Goal> goals = new HashMap<>();
 
   /**
@@ -40,24 +39,14 @@ final class VoteRecoveryCheck {
    *
    * @param votes all votes ever cast, by instance and ballot.
    * @param chosen the chosen values by instance.
-   * @param bases the first instance of each ballot.
    */
-  VoteRecoveryCheck(
-      final Map<Long, Map<Long, Votes>> votes,
-      final Map<Long, Chosen> chosen,
-      final Map<Long, Long> bases) {
-
+  VoteRecoveryCheck(final Map<Long, Map<Long, Votes>> votes, final Map<Long, Chosen> chosen) {
     this.votes = votes;
     this.chosen = chosen;
-    this.bases = bases;
   }
 
-  /** Returns true if a recovering node may send this message. It may acknowledge chosen values. */
+  /** Returns true if a recovering node may send this message. */
   boolean allows(final Message message) {
-    if (message instanceof Message.Accepted accepted) {
-      return accepted.acceptedThrough() < bases.getOrDefault(accepted.ballot(), 1L)
-          || chosen.containsKey(accepted.acceptedThrough());
-    }
     return !(message instanceof Message.Promise)
         && !(message instanceof Message.Prepare)
         && !(message instanceof Message.PreVote)
@@ -116,7 +105,7 @@ final class VoteRecoveryCheck {
   }
 
   /**
-   * Finds an instance of the leader's log that a node does not hold durably when it resumes voting.
+   * Finds an instance of the leader's log that a node does not hold durably when its recovery ends.
    * A crash at that moment would lose the record, and the node would no longer know that it had
    * lost votes.
    *

@@ -19,8 +19,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Implements {@code synod unsafe-recover}. A node that may have lost votes normally stays
- * non-voting until a leader has brought it up to date. If too many nodes are in that state, no
+ * Implements {@code synod unsafe-recover}. A node that may have lost votes normally takes no part
+ * in elections until a leader has brought it up to date. If too many nodes are in that state, no
  * leader can be elected. {@link #accept} then makes the node vote again with the data that it has,
  * which can lose committed commands. It locks the data directory, so the node must be stopped.
  */
