@@ -185,8 +185,13 @@ final class Follower {
   /** Repeats the last acknowledgement, if there was one. */
   void keepAlive() {
     if (ballot != Ballot.NONE && answered >= firstInstanceOfBallot - 1) {
-      peers.accepted(leader, ballot, answered, learner.readyThrough(), answeredSequence);
+      peers.accepted(leader, ballot, answered, readyThrough(), answeredSequence);
     }
+  }
+
+  /** A recovering node does not campaign, so the leader must not resign to it. */
+  private long readyThrough() {
+    return voteRecovery.isActive() ? PeerSender.CANNOT_LEAD : learner.readyThrough();
   }
 
   private int answer(final long accepted) {
@@ -197,7 +202,7 @@ final class Follower {
     final long last = log.lastInstance();
     VOTES_HELD.check(accepted <= last || accepted < firstInstanceOfBallot, accepted, last);
     tracer.onDurable(accepted);
-    if (!peers.accepted(leader, ballot, accepted, learner.readyThrough(), sequence)) {
+    if (!peers.accepted(leader, ballot, accepted, readyThrough(), sequence)) {
       counts.increment(ReplicaCounter.REPLICA_BACK_PRESSURE);
       return 0;
     }

@@ -38,7 +38,7 @@ class VoteRecoveryTest {
     fixture.accept(B12, 1, 1, 0, "a");
     fixture.accept(B12, 1, 2, 1, "b");
     assertEquals(
-        List.of("accepted to=2 ballot=1.2 acceptedThrough=2 appliedThrough=0 sequence=0"),
+        List.of("accepted to=2 ballot=1.2 acceptedThrough=2 appliedThrough=-1 sequence=0"),
         fixture.run());
     assertTrue(fixture.replica.status().isRecoveringVotes());
   }
@@ -89,6 +89,24 @@ class VoteRecoveryTest {
     cluster.restart(3);
 
     cluster.until(() -> !cluster.replica(3).status().isRecoveringVotes());
+
+    cluster.commit("afterwards");
+  }
+
+  /** The successor would not campaign, and no leader would be left to end its recovery. */
+  @Test
+  void shouldNotTransferLeadershipToARecoveringNode() {
+    final ScriptedCluster cluster = ScriptedCluster.of(1, 2, 3);
+    cluster.commit("a");
+    cluster.kill(2, 3);
+    cluster.store(3).crashHost();
+    cluster.restart(3);
+    cluster.until(() -> cluster.replica(3).status().leaderId() == 1);
+    cluster.drain();
+    assertTrue(cluster.replica(3).status().isRecoveringVotes());
+
+    cluster.replica(1).transferLeadership(3);
+    cluster.pass(10 * ScriptedCluster.TIMEOUT_NS);
 
     cluster.commit("afterwards");
   }

@@ -23,10 +23,7 @@ final class CallbackMutants {
                   "{ peers.heartbeat(ballot, firstInstanceOfBallot, chosenThrough, tail(), ++sequence,")
               .caughtBy("may extend a lease"),
           mutant("keep-alive answers a new heartbeat", "a keep-alive extends no lease")
-              .edit(
-                  "Follower",
-                  "learner.readyThrough(), answeredSequence)",
-                  "learner.readyThrough(), sequence)")
+              .edit("Follower", "readyThrough(), answeredSequence)", "readyThrough(), sequence)")
               .caughtBy("may extend a lease"),
           mutant("callback never times out", "a leader that hangs is replaced")
               .edit("CallbackWatchdog", "if (ageNs < timeoutNs) {", "if (true) {")

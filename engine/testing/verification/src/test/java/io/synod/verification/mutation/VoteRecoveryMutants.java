@@ -35,6 +35,9 @@ final class VoteRecoveryMutants {
                   "Follower",
                   "answer(progress.",
                   "answer(voteRecovery.isActive() ? firstInstanceOfBallot - 1 : progress."),
+          mutant("transfer to a recovering node", "a recovering node reports that it cannot lead")
+              .failsTest("paxos.VoteRecoveryTest", "shouldNotTransferLeadershipToARecoveringNode")
+              .edit("Follower", "voteRecovery.isActive() ? PeerSender.CANNOT_LEAD :", ""),
           mutant("recovery ended by any heartbeat", "only a heartbeat for this incarnation counts")
               .edit("VoteRecovery", "active && incarnation == log.incarnation() &&", "active &&"),
           mutant(
