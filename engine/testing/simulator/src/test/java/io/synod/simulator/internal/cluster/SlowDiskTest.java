@@ -61,7 +61,7 @@ class SlowDiskTest {
     cluster.runFor(50 * MS);
     cluster.crash(1);
 
-    assertTrue(cluster.runUntil(() -> cluster.leader() != null, 60 * syncMs * MS));
+    assertTrue(cluster.runUntil(() -> cluster.leader() != null, 60L * syncMs * MS));
   }
 
   private static ReplicaSettings settings(final int id) {
