@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.agrona.collections.MutableReference;
 
 /**
  * Ends some runs with a node whose output or own state hash is wrong. Only that node may stop, and
@@ -65,8 +66,7 @@ public final class DivergedNode {
     if (isRestarted) {
       restartIdle(plan, cluster, id);
     }
-    final GroupProcess wrong = GroupProcess.of(cluster.node(id));
-    wrong.diverge(isInOutput);
+    final BooleanSupplier isStopped = diverge(cluster.node(id), isInOutput);
     // A node that installed one of its snapshots would diverge as well.
     faults.restrict(
         (from, to, message) -> from != id || !(message instanceof Message.SnapshotChunk));
@@ -75,12 +75,32 @@ public final class DivergedNode {
           if (!isRestarted && clients.areDone()) {
             clients.extend(COMMANDS);
           }
-          return wrong.hasStoppedForDivergence();
+          return isStopped.getAsBoolean();
         };
     if (!cluster.runUntil(hasStopped, TIMEOUT_NS)) {
       throw new SimulationFailure("a diverged node did not stop: node=" + id);
     }
     return true;
+  }
+
+  /**
+   * Makes a node diverge, and returns a condition that holds once it has stopped for that reason.
+   * The node may first need a new process to load a peer's snapshot. The condition then makes that
+   * process diverge too.
+   */
+  static BooleanSupplier diverge(final SimulatedNode node, final boolean isInOutput) {
+    final MutableReference<GroupProcess> wrong = new MutableReference<>(GroupProcess.of(node));
+    wrong.get().diverge(isInOutput);
+    return () -> {
+      if (wrong.get().hasStoppedForDivergence()) {
+        return true;
+      }
+      if (node.isUp() && GroupProcess.of(node) != wrong.get()) {
+        wrong.set(GroupProcess.of(node));
+        wrong.get().diverge(isInOutput);
+      }
+      return false;
+    };
   }
 
   /** Without sessions and after a snapshot, the node usually has nothing left to apply. */

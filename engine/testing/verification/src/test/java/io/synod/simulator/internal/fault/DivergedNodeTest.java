@@ -10,6 +10,7 @@ import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.run.SimulationRun;
 import io.synod.verification.workload.StandardWorkload;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +19,26 @@ class DivergedNodeTest {
   @Test
   void shouldLetANodeThatWasDownReportTheInjectedDivergence() {
     assertTrue(LongStream.rangeClosed(1, 12).filter(this::strikesDuringARestart).count() > 0);
+  }
+
+  /** Regression test for seed 20270105103978, whose node restarted to load a peer's snapshot. */
+  @Test
+  void shouldKeepANodeDivergedIfItRestartsBeforeTheComparison() {
+    final SimulationPlan plan =
+        SimulationPlan.draw(1)
+            .withFaults(Set.of())
+            .withServers(3)
+            .withWorkload(new StandardWorkload(1));
+    final SimulatedCluster cluster = new SimulationRun(plan).cluster();
+    cluster.startAll();
+    cluster.runFor(20 * plan.electionNs());
+    cluster.nodes().forEach(SimulatedNode::expectDivergedPeer);
+    final BooleanSupplier hasStopped = DivergedNode.diverge(cluster.node(1), false);
+
+    cluster.crash(1);
+    cluster.start(1);
+
+    assertTrue(cluster.runUntil(hasStopped, 200 * plan.electionNs()));
   }
 
   private boolean strikesDuringARestart(final long seed) {
