@@ -237,12 +237,16 @@ class DivergenceTest {
         () -> cluster.metric(id, Metric.STATE_RECORDED_INSTANCE) >= lastInstance);
   }
 
+  /** A node that is not ready still checks its replay, and would stop without any evidence. */
   private static void awaitFirstComparison(final TestCluster cluster, final int count) {
     cluster.await(
         "the comparison after the start",
         () ->
             IntStream.rangeClosed(1, count)
-                .allMatch(id -> cluster.metric(id, Metric.STATE_AGREED_INSTANCE) > 0));
+                .allMatch(
+                    id ->
+                        cluster.metric(id, Metric.STATE_AGREED_INSTANCE) > 0
+                            && cluster.node(id).notReadyReason().isEmpty()));
   }
 
   private void checkEvidence(final int odd) throws IOException {
