@@ -59,6 +59,7 @@ final class AvailabilityCheck {
       node.disk().failSync(false);
       node.disk().diesAtCuts(false);
       node.disk().stallsState(false);
+      node.feedStuck(false);
       node.disk().workerErrorRate(0, random);
     }
     if (!awaitIdle(leader)) {
