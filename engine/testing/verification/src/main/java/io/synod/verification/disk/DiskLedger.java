@@ -387,6 +387,8 @@ final class DiskLedger {
     mayRecoverVotes |= !isDurableLevel;
     // An intact header with a torn body also reveals a gap. At DURABLE both are truncated.
     mayBeFaulty |= lastHead > last && !isDurableLevel;
+    // A lost marker, which the ledger does not track, may have recorded an installed snapshot.
+    mayBeFaulty |= SegmentRecords.haveGap(segments) && !isDurableLevel;
     final Iterator<Entry> each = entries.values().iterator();
     while (each.hasNext()) {
       final Entry entry = each.next();

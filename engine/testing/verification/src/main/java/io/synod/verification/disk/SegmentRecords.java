@@ -9,6 +9,7 @@ import io.synod.simulator.internal.cluster.SimulatedStore.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -81,6 +82,17 @@ final class SegmentRecords {
       }
     }
     return records;
+  }
+
+  /** Whether a record of any kind is missing between two intact records of the segments. */
+  static boolean haveGap(final List<SegmentRecords> segments) {
+    final LongSummaryStatistics intact =
+        segments.stream()
+            .flatMap(each -> each.numbers.stream())
+            .mapToLong(Long::longValue)
+            .distinct()
+            .summaryStatistics();
+    return intact.getCount() > 0 && intact.getMax() - intact.getMin() >= intact.getCount();
   }
 
   /** Returns the highest promise in any record's header. */

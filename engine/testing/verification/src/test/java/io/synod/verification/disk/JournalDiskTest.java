@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,34 @@ class JournalDiskTest {
         final Set<Long> faulty = recover(disk);
 
         isFound = isFirstLeft && !isLastLeft && faulty.contains(1L);
+      }
+    }
+  }
+
+  /**
+   * A marker that crosses the end of a page is lost, and the vote after it survives. The marker may
+   * have recorded an installed snapshot, so the chosen vote before it is FAULTY.
+   */
+  @Test
+  @Tag("slow")
+  void shouldAllowAFaultyInstanceIfOnlyAMarkerIsLost() {
+    final UnsafeBuffer value = new UnsafeBuffer(new byte[FileImage.PAGE_LENGTH]);
+    boolean isFound = false;
+    for (int seed = 0; !isFound; seed++) {
+      assertTrue(seed < MAX_SEEDS, "no seed produces this crash state");
+      final Path scratch = temp.resolve("seed-" + seed);
+      try (JournalDisk disk = new JournalDisk(NODE, scratch, false, false, 0, seed)) {
+        disk.enroll(Configuration.servers(NODE), null, 0);
+        disk.opened();
+        recover(disk);
+        disk.vote(1, BALLOT, value, 0, seed * SegmentRecords.HEAD_LENGTH % value.capacity());
+        disk.chosenThrough(1);
+        disk.recordChosen();
+        disk.vote(2, BALLOT, value, 0, 1);
+        disk.crashHost(new SeededRandom(seed), true);
+
+        disk.opened();
+        isFound = recover(disk).contains(1L) && disk.durableBallot(1) == BALLOT;
       }
     }
   }
