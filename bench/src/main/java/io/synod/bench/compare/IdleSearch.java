@@ -24,13 +24,34 @@ final class IdleSearch {
 
   private static final int THREADS_PER_NODE = 4;
 
-  /** The p50 with one command in flight, the peak throughput, and the p99 of an open loop. */
-  private record Candidate(Idle idle, double p50Us, double perSecond, double openP99Us) {
+  /**
+   * What Aeron Cluster has achieved with one idle strategy.
+   *
+   * @param singleP50Us the median latency with one command in flight.
+   * @param perSecond the throughput with many commands in flight.
+   * @param openP50Us the median latency in an open loop.
+   * @param openP99Us the p99 in an open loop.
+   */
+  record Candidate(
+      Idle idle, double singleP50Us, double perSecond, double openP50Us, double openP99Us) {
+
+    /**
+     * The report compares both percentiles, so a factor counts the same in either. The p99 alone
+     * would let its noise select a strategy whose median is several times as long.
+     */
+    double openLoopCost() {
+      return openP50Us * openP99Us;
+    }
+
     @Override
     public String toString() {
-      return "%s: %,.0f/s, p50 %s with 1 in flight, p99 %s in an open loop"
+      return "%s: %,.0f/s, p50 %s with 1 in flight, p50 %s and p99 %s in an open loop"
           .formatted(
-              Choice.word(idle), perSecond, Durations.format(p50Us), Durations.format(openP99Us));
+              Choice.word(idle),
+              perSecond,
+              Durations.format(singleP50Us),
+              Durations.format(openP50Us),
+              Durations.format(openP99Us));
     }
   }
 
@@ -66,6 +87,7 @@ final class IdleSearch {
                 idle,
                 loads.get(0).percentileUs(50),
                 loads.get(1).perSecond(),
+                loads.get(2).percentileUs(50),
                 typicalP99Us(loads.get(2)));
         candidates.add(candidate);
         report.progress("  " + candidate);
@@ -73,12 +95,7 @@ final class IdleSearch {
         report.progress("  " + Choice.word(idle) + " failed: " + e.getMessage());
       }
     }
-    final Tuning best =
-        plan.tuning()
-            .withIdle(
-                best(candidates, each -> -each.perSecond()),
-                best(candidates, Candidate::p50Us),
-                best(candidates, Candidate::openP99Us));
+    final Tuning best = choose(plan.tuning(), candidates);
     report.condition(
         title,
         "%s; %s with 1 in flight; %s in an open loop; the best of %s"
@@ -88,6 +105,14 @@ final class IdleSearch {
                 Choice.word(best.openLoopIdle()),
                 candidates));
     return best;
+  }
+
+  /** Returns a copy of a tuning with the best candidate for each kind of load. */
+  static Tuning choose(final Tuning tuning, final List<Candidate> candidates) {
+    return tuning.withIdle(
+        best(candidates, each -> -each.perSecond()),
+        best(candidates, Candidate::singleP50Us),
+        best(candidates, Candidate::openLoopCost));
   }
 
   /** One pause of the host can decide the p99 of a short load, but not that of most windows. */
