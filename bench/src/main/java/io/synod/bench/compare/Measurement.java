@@ -27,7 +27,8 @@ record Measurement(Idle idle, long warmUpMs, long measuredMs) {
   private static final int WINDOWS = 12;
 
   /**
-   * The p99 of the replies that arrived in one window of time.
+   * The p99 of the replies that arrived in one window of time. The last window also has the replies
+   * to the commands that were in flight at its end, so that it shows a stall at that time.
    *
    * @param endS the seconds from the start of the measurement to the end of the window. This is not
    *     positive for the windows of the warm-up.
@@ -64,38 +65,52 @@ record Measurement(Idle idle, long warmUpMs, long measuredMs) {
     try (LoadRun run = LoadRun.start(connection, source, pacing, idle);
         PauseMeter pauseMeter = PauseMeter.start()) {
       run.awaitFirstReply();
-      final List<Window> windows = new ArrayList<>(watch(run, -warmUpMs, warmUpMs));
+      final List<Window> windows = windows(watch(run, warmUpMs), -warmUpMs, warmUpMs);
       final StealTime steal = StealTime.now();
       run.restartMeasurement();
       pauseMeter.take();
       final T before = meter.get();
       final long replied = run.generator().replied();
-      windows.addAll(watch(run, 0, measuredMs));
+      final List<Histogram> measured = watch(run, measuredMs);
       // A pause or an election can outlast a short measurement, which would then be empty.
       run.await(
           "a reply",
           REPLY_TIMEOUT_S,
           () -> run.generator().replied() > replied || run.generator().isDone());
       final T after = meter.get();
+      final LatencyReport report = run.finish("");
+      extendLast(measured, report.latencies());
+      windows.addAll(windows(measured, 0, measuredMs));
       return new Result<>(
-          run.finish(""),
-          windows,
-          before,
-          after,
-          StealTime.now().shareSince(steal),
-          pauseMeter.take());
+          report, windows, before, after, StealTime.now().shareSince(steal), pauseMeter.take());
     }
   }
 
-  private static List<Window> watch(final LoadRun run, final long startMs, final long lengthMs)
+  /** Waits for a period, and returns the latencies of each of its windows. */
+  private static List<Histogram> watch(final LoadRun run, final long lengthMs)
       throws InterruptedException {
-    final List<Window> windows = new ArrayList<>();
-    for (int i = 1; i <= WINDOWS; i++) {
+    final List<Histogram> latencies = new ArrayList<>();
+    for (int i = 0; i < WINDOWS; i++) {
       TimeUnit.MICROSECONDS.sleep(TimeUnit.MILLISECONDS.toMicros(lengthMs) / WINDOWS);
-      final Histogram latencies = run.sample().latencies();
-      if (latencies.getTotalCount() > 0) {
-        final double endMs = startMs + (double) i * lengthMs / WINDOWS;
-        windows.add(new Window(endMs / 1e3, latencies.getValueAtPercentile(99) / 1e3));
+      latencies.add(run.sample().latencies().copy());
+    }
+    return latencies;
+  }
+
+  /** Gives the last window every latency of the total that no earlier window has. */
+  private static void extendLast(final List<Histogram> latencies, final Histogram total) {
+    final Histogram rest = total.copy();
+    latencies.subList(0, WINDOWS - 1).forEach(rest::subtract);
+    latencies.set(WINDOWS - 1, rest);
+  }
+
+  private static List<Window> windows(
+      final List<Histogram> latencies, final long startMs, final long lengthMs) {
+    final List<Window> windows = new ArrayList<>();
+    for (int i = 0; i < WINDOWS; i++) {
+      if (latencies.get(i).getTotalCount() > 0) {
+        final double endMs = startMs + (i + 1.0) * lengthMs / WINDOWS;
+        windows.add(new Window(endMs / 1e3, latencies.get(i).getValueAtPercentile(99) / 1e3));
       }
     }
     return windows;

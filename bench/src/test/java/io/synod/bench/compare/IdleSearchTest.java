@@ -11,21 +11,21 @@ class IdleSearchTest {
   private static final Candidate YIELD = new Candidate(Idle.YIELD, 150, 250_000, 220, 3_100);
 
   @Test
-  void aSlightlyShorterTailDoesNotOutweighAMuchLongerMedian() {
+  void shouldNotTradeAMuchLongerMedianForASlightlyShorterTail() {
     final Candidate backOff = new Candidate(Idle.BACK_OFF, 500, 170_000, 750, 2_800);
 
     assertEquals(Idle.YIELD, choose(backOff, YIELD).openLoopIdle());
   }
 
   @Test
-  void aSlightlyShorterMedianDoesNotOutweighAMuchLongerTail() {
+  void shouldNotTradeAMuchLongerTailForASlightlyShorterMedian() {
     final Candidate yieldOnly = new Candidate(Idle.YIELD_ONLY, 150, 230_000, 200, 9_000);
 
     assertEquals(Idle.YIELD, choose(yieldOnly, YIELD).openLoopIdle());
   }
 
   @Test
-  void eachKindOfLoadGetsItsOwnStrategy() {
+  void shouldChooseAStrategyForEachKindOfLoad() {
     final Candidate yieldOnly = new Candidate(Idle.YIELD_ONLY, 140, 230_000, 220, 9_000);
     final Candidate backOff = new Candidate(Idle.BACK_OFF, 500, 170_000, 300, 1_000);
 
