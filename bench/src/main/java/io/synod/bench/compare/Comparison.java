@@ -118,7 +118,7 @@ final class Comparison {
               "p50 " + Durations.format(result.percentileUs(50)),
               "p99 " + Durations.format(result.percentileUs(99)),
               "CPU %.1f µs".formatted(result.cpuUs()),
-              "pauses: " + result.pauses()));
+              "pauses: " + result.pauses() + (result.hasKeptUp() ? "" : "; did not keep up")));
     }
   }
 }

@@ -39,7 +39,9 @@ final class ComparisonPage {
       much of the difference if cores are scarce. In all systems the yielding idle strategy also \
       sleeps occasionally, and the JVMs have the flags \
       of `synod node`. An open loop measures latency from the intended send time. Its rate \
-      rises until the system answers less than 80% of it.
+      rises until the system answers less than 80% of it. A system that answers less than 98% has not \
+      kept up. Its latency then depends on the length of the measurement, and is not compared in the \
+      table of losses.
 
       A round trip is emulated by a thread that delays and drops the packets of a private network \
       namespace. TCP uses Reno there, without slow start after idling.""";
@@ -152,7 +154,10 @@ final class ComparisonPage {
         systems.stream()
             .flatMap(system -> results.of(system, setup, load).stream())
             .filter(each -> !each.hasKeptUp())
-            .map(each -> each.system() + " (round " + each.round() + ")")
+            .map(
+                each ->
+                    "%s (%,.0f/s in round %d)"
+                        .formatted(each.system(), each.perSecond(), each.round()))
             .collect(Collectors.joining(", "));
     report.markdown(
         "**"

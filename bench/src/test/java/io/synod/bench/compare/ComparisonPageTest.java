@@ -84,7 +84,7 @@ class ComparisonPageTest {
     final String page = page();
     assertTrue(page.contains("| Synod with TLS | 1,000/s | 1,000/s | 2,000/s | 2,000/s |"), page);
     assertTrue(page.contains("| Aeron Cluster | none | 1,000/s | 1,000/s | 1,000/s |"), page);
-    assertTrue(page.contains("did not keep up:** Aeron Cluster (round 2), Aeron"), page);
+    assertTrue(page.contains("did not keep up:** Aeron Cluster (1,000/s in round 2), Aeron"), page);
     assertTrue(page.contains("worse than Aeron Cluster in 0 of 3 results"), page);
   }
 
