@@ -90,5 +90,9 @@ public final class NetworkOptions {
         spec,
         !areLoopback() || lossPercents.stream().allMatch(each -> each == 0),
         "--loss needs a --round-trip, such as 1ms");
+    Arguments.check(
+        spec,
+        !areLoopback() || placements.contains(Placement.NEAR),
+        "--client=far needs a --round-trip, such as 1ms");
   }
 }

@@ -63,6 +63,7 @@ class ArgumentsTest {
         "bench compare --situations failover --systems baseline|needs one of these --systems: aeron-cluster",
         "bench compare --situations failover --hosts a,b,c|only --situations=steady can run",
         "bench compare --loss 1|--loss needs a --round-trip",
+        "bench compare --client far|--client=far needs a --round-trip",
         "bench compare --round-trip 1s|--round-trip must be at most 100ms",
         "bench compare --round-trip 1ms --hosts a,b,c|--round-trip cannot be emulated",
         "bench compare --systems raft|'raft' is not one of aeron-cluster, synod",
