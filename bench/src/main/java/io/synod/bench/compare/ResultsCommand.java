@@ -60,7 +60,8 @@ public final class ResultsCommand implements Callable<Integer> {
 
   @Option(
       names = "--quick",
-      description = "Run every trial for a moment, to check this host. The page stays in --out.")
+      description =
+          "Run every trial for a moment, to check this host. The page stays in --out, and an interrupted run starts again.")
   private boolean quick;
 
   @Option(

@@ -95,7 +95,10 @@ class CliReferenceTest {
       } else {
         page.append("\n## ").append(command.qualifiedName()).append("\n\n");
         page.append(text(command.usageMessage().description()[0]).split("(?<=\\.) ", 2)[0]);
-        page.append(command.name().equals("bench") ? "\n" : " *Checkout only.*\n");
+        page.append(
+            command.name().equals("bench")
+                ? " See [Benchmark your hosts](../operations/benchmark.md).\n"
+                : " *Checkout only.*\n");
       }
     }
     return page.toString();
