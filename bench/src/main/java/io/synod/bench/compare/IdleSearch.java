@@ -25,7 +25,7 @@ final class IdleSearch {
   private static final int THREADS_PER_NODE = 4;
 
   /**
-   * What Aeron Cluster has achieved with one idle strategy.
+   * The results of Aeron Cluster with one idle strategy.
    *
    * @param singleP50Us the median latency with one command in flight.
    * @param perSecond the throughput with many commands in flight.
@@ -36,8 +36,8 @@ final class IdleSearch {
       Idle idle, double singleP50Us, double perSecond, double openP50Us, double openP99Us) {
 
     /**
-     * The report compares both percentiles, so a factor counts the same in either. The p99 alone
-     * would let its noise select a strategy whose median is several times as long.
+     * Returns the product of the median and the p99, because the report compares both. The p99
+     * alone would let its noise select a strategy whose median is several times as long.
      */
     double openLoopCost() {
       return openP50Us * openP99Us;
