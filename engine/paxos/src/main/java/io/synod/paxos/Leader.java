@@ -263,8 +263,12 @@ final class Leader {
     }
   }
 
+  /** Returns true if the re-proposals lack only votes. Waiting cannot repair a corrupt one. */
   private boolean awaitsVotes() {
-    return isReproposing && chosenThrough < tail() && log.hasCapacity();
+    return isReproposing
+        && chosenThrough < tail()
+        && log.hasCapacity()
+        && log.firstFaultyAbove(chosenThrough) > tail();
   }
 
   void onStall(final long lengthNs) {

@@ -248,6 +248,10 @@ public final class Replica {
    * resigns, which {@link ReplicaListener#onFollowing} reports, or continues to lead if the
    * successor has not caught up within an election timeout.
    *
+   * <p>The caller must first make sure that the successor can win an election. A leader needs only
+   * a phase-2 quorum, which may include acceptors that are recovering their votes and do not
+   * promise.
+   *
    * @param successor the id of another server.
    * @throws IllegalStateException if this node is not the leader or has not finished leader
    *     recovery.

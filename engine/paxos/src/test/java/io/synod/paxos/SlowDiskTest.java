@@ -101,20 +101,46 @@ class SlowDiskTest {
   /** A disk that once hung must not delay the failovers of later days. */
   @Test
   void shouldWaitLongerForVotesOnlyUntilAnotherLeaderHasMadeProgress() {
+    final ReplicaFixture fixture = withValuesToRepropose();
+    final int first = heartbeatsUntilStepDown(fixture, elect(fixture, 0), 0);
+
+    assertTrue(heartbeatsUntilStepDown(fixture, elect(fixture, 0), 0) > first);
+    assertEquals(first, heartbeatsUntilStepDown(fixture, elect(fixture, 1), 1));
+  }
+
+  /** The leader cannot send the value again, and its heartbeats keep the others from leading. */
+  @Test
+  void shouldNotWaitLongerForVotesIfAReproposalIsCorrupt() {
+    final ReplicaFixture fixture = withValuesToRepropose();
+    final int first = heartbeatsUntilStepDown(fixture, elect(fixture, 0), 0);
+    final long ballot = elect(fixture, 0);
+
+    fixture.store.corrupt(1);
+    fixture.peer(2, ballot).asksToResend(1, 1);
+
+    assertEquals(first, heartbeatsUntilStepDown(fixture, ballot, 0));
+  }
+
+  /** Returns node 1 with votes for more values than its window holds. */
+  private static ReplicaFixture withValuesToRepropose() {
     final ReplicaFixture fixture = ReplicaFixture.ofThree(1);
     for (int instance = 1; instance <= 40; instance++) {
       fixture.accept(RIVAL, 1, instance, 0, "a");
     }
-    final int first = heartbeatsUntilStepDown(fixture, 0);
-
-    assertTrue(heartbeatsUntilStepDown(fixture, 0) > first);
-    assertEquals(first, heartbeatsUntilStepDown(fixture, 1));
+    return fixture;
   }
 
-  /** Elects node 1. Node 2 answers its heartbeats, but acknowledges none of its re-proposals. */
-  private static int heartbeatsUntilStepDown(final ReplicaFixture fixture, final long chosen) {
+  /** Elects node 1 with the promise of node 2, and returns the ballot. */
+  private static long elect(final ReplicaFixture fixture, final long chosen) {
     final long ballot = fixture.campaign();
     fixture.promise(2, ballot, chosen, ReplicaFixture.none());
+    fixture.run();
+    return ballot;
+  }
+
+  /** Node 2 answers the heartbeats of node 1, but acknowledges none of its re-proposals. */
+  private static int heartbeatsUntilStepDown(
+      final ReplicaFixture fixture, final long ballot, final long chosen) {
     int heartbeats = 0;
     for (; fixture.replica.status().isRecoveringLeader(); heartbeats++) {
       fixture.pass(ReplicaFixture.HEARTBEAT_NS);

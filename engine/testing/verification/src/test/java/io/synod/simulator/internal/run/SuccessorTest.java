@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.paxos.Configuration;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.group.TransferCoordinator;
 import io.synod.server.internal.replica.health.HostState;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A node that follows the log, but could not take over, is not ready and gets no leadership. */
@@ -138,6 +140,32 @@ class SuccessorTest {
     cluster.start(victim);
 
     assertExcluded("is recovering its votes");
+  }
+
+  /** The recovering node completes the leader's quorum, but it would not promise a successor. */
+  @Test
+  void shouldKeepTheLeadershipIfAnElectionWouldNeedARecoveringNode() {
+    start(Plans.small().withMembers(Configuration.servers(1, 2, 3, 4, 5)));
+    final int[] others =
+        IntStream.rangeClosed(1, 5).filter(id -> id != leader && id != victim).toArray();
+    cluster.crashHost(victim);
+    client.supply(3);
+    until(client::isDone);
+    cluster
+        .network()
+        .filter(
+            (from, to, message) ->
+                !(message instanceof Message.FetchChosen || message instanceof Message.Resend));
+    cluster.start(victim);
+    cluster.runFor(SECOND);
+    cluster.crash(others[0]);
+    cluster.crash(others[1]);
+
+    assertRefused(others[2], "node " + victim + " is recovering its votes");
+
+    cluster.network().filter((from, to, message) -> true);
+    client.supply(3);
+    until(client::isDone);
   }
 
   @Test
