@@ -397,13 +397,7 @@ final class GroupObserver implements Interceptor, EventSink {
   private boolean isExpectedRejection(final String reason) {
     return REJECTION.matcher(reason).lookingAt()
         || (reason.startsWith(THROTTLED) && machine.isThrottled())
-        || (reason.equals(QueryQuarantine.REJECTION) && mayKnowSlowQuery());
-  }
-
-  /** A node that is alone announces nothing. */
-  private boolean mayKnowSlowQuery() {
-    return watchdog.knowsSlowQuery()
-        || group.replica().status().latestConfiguration().members().size() == 1;
+        || (reason.equals(QueryQuarantine.REJECTION) && watchdog.mayKnowSlowQuery());
   }
 
   private final class Replies implements ReplySink {

@@ -46,7 +46,7 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   private long checkedNs;
   private boolean isChecking;
   private boolean hasLoggedHang;
-  private boolean knowsSlowQuery;
+  private boolean mayKnowSlowQuery;
 
   SimulatedWatchdog(
       final SimulatedNode node, final SimulationPlan plan, final CallbackWatchdog watchdog) {
@@ -89,9 +89,12 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     return hasLoggedHang;
   }
 
-  /** Returns true if the node has announced a slow query, or has heard of one. */
-  boolean knowsSlowQuery() {
-    return knowsSlowQuery;
+  /**
+   * Returns true if the node has announced a slow query or has heard of one, or if the watchdog has
+   * run while the node had no peer to which it could announce one.
+   */
+  boolean mayKnowSlowQuery() {
+    return mayKnowSlowQuery;
   }
 
   /** The real thread can step in at any callback of a late cycle, whatever the node's state is. */
@@ -132,8 +135,8 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   @Override
   public void onSend(final int to, final Message message, final boolean isSent) {
     if (message instanceof Message.SlowQuery) {
-      knowsSlowQuery = true;
-    } else if (isRefusal(message) && !knowsSlowQuery) {
+      mayKnowSlowQuery = true;
+    } else if (isRefusal(message) && !mayKnowSlowQuery) {
       throw new SimulationFailure("the permit was refused without a slow query: node=" + node.id());
     } else if (isChecking && !isKeepAlive(message)) {
       throw new SimulationFailure(
@@ -146,7 +149,7 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
 
   @Override
   public void afterReceive(final int from, final Message message) {
-    knowsSlowQuery |= message instanceof Message.SlowQuery || isRefusal(message);
+    mayKnowSlowQuery |= message instanceof Message.SlowQuery || isRefusal(message);
   }
 
   private static boolean isRefusal(final Message message) {
@@ -154,6 +157,7 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   }
 
   private void check(final long stalledNs) {
+    mayKnowSlowQuery |= node.replica().status().latestConfiguration().members().size() == 1;
     isChecking = true;
     watchdog.check(node.monotonicNs(), stalledNs, this);
     isChecking = false;

@@ -14,6 +14,7 @@ import io.synod.paxos.Role;
 import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.replica.membership.Edit;
 import io.synod.simulator.internal.check.Scan;
+import io.synod.simulator.internal.client.ClientNetwork;
 import io.synod.simulator.internal.client.ScanningClient;
 import io.synod.simulator.internal.client.SimulatedClient;
 import io.synod.simulator.internal.cluster.Message;
@@ -276,6 +277,25 @@ class QuorumReserveTest {
 
     commit();
     assertTrue(culprit.answers() > 0, "a rejection");
+  }
+
+  /** The node has announced the query to nobody, and the simulator must accept its rejection. */
+  @Test
+  void shouldKeepTheQuarantineOfASingleNodeThatGetsAPeer() {
+    start(Configuration.servers(1));
+    final ClientNetwork network = run.clients().network();
+    final Scan overdue = new Scan(8 * SECOND, false);
+    final ScanningClient first = new ScanningClient(network, 1, overdue, ReadConsistency.STALE, 1);
+    cluster.runFor(SECOND);
+    first.close();
+    cluster.runFor(8 * SECOND);
+    change(new Edit.Add("node2:9000", false));
+    assertTrue(cluster.runUntil(() -> configurationOf(nodes.get(0)) == 2, SECOND));
+
+    final ScanningClient retry = new ScanningClient(network, 1, overdue, ReadConsistency.STALE, 1);
+    cluster.runFor(SECOND);
+
+    assertEquals(1, retry.answers(), "a rejection");
   }
 
   /** The restarted voter must not presume the consent of a busy voter that has refused it. */
