@@ -148,13 +148,20 @@ static int start_sequences(synod_client_t *client, int64_t applied, int64_t conf
     return 0;
 }
 
+/*
+ * If the client has asked two leaders to open its session, they may have opened one each. Their
+ * answers arrive in any order, so an answer for another session does not show that the client's own
+ * session has ended. The next Connect names that session, and the leader then decides.
+ */
+static bool is_other_session(const synod_client_t *client, const struct session_connected *message)
+{
+    return !client->cluster.options.read_only && client->token.session_id != 0 &&
+           client->token.session_id != session_connected_sessionId(message);
+}
+
 static int join_session(synod_client_t *client, const struct session_connected *message)
 {
-    int64_t session_id = session_connected_sessionId(message);
-    if (client->token.session_id != 0 && client->token.session_id != session_id)
-        return synod_fail(&client->problem, SYNOD_E_SESSION_ENDED,
-                          "the session has expired; open a new client");
-    client->token.session_id = session_id;
+    client->token.session_id = session_connected_sessionId(message);
     int64_t applied = session_connected_appliedThrough(message);
     int64_t ballot = session_connected_ballot(message);
     /* An answer with an earlier ballot may be older than the replies that this client has. */
@@ -182,6 +189,11 @@ static bool on_connected(synod_client_t *client, struct link *link, const struct
         (!options->read_only &&
          (session_connected_window(&message) <= 0 || session_connected_sessionId(&message) == 0)))
         return false;
+    if (is_other_session(client, &message)) {
+        synod_fail(&link->conn.error, E_BROKEN, "answered for another session");
+        synod_link_fail(client, link, false);
+        return true;
+    }
     if (!synod_link_on_admitted(client, link, session_connected_ballot(&message)))
         return true;
     /* A new leader may have counted fewer pushes, if the output depends on the node. */

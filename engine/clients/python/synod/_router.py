@@ -191,8 +191,7 @@ class Router(Dialer, ABC):
                     self._aim_at(None)
                 self._choose()
         elif message is wire.CONNECTED:
-            if link is self._target:
-                self._on_connected(link, fields)
+            self._on_connected(link, fields)
         elif link is self.link:
             await self.on_frame(link, frame)
 
@@ -215,8 +214,10 @@ class Router(Dialer, ABC):
             self._standbys.pop(address).cancel()
 
     def _on_connected(self, link: Link, fields: tuple[int, ...]) -> None:
-        if self._token.session_id not in (0, fields[0]):
-            raise SessionEndedError("the cluster no longer has the session; create a new client")
+        # A late answer may be for another session of this client. The connection must end, because
+        # its node would report the end of that session as if it were the current one.
+        if link is not self._target or self._token.session_id not in (0, fields[0]):
+            raise Failure("has answered a request for admission that is out of date")
         self._token = self._token._replace(session_id=fields[0])
         self.link = link
         self._searching.clear()

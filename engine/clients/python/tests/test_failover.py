@@ -43,6 +43,22 @@ def test_a_standby_connection_that_has_lasted_ends_the_back_off(node, monkeypatc
         client.detach()
 
 
+def test_a_late_admission_on_an_abandoned_connection_does_not_end_the_session(node):
+    with synod.Client(node.config) as client:
+        node.peer().send(
+            wire.LEADER.encode(0, 2),
+            wire.CONNECTED.encode(8, 1, 0, 0, 0, 1 << 20, 1024, 1),
+            wire.REJECTED.encode(0, _router._SESSION_ENDED, data=b"session 8 has ended"),
+        )
+        future = client.submit(b"", timeout=None)
+        future.add_done_callback(lambda _: node.peers.put(None))
+        peer = node.peer()
+        assert peer, future.exception()
+        peer.reply(peer.command()[0])
+        assert future.result(PATIENCE).payload == b"ok"
+        client.detach()
+
+
 def test_a_backlog_does_not_hide_a_silent_leader(node):
     with synod.Client(node.config, on_outcome=lambda *_: time.sleep(0.02)) as client:
         peer = node.peer()

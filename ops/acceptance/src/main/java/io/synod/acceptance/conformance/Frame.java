@@ -18,6 +18,7 @@ record Frame(int schema, int template, int version, String block, String rest) {
   static final int FEED = 7005;
   static final int MAX_LENGTH = 1_052_668;
   static final int CLUSTER = 12;
+  static final int CONNECTED = 14;
   static final int REPLIES = 15;
   static final int EVENT = 6;
 

@@ -337,7 +337,7 @@ final class ScriptedConnection {
 
   Frame connected(final long sessionId, final int granted) {
     return Frame.session(
-        14,
+        Frame.CONNECTED,
         "",
         sessionId,
         node.ballot,

@@ -42,7 +42,7 @@ final class SessionCases {
     cases.put(
         "fenced-after-admission",
         trial -> ended(trial, each -> Frame.rejected(5, 1L << 60, "fenced")));
-    cases.put("session-changed", trial -> ended(trial, each -> each.connected(77, 16)));
+    cases.put("session-of-a-late-answer", SessionCases::lateAnswer);
     cases.put("session-rolled-back", trial -> ended(trial, SessionCases::rolledBack));
     cases.put("session-close", SessionCases::close);
     cases.put("session-detach", SessionCases::detach);
@@ -329,7 +329,7 @@ final class SessionCases {
     frames.add(Frame.session(Frame.REPLIES, pack(1L), 1L, -1, 0).encode());
     frames.add(Frame.session(Frame.CLUSTER, pack(9999, "1="), 10_000, 9, (short) 1).encode());
     frames.add(Frame.session(19, pack(-2, "bad"), 0L, (byte) 1).encode());
-    frames.add(Frame.session(14, "", 1L).encode());
+    frames.add(Frame.session(Frame.CONNECTED, "", 1L).encode());
     replace(cluster, Frame.REPLIES, frames.stream().map(SessionCases::lastBytes).toList());
     final TestedClient client = cluster.connect("pushes");
     expectOnce(cluster, client, client.commands(2));
@@ -390,6 +390,32 @@ final class SessionCases {
     client.expectFailure(inFlight, "unknown");
     client.expectFailure(client.command(0, "after the end"), "not-sent");
     trial.pause(200);
+  }
+
+  /** A node answers for two other sessions of the client, and reports that each has ended. */
+  private static void lateAnswer(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
+    final TestedClient client = cluster.connect();
+    final List<Integer> ids = client.commands(1);
+    cluster.awaitArrival(1);
+    cluster.hold(true);
+    ids.addAll(client.commands(1));
+    cluster.awaitArrival(2);
+    replace(
+        cluster,
+        Frame.CONNECTED,
+        List.of(
+            admitAndEnd(ScriptedCluster.SESSION_ID - 1),
+            admitAndEnd(ScriptedCluster.SESSION_ID + 1)));
+    cluster.elect(1);
+    cluster.hold(false);
+    expectOnce(cluster, client, ids);
+  }
+
+  private static Consumer<ScriptedConnection> admitAndEnd(final long sessionId) {
+    final String end = Frame.rejected(3, 0, "end").encode();
+    return connection ->
+        lastBytes(connection.connected(sessionId, 16).encode() + end).accept(connection);
   }
 
   private static Frame rolledBack(final ScriptedConnection connection) {

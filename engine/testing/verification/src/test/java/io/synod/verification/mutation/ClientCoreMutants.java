@@ -54,6 +54,11 @@ final class ClientCoreMutants {
               .failsTest(
                   "client.internal.core.ClientCoreTest",
                   "shouldEndTheSessionIfALaterLeaderLacksAnAnsweredCommand"),
+          mutant("answer for another session accepted", "a client keeps the id of its session")
+              .edit("LeaderConnection", "listener.isOtherSession(response.sessionId())", "false")
+              .failsTest(
+                  "client.internal.core.ClientCoreTest",
+                  "shouldKeepItsSessionIfADeposedLeaderAnswersLateForAnEarlierOne"),
           mutant("missed pushes not reported", "a gap in the pushed messages is reported")
               .edit("PushSequencer", "listener.onMissed(missed);", ""));
 

@@ -336,6 +336,11 @@ public final class ClientCore {
     }
 
     @Override
+    public boolean isOtherSession(final long sessionId) {
+      return session.differsFrom(sessionId);
+    }
+
+    @Override
     public void onAdmitted(final int nodeId, final ConnectResponse response) {
       final String problem = session.onAdmitted(response);
       if (!problem.isEmpty()) {

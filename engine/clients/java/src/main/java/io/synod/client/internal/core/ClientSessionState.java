@@ -37,6 +37,11 @@ final class ClientSessionState {
     return token.sessionId() != 0;
   }
 
+  /** Returns true if this session is open and has a different id. */
+  boolean differsFrom(final long sessionId) {
+    return isOpen() && token.sessionId() != sessionId;
+  }
+
   /** Returns false for a resumed session until a leader has reported its last applied command. */
   boolean isSequenceKnown() {
     return isStarted || !isOpen();
@@ -48,10 +53,6 @@ final class ClientSessionState {
    * @return why the session cannot be resumed as configured, or an empty string.
    */
   String onAdmitted(final ConnectResponse response) {
-    if (isOpen() && token.sessionId() != response.sessionId()) {
-      // A late request to open the session has opened another one, so this one had ended.
-      return "the session has expired; open a new session";
-    }
     token = token.withSessionId(response.sessionId());
     // An answer with an earlier ballot may be older than the replies that this client has.
     final boolean isCurrent = response.ballot() > highestBallot;

@@ -27,6 +27,9 @@ final class LeaderConnection {
     /** Must queue a Connect message. */
     void requestAdmission(FrameChannel channel);
 
+    /** Returns true if the client already has a session, and that session has a different id. */
+    boolean isOtherSession(long sessionId);
+
     /** A node has admitted the client. It may replace a leader without an earlier disconnection. */
     void onAdmitted(int nodeId, ConnectResponse response);
 
@@ -530,8 +533,17 @@ final class LeaderConnection {
       }
     }
 
+    /**
+     * If the client has asked two leaders to open its session, they may have opened one each. Their
+     * answers arrive in any order, so an answer for another session does not show that the client's
+     * own session has ended. The next Connect names that session, and the leader then decides.
+     */
     @Override
     public void onConnected(final ConnectResponse response) {
+      if (listener.isOtherSession(response.sessionId())) {
+        close(link, "the node at " + link.endpoint + " answered for another session");
+        return;
+      }
       link.onAdmitted();
       link.ballot = response.ballot();
       if (leader != null && leader != link && (config.readOnly() || link.ballot < leader.ballot)) {

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 /** Plays the nodes for one client, on a clock that the test advances. */
 class ClientCoreTest {
   private static final long MS = 1_000_000;
+  private static final long SESSION_ID = 5;
   private static final String MEMBERS = "1=a:1/server,2=b:1/server,3=c:1/witness";
 
   /** The latest connection to each endpoint. A forwarded one is named like {@code a:1>2}. */
@@ -183,6 +184,34 @@ class ClientCoreTest {
     leader.reply(1).name(1, 10).admit(10);
     assertTrue(core.isConnected());
     assertThrows(SessionEndedException.class, () -> leader.name(1, 11).admit(11));
+  }
+
+  @Test
+  void shouldKeepItsSessionIfADeposedLeaderAnswersLateForAnEarlierOne() {
+    final Node deposed = start("a:1").accept(1).name(1, 10);
+    run(200);
+    final Node leader = nodes.get("b:1").accept(2).name(2, 20).admit(20);
+    final long sequence = core.offer(new UnsafeBuffer(new byte[1]), 0, 1);
+    leader.name(0, 0);
+
+    deposed.admit(10, SESSION_ID - 1);
+    assertFalse(core.isConnected());
+    assertTrue(deposed.stream.other().isClosed());
+
+    leader.name(2, 30).admit(30).reply(sequence);
+    assertEquals(List.of(sequence), replied);
+    assertEquals(SESSION_ID, core.sessionToken().sessionId());
+  }
+
+  @Test
+  void shouldLearnFromTheLeaderThatItsSessionHasEndedIfALaterOneWasOpened() {
+    start("a:1").lead(1).name(1, 11).admit(11, SESSION_ID + 1);
+    assertFalse(core.isConnected());
+    run(250);
+
+    final Node leader = nodes.get("a:1").accept(1).name(1, 11);
+    assertEquals(SESSION_ID, leader.claimedSessionId);
+    assertThrows(SessionEndedException.class, () -> leader.reject(RejectCode.SESSION_ENDED, 0));
   }
 
   @Test
@@ -538,6 +567,7 @@ class ClientCoreTest {
     private final List<String> received = new ArrayList<>();
     private boolean isSilent;
     private long epoch;
+    private long claimedSessionId;
 
     Node() {
       stream.other().isConnecting = true;
@@ -573,11 +603,15 @@ class ClientCoreTest {
     }
 
     Node admit(final long ballot) {
+      return admit(ballot, SESSION_ID);
+    }
+
+    Node admit(final long ballot, final long sessionId) {
       message.setMemory(0, message.capacity(), (byte) 0);
       return send(
           new ConnectedEncoder()
               .wrapAndApplyHeader(message, 0, header)
-              .sessionId(5)
+              .sessionId(sessionId)
               .ballot(ballot)
               .maxCommandLength(64)
               .window(16)
@@ -645,7 +679,10 @@ class ClientCoreTest {
       final MessageHeaderDecoder type = new MessageHeaderDecoder().wrap(buffer, offset);
       received.add(NAMES.get(type.templateId() - 1));
       if (type.templateId() == ConnectDecoder.TEMPLATE_ID) {
-        epoch = new ConnectDecoder().wrapAndApplyHeader(buffer, offset, type).epoch();
+        final ConnectDecoder connect =
+            new ConnectDecoder().wrapAndApplyHeader(buffer, offset, type);
+        epoch = connect.epoch();
+        claimedSessionId = connect.sessionId();
       } else if (type.templateId() == KeepAliveDecoder.TEMPLATE_ID && !isSilent) {
         channel.send(message, keepAliveAck());
         channel.flush();
