@@ -127,13 +127,13 @@ class Session(Router):
             if self._resumed:
                 self._pushed = self._pushes_reported = pushed
         last = max(commands.next - 1, self._replay_through)
-        if ballot > self._highest_ballot:
+        # An answer without a new ballot may be older than the replies that this client has.
+        is_current = ballot > self._highest_ballot
+        if is_current:
+            self._highest_ballot = ballot
             # A new leader may have counted fewer pushes, if the output depends on the node.
             self._push_offset = max(self._push_offset, self._pushed - pushed)
-        # A deposed leader may not know the commands that a later one has answered.
-        self._highest_ballot = max(self._highest_ballot, ballot)
-        is_current = not self.read_only and ballot == self._highest_ballot
-        if is_current and not confirmed <= self._replied <= applied <= last:
+        if is_current and not self.read_only and not confirmed <= self._replied <= applied <= last:
             cause = (
                 "the cluster has lost commands" if self.admitted.is_set() else "check resume_from"
             )

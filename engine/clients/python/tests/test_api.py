@@ -118,6 +118,7 @@ def test_stops_if_the_cluster_has_lost_a_command(node):
         future = client.submit(b"a")
         peer.reply(peer.command()[0])
         future.result()
+        node.ballot += 1
         peer.socket.shutdown(socket.SHUT_RDWR)
         node.peer()
         with pytest.raises(synod.NotSentError, match="lost commands") as raised:
@@ -125,13 +126,14 @@ def test_stops_if_the_cluster_has_lost_a_command(node):
         assert isinstance(raised.value.__cause__, synod.SessionEndedError)
 
 
-def test_continues_if_only_a_deposed_leader_lacks_a_command(node):
+@pytest.mark.parametrize("ballot", [1, 2], ids=["deposed leader", "same leader"])
+def test_continues_if_only_a_late_admission_lacks_a_command(node, ballot):
     with synod.Client(node.config) as client:
         peer = node.peer()
         future = client.submit(b"a")
         peer.reply(peer.command()[0])
         future.result()
-        node.ballot = 1
+        node.ballot = ballot
         peer.socket.shutdown(socket.SHUT_RDWR)
         peer = node.peer()
         future = client.submit(b"b")

@@ -59,6 +59,23 @@ def test_a_late_admission_on_an_abandoned_connection_does_not_end_the_session(no
         client.detach()
 
 
+def test_a_late_admission_does_not_give_a_new_client_its_session(node):
+    node.ballot = 0
+
+    async def main():
+        connecting = asyncio.ensure_future(synod.AsyncClient(node.config))
+        follower = await asyncio.to_thread(node.peer)
+        node.ballot = 2
+        follower.send(
+            wire.CONNECTED.encode(8, 1, 0, 0, 0, 1 << 20, 1024, 1),
+            wire.REJECTED.encode(0, _router._SESSION_ENDED, data=b"session 8 has ended"),
+        )
+        client = await connecting
+        assert wire.Token.parse(await client.detach()).session_id == 9
+
+    asyncio.run(main())
+
+
 def test_a_backlog_does_not_hide_a_silent_leader(node):
     with synod.Client(node.config, on_outcome=lambda *_: time.sleep(0.02)) as client:
         peer = node.peer()
