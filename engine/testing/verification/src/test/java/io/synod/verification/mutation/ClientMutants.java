@@ -29,6 +29,8 @@ final class ClientMutants {
                   "if (connection.request.epoch() < session.epoch()) {",
                   "if (false) {")
               .failsTest(ADMISSION, "shouldFenceEveryConnectionWithALowerEpoch"),
+          mutant("second session on one connection", "a connection serves only one session")
+              .edit("SessionAdmission", "|| !verifySameSession(connection, session)", ""),
           mutant("throttle ignored", "a throttled command stays out of the log")
               .edit("RequestChecks", "return throttle == null ? 0", "return true ? 0")
               .failsTest(THROTTLE, "shouldProposeOnlyTheCommandsThatPassAndServeOthersMeanwhile"));

@@ -283,7 +283,7 @@ final class SessionAdmission implements SessionListener {
   }
 
   private void admit(final ClientConnection connection, final ClientSession session) {
-    if (!verifyPrincipal(connection, session)) {
+    if (!verifyPrincipal(connection, session) || !verifySameSession(connection, session)) {
       return;
     }
     if (connection.request.epoch() < session.epoch()) {
@@ -326,6 +326,22 @@ final class SessionAdmission implements SessionListener {
     }
     control.reject(
         connection, RejectCode.NOT_AUTHENTICATED, "the session was opened by another principal");
+    return false;
+  }
+
+  /**
+   * Rejects a connection that was admitted to another session before. Commands do not name their
+   * session, so one that is still on its way would be applied again in the new session.
+   */
+  private boolean verifySameSession(
+      final ClientConnection connection, final ClientSession session) {
+    if (connection.sessionId == 0 || connection.sessionId == session.id()) {
+      return true;
+    }
+    control.reject(
+        connection,
+        RejectCode.UNAVAILABLE,
+        "this connection has served another session; open a new connection");
     return false;
   }
 

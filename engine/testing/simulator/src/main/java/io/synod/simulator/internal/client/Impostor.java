@@ -10,11 +10,14 @@ import io.synod.simulator.internal.plan.SimulationPlan;
 
 /**
  * A client that opens a session honestly and then lies on further connections: it states a false
- * name, or claims the session as another principal. No lie may be admitted.
+ * name, or claims the session as another principal. No lie may be admitted, and neither may a
+ * request for a second session on one connection.
  */
 final class Impostor {
   /** The impostor's number, above those of all clients and readers. */
   private static final int CLIENT = 40;
+
+  private static final double SECOND_SESSION = 0.25;
 
   private final ClientEnvironment environment;
   private final long clientId;
@@ -55,6 +58,8 @@ final class Impostor {
     /** Whether the liar repeats the request that has opened the session, instead of naming it. */
     private final boolean reopens;
 
+    private long admittedSessionId;
+
     Attempt(final int node, final int principal, final boolean hasFalseName) {
       final Principals principals = environment.principals();
       isLie = principal != CLIENT || hasFalseName;
@@ -75,6 +80,10 @@ final class Impostor {
 
     @Override
     public void onConnected(final ConnectResponse response) {
+      if (admittedSessionId != 0 && admittedSessionId != response.sessionId()) {
+        throw new SimulationFailure("a connection is admitted to a second session");
+      }
+      admittedSessionId = response.sessionId();
       if (reopens && response.sessionId() != sessionId) {
         // The session has ended, so its client id was free for any principal.
         hasEnded = true;
@@ -83,6 +92,9 @@ final class Impostor {
       }
       if (sessionId == 0) {
         sessionId = response.sessionId();
+      }
+      if (!isLie && environment.random().chance(SECOND_SESSION)) {
+        client.connect(environment.network().newId(), 0, 1, 1);
       }
     }
 

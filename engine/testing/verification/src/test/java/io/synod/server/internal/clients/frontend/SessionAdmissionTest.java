@@ -47,6 +47,28 @@ class SessionAdmissionTest {
     assertEquals(List.of(), resuming.take());
   }
 
+  /** The client repeated its request before it knew its session, and then sent the command. */
+  @Test
+  void shouldNotApplyADelayedCommandInASecondSessionOfItsConnection() {
+    final Client delayed = node.admitted(null, CLIENT);
+    node.replica.stepDown();
+    node.run();
+    node.lead();
+    final Client current = node.client(null).connect(CLIENT, delayed.sessionId(), 1);
+    node.choose();
+    current.commit(1, 1).wire.disconnect();
+    node.run();
+    node.choose();
+    assertEquals(0, node.applier.sessions().size());
+
+    delayed.take();
+    delayed.connect(CLIENT, 0, 1);
+    node.choose();
+    delayed.commit(1, 1);
+    assertEquals(1, node.applier.commands());
+    assertEquals(List.of("UNAVAILABLE"), delayed.take());
+  }
+
   /** The client would take the old entry's sequence number as proof that commands were lost. */
   @Test
   void shouldNotAdmitAClientByItsEntryFromAnEarlierLeadership() {
