@@ -4,7 +4,7 @@
 
   <groupId>io.synod</groupId>
   <artifactId>synod</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Synod</name>
   <description>A Multi-Paxos replication engine for the JVM.</description>

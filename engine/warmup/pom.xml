@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.synod</groupId>
     <artifactId>synod-engine</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>synod-warmup</artifactId>
   <name>Synod warm-up</name>

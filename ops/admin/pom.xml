@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.synod</groupId>
     <artifactId>synod-ops</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>synod-admin</artifactId>

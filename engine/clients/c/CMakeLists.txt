@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.21)
-project(Synod VERSION 0.1.0 LANGUAGES C)
+project(Synod VERSION 0.2.0 LANGUAGES C)
 
 option(BUILD_SHARED_LIBS "Build a shared library" OFF)
 option(SYNOD_TLS "Support TLS, with OpenSSL 3" ON)

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.synod</groupId>
     <artifactId>synod-ops</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <!-- This is a module of its own, because Jib skips synod-dist, whose packaging is pom. -->

@@ -8,7 +8,7 @@
 name: synod
 
 x-container: &container
-  image: ${IMAGE:-synod:0.1.0}
+  image: ${IMAGE:-synod:0.2.0}
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
