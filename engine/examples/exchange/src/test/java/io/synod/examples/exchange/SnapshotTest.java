@@ -14,10 +14,14 @@ import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.server.NodeContext;
 import io.synod.server.internal.statemachine.SnapshotHash;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotTest {
   @Test
@@ -51,16 +55,66 @@ class SnapshotTest {
 
   @Test
   void shouldRefuseAForeignSnapshot() {
-    final byte[] smaller = new Venue(1 << 20, new NodeContext()).harness.snapshotRoundTrip();
+    final IllegalArgumentException refusal =
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> new Venue().harness.loadSnapshot(1, new byte[100]));
 
-    assertTrue(refusal(smaller).contains("needs an exchange with initialHeapBytes=1048576"));
-    assertTrue(refusal(new byte[100]).contains("not a snapshot of the exchange"));
+    assertTrue(refusal.getMessage().contains("not a snapshot of the exchange"));
   }
 
-  private static String refusal(final byte[] snapshot) {
-    return assertThrows(
-            IllegalArgumentException.class, () -> new Venue().harness.loadSnapshot(1, snapshot))
-        .getMessage();
+  @ParameterizedTest
+  @ValueSource(longs = {1 << 20, 400 << 20})
+  void shouldKeepTheInitialHeapOfItsSnapshot(final long heapBytes) {
+    final Venue original = new Venue(heapBytes, new NodeContext());
+    original.open("alice").buy("a", 1, 100);
+    final byte[] snapshot = original.harness.snapshotRoundTrip();
+    final Venue venue = new Venue();
+
+    venue.harness.loadSnapshot(1, snapshot);
+
+    assertEquals("BUY 1@100", venue.connect("alice").depth(Venue.ACME));
+    assertArrayEquals(snapshot, venue.harness.snapshotRoundTrip());
+  }
+
+  @Test
+  void shouldStopRatherThanKeepAnOrderThatNeverExpires() {
+    final Venue original = new Venue();
+    original.define("alice", AccountLimits.ofOpenOrders(1_000));
+    final Venue venue = new Venue(1 << 20, new NodeContext());
+    venue.harness.loadSnapshot(1, original.harness.snapshotRoundTrip());
+    final Trader alice = venue.connect("alice");
+    final long expiryNs = venue.harness.clusterTimeNs() + Duration.ofHours(1).toNanos();
+
+    final RuntimeException stop =
+        assertThrows(
+            RuntimeException.class,
+            () -> {
+              for (int i = 0; i < 1_000; i++) {
+                alice.buy(
+                    "a" + i, 1, 100, o -> o.timeInForce(TimeInForce.GTD).expireTimeNs(expiryNs));
+              }
+            });
+
+    assertTrue(stop.toString().contains("initialHeapBytes=314572800"), stop::toString);
+  }
+
+  /** In the earlier layout, a count of orders stands where the current one has the heap. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1, 100 << 20, 1L << 41})
+  void shouldRecogniseTheEarlierLayoutAfterAnyNumberOfOrders(final long orders) {
+    final ByteBuffer bytes = ByteBuffer.allocate(17 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    bytes.put("EXCHANGE".getBytes(StandardCharsets.US_ASCII)).putLong(100 << 20);
+    bytes.putLong(orders).putLong(orders).putLong(0).putLong(3 * orders).putLong(orders);
+    final Venue venue = new Venue();
+
+    venue.harness.loadSnapshot(1, bytes.array());
+
+    final Trader operator = venue.connect(ExchangeMachine.OPERATOR);
+    operator.send(commands -> commands.defineInstrument(Venue.SPEC));
+    operator.send(commands -> commands.defineAccount(ExchangeMachine.OPERATOR, Venue.LIMITS));
+    assertEquals(Reason.NONE, operator.buy("a", 1, 100));
+    assertEquals(orders + 1, operator.result().orderId());
   }
 
   /** Ends some trading days, so that the pages of the history are reused. */

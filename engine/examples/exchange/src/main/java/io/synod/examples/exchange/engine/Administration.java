@@ -33,17 +33,11 @@ final class Administration {
   private final Exchange exchange;
   private final Canceller canceller;
   private final MarketData marketData;
-  private final long initialHeapBytes;
 
-  Administration(
-      final Exchange exchange,
-      final Canceller canceller,
-      final MarketData marketData,
-      final long initialHeapBytes) {
+  Administration(final Exchange exchange, final Canceller canceller, final MarketData marketData) {
     this.exchange = exchange;
     this.canceller = canceller;
     this.marketData = marketData;
-    this.initialHeapBytes = initialHeapBytes;
   }
 
   /** Returns the number of timers: one for the {@link Canceller}, and one for each open order. */
@@ -68,16 +62,15 @@ final class Administration {
               setCapacity(decode(new SetCapacityDecoder(), header).heapBytes());
           default -> setHalted(context, decode(new SetHaltedDecoder(), header));
         };
-    // A full history leaves some room for further definitions.
-    exchange.orders.quota.heapBytes =
-        Math.min(unreservedBytes(), exchange.heapBytes - initialHeapBytes / 5);
+    exchange.divideHeap();
     return reason;
   }
 
   /** The operator can take back as much of an increase as no day has needed. */
   private Reason setCapacity(final long heapBytes) {
     final long least =
-        Math.max(initialHeapBytes, exchange.heapBytes - exchange.orders.quota.spareHeapBytes());
+        Math.max(
+            exchange.initialHeapBytes, exchange.heapBytes - exchange.orders.quota.spareHeapBytes());
     if (heapBytes < least || heapBytes > MAX_HEAP_BYTES) {
       return Reason.INVALID_ARGUMENT;
     }
@@ -102,7 +95,7 @@ final class Administration {
     if (!limits.isValid() || !name.matches("[ -~]*")) {
       return Reason.INVALID_ARGUMENT;
     }
-    if (!exists && accountBytes() > freeHeapBytes()) {
+    if (!exists && exchange.accountBytes() > freeHeapBytes()) {
       return Reason.NO_CAPACITY;
     }
     (exists ? existing : exchange.openAccount(name, context.clusterTimeNs())).limits = limits;
@@ -237,23 +230,6 @@ final class Administration {
 
   /** A definition may take the heap that the history has never used. */
   private long freeHeapBytes() {
-    return unreservedBytes() - exchange.orders.quota.peakHeapBytes();
-  }
-
-  private long accountBytes() {
-    return Account.HEAP_BYTES + (long) exchange.instruments.size() * Position.HEAP_BYTES;
-  }
-
-  private long unreservedBytes() {
-    long free = exchange.heapBytes - exchange.accounts.size() * accountBytes();
-    free -= (long) exchange.orders.open.capacity() * Order.HEAP_BYTES;
-    for (final Instrument instrument : exchange.instruments) {
-      final InstrumentSpec current = instrument.book.spec;
-      free -= Book.heapBytes(current);
-      if (!current.equals(instrument.spec)) {
-        free -= Book.heapBytes(instrument.spec);
-      }
-    }
-    return free;
+    return exchange.unreservedBytes() - exchange.orders.quota.peakHeapBytes();
   }
 }

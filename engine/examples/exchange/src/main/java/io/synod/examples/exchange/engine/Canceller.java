@@ -121,7 +121,7 @@ final class Canceller {
   private void continueLater(final EventContext context) {
     if (!exchange.isCancelling) {
       exchange.isCancelling = true;
-      context.schedule(TIMER_ID, context.clusterTimeNs() + PAUSE_NS);
+      exchange.schedule(context, TIMER_ID, context.clusterTimeNs() + PAUSE_NS);
     }
   }
 }

@@ -39,6 +39,10 @@ final class CapacityWarning implements Lifecycle {
     if (exchange.heapBytes > initialHeapBytes && !JvmHeap.holds(jvmHeapBytes, exchange.heapBytes)) {
       return "has too little heap for the exchange: restart it with the -Xmx that synod exchange capacity names";
     }
+    if (exchange.initialHeapBytes > initialHeapBytes) {
+      return "has too few timers for the exchange's open orders: construct the exchange with initialHeapBytes="
+          + exchange.initialHeapBytes;
+    }
     final int usedPercent = exchange.orders.quota.usedPercent();
     if (usedPercent >= 100) {
       return "refuses the new orders of busy accounts, because the room for the day's order ids is used up: raise it with synod exchange capacity";

@@ -1,5 +1,6 @@
 package io.synod.examples.exchange.engine;
 
+import io.synod.api.EventContext;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,6 +46,9 @@ public final class Exchange {
 
   final OrderStore orders;
 
+  /** The heap with which the cluster's exchange was created. It bounds the open orders. */
+  final long initialHeapBytes;
+
   /** The heap that the state may occupy, which the operator can raise. */
   long heapBytes;
 
@@ -64,9 +68,11 @@ public final class Exchange {
   /** No trading day ends before this time. */
   private long nextDayEndNs;
 
-  Exchange(final long heapBytes, final int maxOpenOrders) {
-    this.heapBytes = heapBytes;
-    orders = new OrderStore(maxOpenOrders, instruments);
+  Exchange(final long initialHeapBytes) {
+    this.initialHeapBytes = initialHeapBytes;
+    heapBytes = initialHeapBytes;
+    // One timer belongs to the canceller.
+    orders = new OrderStore(Administration.maxTimers(initialHeapBytes) - 1, instruments);
   }
 
   /** Returns the accounts in the order of their definition. */
@@ -142,6 +148,41 @@ public final class Exchange {
       scheduleDayEnd(account, account.dayEndNs, nowNs);
     }
     nextDayEndNs = Math.min(nextDayEndNs, account.dayEndNs);
+  }
+
+  /**
+   * Sets a timer. The exchange declares one for every slot, unless it was constructed with less
+   * heap than its snapshot has. It then stops rather than leave an order that never expires.
+   */
+  void schedule(final EventContext context, final long timerId, final long deadlineNs) {
+    if (!context.schedule(timerId, deadlineNs)) {
+      throw new IllegalStateException(
+          "the exchange has run out of timers: construct it with initialHeapBytes="
+              + initialHeapBytes);
+    }
+  }
+
+  /** Gives the day's history the heap that the definitions and the open orders leave. */
+  void divideHeap() {
+    // A full history leaves some room for further definitions.
+    orders.quota.heapBytes = Math.min(unreservedBytes(), heapBytes - initialHeapBytes / 5);
+  }
+
+  long accountBytes() {
+    return Account.HEAP_BYTES + (long) instruments.size() * Position.HEAP_BYTES;
+  }
+
+  long unreservedBytes() {
+    long free = heapBytes - accounts.size() * accountBytes();
+    free -= (long) orders.open.capacity() * Order.HEAP_BYTES;
+    for (final Instrument instrument : instruments) {
+      final InstrumentSpec current = instrument.book.spec;
+      free -= Book.heapBytes(current);
+      if (!current.equals(instrument.spec)) {
+        free -= Book.heapBytes(instrument.spec);
+      }
+    }
+    return free;
   }
 
   Instrument addInstrument(final InstrumentSpec spec) {

@@ -46,6 +46,12 @@ public final class ExchangeMachine implements StateMachine {
   /** The initial heap of the exchange under {@code synod node}, which is 300 MiB. */
   public static final long DEFAULT_HEAP_BYTES = 300L << 20;
 
+  /**
+   * The application version, which the node stores with each snapshot. It is the version of the
+   * exchange's rules and of the layout that {@link StateWriter} writes.
+   */
+  private static final int VERSION = 1;
+
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final NewOrderDecoder newOrder = new NewOrderDecoder();
   private final CancelOrderDecoder cancel = new CancelOrderDecoder();
@@ -69,7 +75,8 @@ public final class ExchangeMachine implements StateMachine {
    *
    * @param initialHeapBytes the heap for accounts, instruments and orders, until the operator sends
    *     a {@code SetCapacity}. It determines which commands are rejected, so it must be the same on
-   *     every replica.
+   *     every replica. A snapshot has the value with which its exchange was created, and that one
+   *     applies after the snapshot is loaded.
    * @throws IllegalArgumentException if the value is not positive.
    */
   public ExchangeMachine(final long initialHeapBytes) {
@@ -81,7 +88,7 @@ public final class ExchangeMachine implements StateMachine {
     final int resultLength = Messages.HEADER_LENGTH + ResultEncoder.BLOCK_LENGTH;
     result.wrapAndApplyHeader(
         new UnsafeBuffer(new byte[resultLength]), 0, new MessageHeaderEncoder());
-    reset();
+    reset(initialHeapBytes);
   }
 
   /** Returns the state. Loading a snapshot replaces the object. */
@@ -135,14 +142,15 @@ public final class ExchangeMachine implements StateMachine {
 
   @Override
   public void saveSnapshot(final SnapshotOutput output) {
-    new StateWriter(output).write(exchange, initialHeapBytes);
+    new StateWriter(output).write(exchange);
   }
 
   @Override
   public void loadSnapshot(final SnapshotInput input) {
+    final SnapshotHead head = SnapshotHead.read(input);
     // The old state goes first, so that the heap need not hold both.
-    reset();
-    new StateReader(input, exchange).read(initialHeapBytes);
+    reset(head.initialHeapBytes());
+    new StateReader(input, head, exchange).read();
     metrics.update(exchange.orders);
   }
 
@@ -150,6 +158,7 @@ public final class ExchangeMachine implements StateMachine {
   public Declaration declaration() {
     final long bytes = initialHeapBytes + (long) Exchange.MAX_CLOSED_ACCOUNTS * Account.HEAP_BYTES;
     return Declaration.DEFAULT
+        .withVersions(VERSION, VERSION)
         .withMaxHeapBytes(bytes)
         // Every open order can be good-till-date, so the accounts do not compete for timers.
         .withMaxTimers(Administration.maxTimers(initialHeapBytes))
@@ -226,15 +235,14 @@ public final class ExchangeMachine implements StateMachine {
     return Reason.NONE;
   }
 
-  private void reset() {
-    // One timer belongs to the canceller.
-    exchange = new Exchange(initialHeapBytes, Administration.maxTimers(initialHeapBytes) - 1);
+  private void reset(final long heapBytes) {
+    exchange = new Exchange(heapBytes);
     final Reporter reporter = new Reporter(exchange);
     final MarketData marketData = new MarketData(exchange);
     matcher = new Matcher(exchange, reporter, marketData, metrics);
     canceller = new Canceller(exchange, matcher);
     orderEntry = new OrderEntry(exchange, matcher, canceller, reporter, result);
-    administration = new Administration(exchange, canceller, marketData, initialHeapBytes);
+    administration = new Administration(exchange, canceller, marketData);
     queries = new Queries(exchange, reporter);
   }
 }

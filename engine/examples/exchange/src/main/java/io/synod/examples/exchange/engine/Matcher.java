@@ -51,8 +51,7 @@ final class Matcher {
     order.owner.addOpenOrder(order);
     exchange.orders.add(order);
     if (order.expires()) {
-      // This cannot fail, because the exchange has a timer for every slot.
-      context.schedule(order.slot, order.expireTimeNs);
+      exchange.schedule(context, order.slot, order.expireTimeNs);
     }
     reporter.report(context, order, ExecType.NEW, Reason.NONE);
     final Reason killReason =
@@ -76,7 +75,7 @@ final class Matcher {
     order.timeInForce = timeInForce;
     order.expireTimeNs = expireTimeNs;
     if (order.expires()) {
-      context.schedule(order.slot, expireTimeNs);
+      exchange.schedule(context, order.slot, expireTimeNs);
     }
   }
 

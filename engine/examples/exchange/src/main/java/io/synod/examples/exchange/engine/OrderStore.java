@@ -90,17 +90,22 @@ final class OrderStore {
    * stays readable until the next call of {@link #create}.
    */
   void retire(final Order order) {
-    final IdTable history = order.owner.history;
     if (order.markedDay >= order.owner.day) {
-      final int outcome = history.add(order.clientOrderId, outcomes.encode(order));
-      if (order.entry() != IdTable.NONE) {
-        history.value(order.entry()).putInt(0, outcome, LITTLE_ENDIAN);
-      }
-      order.entry(outcome);
+      remember(order);
     }
     open.remove(order);
     freeOrders.add(order);
     quota.charge(order.owner);
+  }
+
+  /** Adds the outcome of a closed order to its account's history. */
+  void remember(final Order order) {
+    final IdTable history = order.owner.history;
+    final int outcome = history.add(order.clientOrderId, outcomes.encode(order));
+    if (order.entry() != IdTable.NONE) {
+      history.value(order.entry()).putInt(0, outcome, LITTLE_ENDIAN);
+    }
+    order.entry(outcome);
   }
 
   /** Forgets all ids of an account, except the current ids of the orders that can still trade. */

@@ -17,30 +17,28 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads the output of {@link StateWriter}, and rebuilds the books and the totals from the open
- * orders. The node verifies the snapshot's checksum and the loaded state, so this class checks only
- * that the snapshot is one of an equally configured exchange.
+ * orders. The node has verified the snapshot's checksum.
+ *
+ * <p>It also migrates the {@linkplain SnapshotHead#isEarlierLayout earlier layout}, which has the
+ * closed orders and the aliases of an account in place of its {@link IdTable}.
  */
 final class StateReader {
   private final UnsafeBuffer field = new UnsafeBuffer(new byte[ClientOrderId.LENGTH]);
   private final ClientOrderId id = new ClientOrderId();
   private final List<Order> openOrders = new ArrayList<>();
   private final SnapshotInput input;
+  private final SnapshotHead head;
   private final Exchange exchange;
 
   /** Creates a reader that fills an empty exchange. */
-  StateReader(final SnapshotInput input, final Exchange exchange) {
+  StateReader(final SnapshotInput input, final SnapshotHead head, final Exchange exchange) {
     this.input = input;
+    this.head = head;
     this.exchange = exchange;
   }
 
-  void read(final long initialHeapBytes) {
-    checkHeader(initialHeapBytes);
-    exchange.heapBytes = get();
-    exchange.lastOrderId = get();
-    exchange.lastReference = get();
-    exchange.lastTradeId = get();
-    exchange.lastEvent = get();
-    exchange.lastMarketDataSequence = get();
+  void read() {
+    head.copyTo(exchange);
     read(exchange.cancelBudget);
     exchange.isCancelling = get() != 0;
     for (long i = get(); i > 0; i--) {
@@ -58,8 +56,7 @@ final class StateReader {
       final Account account = exchange.addAccount(readAccount());
       exchange.instruments.forEach(instrument -> account.position(instrument).netQuantity = get());
     }
-    exchange.orders.quota.heapBytes = get();
-    exchange.orders.quota.peakBytes = get();
+    readQuota();
     exchange.orders.open.end = (int) get();
     for (long i = get(); i > 0; i--) {
       exchange.orders.open.unused.addInt((int) get());
@@ -76,17 +73,15 @@ final class StateReader {
     }
   }
 
-  private void checkHeader(final long initialHeapBytes) {
-    if (get() != StateWriter.MAGIC) {
-      throw new IllegalArgumentException("this is not a snapshot of the exchange");
-    }
-    final long saved = get();
-    if (saved != initialHeapBytes) {
-      throw new IllegalArgumentException(
-          "the snapshot needs an exchange with initialHeapBytes="
-              + saved
-              + ", not "
-              + initialHeapBytes);
+  private void readQuota() {
+    final long size = get();
+    final long peak = get();
+    if (head.isEarlierLayout()) {
+      // Both numbers count the objects of a pool that the history has replaced.
+      exchange.divideHeap();
+    } else {
+      exchange.orders.quota.heapBytes = size;
+      exchange.orders.quota.peakBytes = peak;
     }
   }
 
@@ -105,9 +100,22 @@ final class StateReader {
     for (long i = get(); i > 0; i--) {
       readOrder(exchange.orders.create(account, getId()));
     }
-    account.history.load(input);
-    exchange.orders.quota.borrow(account, get());
+    if (head.isEarlierLayout()) {
+      readEarlierAliases(account);
+    } else {
+      account.history.load(input);
+      exchange.orders.quota.borrow(account, get());
+    }
     return account;
+  }
+
+  private void readEarlierAliases(final Account account) {
+    final Order closed = new Order();
+    for (long i = get(); i > 0; i--) {
+      final Order target = exchange.orders.find(account, getId(), closed);
+      exchange.orders.alias(target, getId(), false);
+    }
+    exchange.orders.quota.charge(account);
   }
 
   private void readOrder(final Order order) {
@@ -127,10 +135,21 @@ final class StateReader {
     order.timeInForce = TimeInForce.get(input.readByte());
     order.selfTradePrevention = SelfTradePrevention.get(input.readByte());
     order.status = OrderStatus.get(input.readByte());
+    if (order.isOpen()) {
+      readOpenOrder(order);
+    } else {
+      order.position = new Position(exchange.instrument(order.symbol));
+      exchange.orders.remember(order);
+    }
+  }
+
+  private void readOpenOrder(final Order order) {
     order.position = order.owner.position(exchange.instrument(order.symbol));
     exchange.orders.open.put((int) get(), order);
-    order.entry((int) get());
-    order.hasSpareId = get() != 0;
+    if (!head.isEarlierLayout()) {
+      order.entry((int) get());
+      order.hasSpareId = get() != 0;
+    }
     openOrders.add(order);
     final Reason reason = Reason.get((short) Byte.toUnsignedInt(input.readByte()));
     if (reason != Reason.NULL_VAL) {

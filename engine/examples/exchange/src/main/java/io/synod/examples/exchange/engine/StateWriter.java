@@ -8,11 +8,11 @@ import io.synod.examples.exchange.protocol.ClientOrderId;
 import io.synod.examples.exchange.protocol.InstrumentSpec;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Writes the state in the format that {@link StateReader} reads. */
+/**
+ * Writes the state in the format that {@link StateReader} reads. Nodes of other releases load these
+ * bytes, so another layout needs another application version.
+ */
 final class StateWriter {
-  /** The first eight bytes of a snapshot, which are "EXCHANGE" in ASCII. */
-  static final long MAGIC = 0x4547_4E41_4843_5845L;
-
   private final UnsafeBuffer id = new UnsafeBuffer(new byte[ClientOrderId.LENGTH]);
   private final SnapshotOutput output;
 
@@ -20,10 +20,8 @@ final class StateWriter {
     this.output = output;
   }
 
-  void write(final Exchange exchange, final long initialHeapBytes) {
-    put(MAGIC).put(initialHeapBytes).put(exchange.heapBytes);
-    put(exchange.lastOrderId).put(exchange.lastReference).put(exchange.lastTradeId);
-    put(exchange.lastEvent).put(exchange.lastMarketDataSequence);
+  void write(final Exchange exchange) {
+    SnapshotHead.write(output, exchange);
     put(exchange.cancelBudget).put(exchange.isCancelling ? 1 : 0);
     put(exchange.instruments.size());
     for (final Instrument instrument : exchange.instruments) {
