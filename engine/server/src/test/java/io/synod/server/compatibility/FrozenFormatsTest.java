@@ -45,7 +45,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FrozenFormatsTest {
   private static final String ALL = "io.synod.server.compatibility.Fixtures#all";
   private static final String FORMATS = "engine/server/src/test/formats";
-  private static final String ARCHIVES = "ops/archive/src/test/resources/io/synod/archive";
+  private static final List<String> FROZEN =
+      List.of(
+          FORMATS,
+          "engine/aeron-cluster/src/test/specimens",
+          "ops/acceptance/src/test/specimens",
+          "ops/archive/src/test/resources/io/synod/archive",
+          "ops/kafka/src/test/specimens");
 
   @AutoClose final Closeable ports = TestPorts.lock(TestPorts.RECORDED);
   @TempDir private Path directory;
@@ -66,7 +72,7 @@ class FrozenFormatsTest {
   void shouldNeverChangeAddOrDeleteAFrozenFile() throws Exception {
     final Path project = Path.of(System.getProperty("synod.project"));
     final List<Path> files = new ArrayList<>();
-    for (final String root : List.of(FORMATS, ARCHIVES)) {
+    for (final String root : FROZEN) {
       try (Stream<Path> paths = Files.walk(project.resolve(root))) {
         paths.filter(Files::isRegularFile).forEach(files::add);
       }
