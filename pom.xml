@@ -62,6 +62,7 @@
     <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jacoco.version>0.8.16</jacoco.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetty.version>12.1.16</jetty.version>
     <jmh.version>1.37</jmh.version>
@@ -464,6 +465,12 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>${japicmp.version}</version>
         <scope>test</scope>
       </dependency>
       <dependency>

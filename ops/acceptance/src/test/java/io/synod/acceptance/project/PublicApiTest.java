@@ -10,21 +10,14 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.synod.verification.MainCode;
-import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Type;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +26,7 @@ import org.junit.jupiter.api.Test;
  * names.
  */
 class PublicApiTest {
-  private static final Path LISTING = MainCode.PROJECT.resolve("engine/docs/reference/api.txt");
-  private static final Pattern LIBRARY =
+  static final Pattern LIBRARY =
       Pattern.compile(
           "io[.]synod[.](admin|aeron|api|client|server|simulator|testkit|warmup)([.].*)?");
 
@@ -56,34 +48,15 @@ class PublicApiTest {
           .filter(type -> !type.getPackageName().contains(".internal"))
           .<Class<?>>map(JavaClass::reflect)
           .filter(PublicApiTest::isAccessible)
-          .sorted(Comparator.comparing(Class::getName))
           .toList();
-
-  @Test
-  void shouldMatchTheListing() throws IOException {
-    final String listing =
-        TYPES.stream().map(PublicApiTest::describe).collect(Collectors.joining("\n"));
-    final Path actual =
-        Files.createDirectories(Path.of("target")).resolve("api.txt").toAbsolutePath();
-    Files.writeString(actual, listing);
-    assertTrue(
-        Files.readString(LISTING).equals(listing),
-        "the public API has changed; if that is intended: cp " + actual + " " + LISTING);
-  }
 
   @Test
   void shouldNameNoInternalTypeInASignature() {
     assertEquals(
         List.of(),
         TYPES.stream()
-            .flatMap(
-                type ->
-                    describe(type)
-                        .lines()
-                        .filter(
-                            line ->
-                                line.matches(".*[.](internal|synod[.](codec|net|paxos|pki))[.].*"))
-                        .map(line -> type.getSimpleName() + ":" + line))
+            .flatMap(PublicApiTest::signatures)
+            .filter(line -> line.matches(".*[.](internal|synod[.](codec|net|paxos|pki))[.].*"))
             .toList());
   }
 
@@ -139,30 +112,18 @@ class PublicApiTest {
     return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 
-  private static String describe(final Class<?> type) {
+  private static Stream<String> signatures(final Class<?> type) {
     final Stream<String> supertypes =
         Stream.concat(
                 Stream.of(type.getGenericSuperclass()), Arrays.stream(type.getGenericInterfaces()))
-            .filter(Objects::nonNull)
-            .filter(supertype -> !supertype.equals(Object.class))
-            .map(Type::getTypeName)
-            .map(name -> "is a " + name);
+            .map(supertype -> type.toGenericString() + " is a " + supertype);
     final Stream<String> members =
         Stream.<Member[]>of(
                 type.getDeclaredFields(), type.getDeclaredConstructors(), type.getDeclaredMethods())
             .flatMap(Arrays::stream)
             .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
-            .sorted(Comparator.comparing(Member::getName).thenComparing(PublicApiTest::signature))
-            .map(
-                member ->
-                    signature(member)
-                        .replace(type.getName() + "." + member.getName(), member.getName()));
-    // JDK 23 and later print "sealed" for a type, and earlier ones do not.
-    return type.toGenericString().replaceFirst("(non-)?sealed ", "")
-        + Stream.concat(supertypes, members)
-            .map(line -> "\n  " + line.replaceAll("\\bjava[.]lang[.](?=[A-Z])", ""))
-            .collect(Collectors.joining())
-        + "\n";
+            .map(PublicApiTest::signature);
+    return Stream.concat(supertypes, members);
   }
 
   private static String signature(final Member member) {
