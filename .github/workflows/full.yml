@@ -33,6 +33,9 @@ jobs:
         step: ${{ fromJSON(needs.list.outputs.steps) }}
     steps:
       - uses: actions/checkout@v4
+        with:
+          # Some steps build the earlier release from the history.
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
