@@ -758,7 +758,7 @@
       <!-- The slow tests that are in no other group. Most of them run real nodes. -->
       <id>nodes</id>
       <properties>
-        <test.tier>slow &amp; !(essential | browser | prometheus | runbooks | s3 | kafka | fuzz | simulation | mutants | models | benchmarks | day)</test.tier>
+        <test.tier>slow &amp; !(essential | browser | prometheus | runbooks | upgrade | s3 | kafka | fuzz | simulation | mutants | models | benchmarks | day)</test.tier>
         <test.forks>1</test.forks>
         <test.jvm.compiler/>
         <test.output.to.file>false</test.output.to.file>
