@@ -92,7 +92,9 @@ class ReleaseUpgradeTest {
     hosts.startArchiver(EARLIER, archive);
     // Node 2 has a snapshot and a log when it is upgraded, and node 1 may have only a log.
     takeSnapshot(2);
-    hosts.run(CURRENT, "status" + hosts.operator());
+    polling(200)
+        .alias("the cluster is healthy")
+        .until(() -> hosts.attempt(CURRENT, "status" + hosts.operator()).exitCode() == 0);
     hosts.run(CURRENT, "backup " + directory.resolve("backup") + hosts.operator());
     awaitArchived(archive);
   }
@@ -220,7 +222,9 @@ class ReleaseUpgradeTest {
             });
   }
 
+  /** Only a follower takes a snapshot on request. */
   private long takeSnapshot(final int id) throws Exception {
+    lead(id % NODES.size() + 1);
     final String report =
         hosts.run(CURRENT, "snapshot take " + hosts.address(id) + hosts.operator());
     return Long.parseLong(find("instance ([0-9]+)", report));
