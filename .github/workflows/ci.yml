@@ -28,6 +28,9 @@ jobs:
             command: mvn -B verify
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The step api builds the earlier release from the history.
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

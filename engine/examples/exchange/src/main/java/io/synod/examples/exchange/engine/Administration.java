@@ -25,9 +25,6 @@ import io.synod.examples.exchange.protocol.Symbols;
  * rest.
  */
 final class Administration {
-  /** This gives the open orders about a seventh of the initial heap. */
-  private static final int HEAP_BYTES_PER_TIMER = 2400;
-
   private static final long MAX_HEAP_BYTES = 1L << 40;
 
   private final Exchange exchange;
@@ -38,11 +35,6 @@ final class Administration {
     this.exchange = exchange;
     this.canceller = canceller;
     this.marketData = marketData;
-  }
-
-  /** Returns the number of timers: one for the {@link Canceller}, and one for each open order. */
-  static int maxTimers(final long heapBytes) {
-    return (int) Math.min(Math.max(1, heapBytes / HEAP_BYTES_PER_TIMER), EventContext.MAX_TIMERS);
   }
 
   Reason apply(final EventContext context, final MessageHeaderDecoder header) {

@@ -18,6 +18,9 @@ public final class Exchange {
 
   static final int MAX_CLOSED_ACCOUNTS = 1024;
 
+  /** This gives the open orders about a seventh of the initial heap. */
+  private static final int HEAP_BYTES_PER_TIMER = 2400;
+
   /** The time of day at which the trading days of a new account end, which is 23:59:59 UTC. */
   private static final long DEFAULT_DAY_END_NS = Account.DAY_NS - TimeUnit.SECONDS.toNanos(1);
 
@@ -72,7 +75,12 @@ public final class Exchange {
     this.initialHeapBytes = initialHeapBytes;
     heapBytes = initialHeapBytes;
     // One timer belongs to the canceller.
-    orders = new OrderStore(Administration.maxTimers(initialHeapBytes) - 1, instruments);
+    orders = new OrderStore(maxTimers(initialHeapBytes) - 1, instruments);
+  }
+
+  /** Returns the number of timers: one for the canceller, and one for each open order. */
+  static int maxTimers(final long heapBytes) {
+    return (int) Math.min(Math.max(1, heapBytes / HEAP_BYTES_PER_TIMER), EventContext.MAX_TIMERS);
   }
 
   /** Returns the accounts in the order of their definition. */

@@ -161,7 +161,7 @@ public final class ExchangeMachine implements StateMachine {
         .withVersions(VERSION, VERSION)
         .withMaxHeapBytes(bytes)
         // Every open order can be good-till-date, so the accounts do not compete for timers.
-        .withMaxTimers(Administration.maxTimers(initialHeapBytes))
+        .withMaxTimers(Exchange.maxTimers(initialHeapBytes))
         // Only a bug throws, and an outage is better than trading on after half a match.
         .stoppingOn(Throwable.class);
   }
