@@ -95,8 +95,7 @@ class FsyncFailureTest {
     final Journal journal = open(Durability.REPLICATED);
     journal.promise(BALLOT);
     disk.failOnce(WorstDisk::isSegment);
-    final String longest = "x".repeat(settings(temp).build().maxValueLength());
-    vote(journal, 1, BALLOT, longest);
+    roll(journal);
 
     assertFailedPermanently(journal, assertFails(journal));
     journal.close();
@@ -143,10 +142,11 @@ class FsyncFailureTest {
   void shouldRewriteSegmentsBeforeReadingThemAfterAFailedSync(final boolean isNoted) {
     final Journal journal = open(Durability.REPLICATED);
     journal.promise(BALLOT);
+    vote(journal, 1, BALLOT, "before the failure");
     disk.fail(
         path ->
             WorstDisk.isSegment(path) || (!isNoted && path.endsWith(NodeManifest.NEW_FILE_NAME)));
-    vote(journal, 1, BALLOT, "x".repeat(settings(temp).build().maxValueLength()));
+    roll(journal);
     assertFails(journal);
     journal.close();
     disk.fail(none -> false);
@@ -194,6 +194,15 @@ class FsyncFailureTest {
     final JournalException failure =
         assertThrows(JournalException.class, () -> open(Durability.REPLICATED));
     assertTrue(failure.getMessage().contains("manifest cannot be written"), failure::getMessage);
+  }
+
+  /** Ends the segment, whose sync may fail before the vote has returned. */
+  private void roll(final Journal journal) {
+    try {
+      vote(journal, 2, BALLOT, "x".repeat(settings(temp).build().maxValueLength()));
+    } catch (final JournalException e) {
+      assertSame(e, assertFails(journal));
+    }
   }
 
   private Journal open(final Durability durability) {
