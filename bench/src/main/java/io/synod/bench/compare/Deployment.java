@@ -86,6 +86,8 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
     return Map.of(
         "preferred.leaders",
         hosts.isLoopback() ? "" : "1",
+        "tls.required",
+        Boolean.toString(system == SystemUnderTest.SYNOD_TLS),
         "durability",
         setup.isDurable() ? "durable" : "replicated",
         // The nodes share a disk, and the new node of a large state must need a snapshot.

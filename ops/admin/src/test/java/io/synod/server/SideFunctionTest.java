@@ -92,7 +92,8 @@ class SideFunctionTest {
     Files.createFile(feed);
     Files.delete(data.resolve("counters.dat"));
     Files.createDirectories(data.resolve("counters.dat/obstacle"));
-    final NodeContext context = cluster.context(2).set("admin.bind.address", "192.0.2.1");
+    final NodeContext context =
+        cluster.context(2).set("admin.bind.address", "192.0.2.1").set("tls.required", "false");
 
     cluster.start(2, context, new EchoMachine());
     commit();

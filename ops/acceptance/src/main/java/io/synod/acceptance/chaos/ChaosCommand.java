@@ -256,7 +256,7 @@ public final class ChaosCommand implements Callable<Integer> {
       Arguments.check(
           spec,
           !topologiesFor(faults).isEmpty(),
-          "--membership starts with three servers: choose --topology three, durable-three or tls");
+          "--membership starts with three servers: choose --topology three, replicated-three or tls");
     }
     if (topologiesFor(faults).isEmpty()) {
       throw new ParameterException(
@@ -264,7 +264,7 @@ public final class ChaosCommand implements Callable<Integer> {
           faults.isEmpty()
               ? "--skip leaves no fault to inject"
               : "only durable clusters survive power-loss-all, and missed-change needs three"
-                  + " voters: choose --topology durable-three");
+                  + " voters: choose --topology three");
     }
   }
 

@@ -331,7 +331,9 @@ final class Testbed extends ProcessCluster {
 
   private List<String> localSettings(final int id) {
     final Map<String, String> tls =
-        authority == null ? Map.of() : authority.nodeSettings(endpoint(id).toString());
+        authority == null
+            ? Map.of("tls.required", "false")
+            : authority.nodeSettings(endpoint(id).toString());
     return List.of(
         "data.dir=" + dataDirectory(id),
         "session.timeout.ms="

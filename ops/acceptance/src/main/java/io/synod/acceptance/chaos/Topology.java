@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
  * then the observers.
  */
 enum Topology {
-  THREE(3, 0, 0, 2, 2, REPLICATED, false),
+  THREE(3, 0, 0, 2, 2, DURABLE, false),
   FIVE(5, 0, 0, 3, 3, REPLICATED, false),
-  DURABLE_THREE(3, 0, 0, 2, 2, DURABLE, false),
+  REPLICATED_THREE(3, 0, 0, 2, 2, REPLICATED, false),
   WITNESS(2, 1, 0, 2, 2, REPLICATED, false),
   OBSERVER(3, 0, 1, 2, 2, DURABLE, false),
   FLEXIBLE(5, 0, 0, 4, 2, REPLICATED, false),
-  TLS(3, 0, 0, 2, 2, REPLICATED, true),
+  TLS(3, 0, 0, 2, 2, DURABLE, true),
   MIXED(3, 2, 1, 3, 3, DURABLE, true);
 
   final int servers;

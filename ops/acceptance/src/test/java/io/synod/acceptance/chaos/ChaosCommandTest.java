@@ -20,7 +20,8 @@ class ChaosCommandTest {
 
   @Test
   void shouldRejectAFaultThatNoSelectedTopologySurvives() {
-    final CommandRun run = CommandRun.of("chaos", "--topology=three", "--fault=power-loss-all");
+    final CommandRun run =
+        CommandRun.of("chaos", "--topology=replicated-three", "--fault=power-loss-all");
     assertEquals(2, run.exitCode());
     assertTrue(run.err().contains("only durable clusters"), run.err());
   }

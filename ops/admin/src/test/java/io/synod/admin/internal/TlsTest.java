@@ -89,7 +89,10 @@ class TlsTest {
         "is for cluster 2, but cluster.id=1",
         new TemporaryAuthority(directory, 2).nodeSettings(ADDRESS));
     assertRefused("set all or none", Map.of("tls.key.file", "tls.key"));
-    assertRefused("is not an address of this host", Map.of("admin.bind.address", "192.0.2.1"));
+    assertRefused("tls.required=false", Map.of("admin.bind.address", "0.0.0.0"));
+    assertRefused(
+        "is not an address of this host",
+        Map.of("admin.bind.address", "192.0.2.1", "tls.required", "false"));
     assertRefused("without a port", Map.of("admin.bind.address", "127.0.0.1:80"));
   }
 

@@ -168,6 +168,7 @@ public final class StatusCommand implements Callable<Integer> {
     out.println(verdict + (hasWarnings ? "; see the warnings below" : ""));
     print(nodes, out);
     printRecovering(nodes, out);
+    printDurability(nodes, out);
     printHistory(nodes, out);
     printArchive(nodes, out);
     if (watch) {
@@ -281,6 +282,17 @@ public final class StatusCommand implements Callable<Integer> {
               "has dropped %,d messages from nodes with a different %s: its log names them",
               dropped,
               setting));
+    }
+  }
+
+  /** Prints the weakest level, because the nodes differ while the level is being changed. */
+  static void printDurability(final List<NodeStatus> nodes, final PrintWriter out) {
+    final List<String> levels =
+        nodes.stream().map(node -> node.settings().get("durability")).toList();
+    if (levels.contains("replicated")) {
+      out.println("durability: replicated, so a power loss on several hosts can lose commands");
+    } else if (levels.contains("durable")) {
+      out.println("durability: durable");
     }
   }
 

@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {
@@ -36,6 +37,20 @@ class StatusCommandTest {
     assertEquals(
         "archive: through instance 7, lags by 90 instances and 90.0 s, unacknowledged gaps: 1",
         out.toString().strip());
+  }
+
+  @Test
+  void shouldShowTheWeakestDurability() {
+    assertEquals("durability: durable", durability("durable", "durable"));
+    assertTrue(durability("durable", "replicated").startsWith("durability: replicated, so a"));
+  }
+
+  private static String durability(final String... levels) {
+    final StringWriter out = new StringWriter();
+    StatusCommand.printDurability(
+        Stream.of(levels).map(level -> withSettings(Map.of("durability", level))).toList(),
+        new PrintWriter(out, true));
+    return out.toString().strip();
   }
 
   @Test
@@ -166,6 +181,19 @@ class StatusCommandTest {
             leads == 1 ? id : -1L,
             Metric.IS_RECOVERING_VOTES.key(),
             isRecoveringVotes),
+        List.of(),
+        "",
+        false,
+        NodeStatus.Answer.RECEIVED);
+  }
+
+  private static NodeStatus withSettings(final Map<String, String> settings) {
+    return new NodeStatus(
+        Endpoint.parse("127.0.0.1:1000"),
+        "",
+        "server",
+        settings,
+        Map.of(),
         List.of(),
         "",
         false,

@@ -419,6 +419,12 @@ public final class NodeConfig {
         with(NodeSettings.CLUSTER_ID, value.clusterId())
             .with(NodeSettings.NODE_ID, (long) value.self().id());
     copy.identity = value;
+    if (!isStated(NodeSettings.DURABILITY)) {
+      // The default is only for new clusters.
+      copy.values.put(
+          NodeSettings.DURABILITY.name(),
+          Durability.valueOf(value.latest().agreed().durability().name()));
+    }
     return copy;
   }
 

@@ -166,11 +166,11 @@ public final class NodeSettings {
 
   public static final Setting<Durability> DURABILITY =
       add(
-          choice("durability", Durability.REPLICATED),
-          "When a vote is acknowledged: after it is written to the page cache (replicated) or"
-              + " after fsync (durable). Bootstrap every node with the same value, and change it"
-              + " later with synod settings set. A node runs at the agreed level if that is"
-              + " stronger. To raise the level, first restart each node with it.");
+          choice("durability", Durability.DURABLE),
+          "When a vote is acknowledged: after fsync (durable), or after it is written to the page"
+              + " cache (replicated). Bootstrap every node with the same value, and change it"
+              + " later with synod settings set. A node runs at its cluster's level if this is not"
+              + " set or is weaker. To raise the level, first restart each node with it.");
 
   public static final Setting<Profile> PROFILE =
       add(
@@ -361,6 +361,13 @@ public final class NodeSettings {
           "The time from a change of the state until the nodes compare their hashes and record them in"
               + " the log. A node that differs from its peers or from a recorded hash stops. The shortest"
               + " interval of any node applies. If it is 0 on every node, no hashes are recorded.");
+
+  public static final Setting<Boolean> TLS_REQUIRED =
+      add(
+          flag("tls.required", true),
+          "Whether a node without TLS refuses to listen on any address but loopback. If false,"
+              + " every host that reaches its ports can pose as any client or member, and can read"
+              + " all data.");
 
   public static final Setting<String> TLS_CERTIFICATE_FILE =
       add(

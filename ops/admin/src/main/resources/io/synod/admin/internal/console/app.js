@@ -16,10 +16,13 @@ function renderSummary(cluster) {
   const verdict = verdictOf(cluster);
   const sample = cluster.samples.at(-1);
   const clusterId = cluster.members.find((member) => member.status)?.status.settings['cluster.id'];
+  // The nodes differ while the level is being changed, and the weaker one counts.
+  const level = ['replicated', 'durable'].find((each) =>
+    cluster.answering.some((member) => member.status.settings.durability === each));
   byId('verdict').dataset.tone = verdict.tone;
   setText(byId('verdict-title'), verdict.title);
   setText(byId('verdict-detail'), verdict.detail);
-  setText(byId('cluster-name'), clusterId ? `Cluster ${clusterId}` : '');
+  setText(byId('cluster-name'), clusterId ? `Cluster ${clusterId}${level ? ` · ${level}` : ''}` : '');
   setText(byId('figure-rate'), integer(sample?.rates?.commands));
   setText(byId('figure-p50'), nanos(cluster.currentStages?.commit.p50Ns));
   setText(byId('figure-p99'), nanos(cluster.currentStages?.commit.p99Ns));

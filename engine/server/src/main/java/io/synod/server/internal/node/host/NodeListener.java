@@ -34,9 +34,11 @@ final class NodeListener {
   /**
    * Binds the node's TCP port.
    *
+   * @throws IllegalArgumentException if the node lacks the TLS that its address needs.
    * @throws IllegalStateException if the port is not available.
    */
   static Listener open(final NodeConfig config, final ErrorLogger logger) {
+    EndpointCheck.requireTls(config);
     checkCertificate(config);
     final int subscribers = subscribers(config);
     final int clients =

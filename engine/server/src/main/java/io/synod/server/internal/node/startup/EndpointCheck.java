@@ -11,6 +11,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -45,6 +46,29 @@ public final class EndpointCheck {
       checkUdp(config, host, self);
     } else {
       checkDriver(Path.of(config.aeronDirectory()));
+    }
+  }
+
+  /**
+   * Refuses a node that would serve other hosts without TLS, unless its settings choose that.
+   *
+   * @throws IllegalArgumentException if the node must not listen.
+   */
+  public static void requireTls(final NodeConfig config) {
+    if (config.tls() != null || !config.get(NodeSettings.TLS_REQUIRED)) {
+      return;
+    }
+    final String adminHost = config.hasHttp() ? config.get(NodeSettings.ADMIN_BIND_ADDRESS) : "";
+    for (final String host : List.of(config.bindAddress().host(), adminHost)) {
+      final InetAddress address =
+          host.isEmpty() ? null : new InetSocketAddress(host, 0).getAddress();
+      if (address != null && !address.isLoopbackAddress()) {
+        throw new IllegalArgumentException(
+            "the node has no TLS, so every host that reaches it on "
+                + host
+                + " could pose as any client or member and read all data: create certificates with"
+                + " synod init, or set tls.required=false if only trusted hosts can reach it");
+      }
     }
   }
 

@@ -60,6 +60,7 @@ public final class Journal implements LogStore, AutoCloseable {
   /** The file that marks a directory as a node's data directory. */
   public static final String MANIFEST_FILE_NAME = NodeManifest.FILE_NAME;
 
+  private static final long WRITE_BACK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long MARK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final JournalSettings settings;
@@ -81,6 +82,7 @@ public final class Journal implements LogStore, AutoCloseable {
   private boolean isNextWanted;
   private int newestSegment;
   private long wantedPosition;
+  private long writtenBackNs;
   private long markedNs;
   private JournalException failure;
   private boolean hasFsyncFailed;
@@ -389,8 +391,12 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public int doWork() {
     checkUsable();
+    return settings.durability() == Durability.DURABLE ? requestSync() : 0;
+  }
+
+  private int requestSync() {
     final long appended = state.nextRecord - 1;
-    if (settings.durability() != Durability.DURABLE || wantedPosition == appended) {
+    if (wantedPosition == appended) {
       return 0;
     }
     final int count = (int) Math.min(Integer.MAX_VALUE, appended - wantedPosition);
@@ -401,7 +407,8 @@ public final class Journal implements LogStore, AutoCloseable {
 
   /**
    * Updates the sync watermark every 100 ms, so that a journal that lost its tail cannot pass for
-   * an intact one. It also retries the next segment if the disk was full.
+   * an intact one. It requests a sync once a second, which bounds what a power loss can take at
+   * REPLICATED. It also retries the next segment if the disk was full.
    *
    * @param nowNs the monotonic time in nanoseconds.
    */
@@ -411,6 +418,10 @@ public final class Journal implements LogStore, AutoCloseable {
       markedNs = nowNs;
       syncer.mark();
       appender.measureRate();
+    }
+    if (nowNs - writtenBackNs >= WRITE_BACK_INTERVAL_NS) {
+      writtenBackNs = nowNs;
+      requestSync();
     }
     preallocator.doSlowWork(nowNs);
   }

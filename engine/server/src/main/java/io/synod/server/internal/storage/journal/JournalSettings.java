@@ -36,7 +36,7 @@ public record JournalSettings(
 
   public static final int RECENT_INSTANCES = 1 << 16;
 
-  /** Returns the default settings for a journal that is used without a node, as in benchmarks. */
+  /** Returns the settings of a journal that is used without a node and without fsync. */
   public static JournalSettings standalone(
       final Path directory, final long clusterId, final int nodeId, final boolean bootstrap) {
     return new JournalSettings(
@@ -44,7 +44,7 @@ public record JournalSettings(
         clusterId,
         nodeId,
         Enrollment.bootstrap(Configuration.servers(nodeId)),
-        NodeSettings.DURABILITY.defaultValue(),
+        Durability.REPLICATED,
         bootstrap,
         NodeSettings.SEGMENT_LENGTH.defaultValue().intValue(),
         STANDALONE_MAX_VALUE_LENGTH,

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,6 +71,25 @@ class JournalBarrierTest {
       disk.release();
       await(() -> journal.durablePosition() >= second);
       assertEquals(third, journal.durablePosition(), "one fsync covers both votes");
+    }
+  }
+
+  @Test
+  void shouldSyncALoneVoteAfterASecondAtReplicated() {
+    try (Journal journal = open(Durability.REPLICATED);
+        disk) {
+      journal.promise(BALLOT);
+      // By then the promise's own record has been synced.
+      for (int tick = 1; tick <= 10; tick++) {
+        journal.doSlowWork(TimeUnit.MILLISECONDS.toNanos(100L * tick));
+      }
+      await(() -> disk.events().contains("synced 19700101-000001.cq4"));
+      disk.clearEvents();
+      vote(journal, 1, BALLOT, "alone");
+
+      journal.doSlowWork(TimeUnit.SECONDS.toNanos(2));
+
+      await(() -> disk.events().contains("synced 19700101-000001.cq4"));
     }
   }
 
