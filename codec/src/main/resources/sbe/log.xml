@@ -7,8 +7,8 @@
   COMMAND and REJECTED_COMMAND have an Origin block. Their payload is the command or the reason for its rejection. In
   a run of commands from one session, all but the first are NEXT_COMMAND entries, which omit the Origin and are 24
   bytes shorter. SESSION_OPEN has a SessionOpen block and the principal as its payload. The other session entries have
-  a SessionEvent block and no payload. LEADER_MESSAGE has only a payload. RECORDED_HASH has only a RecordedHash block.
-  TIME and CHECKPOINT have neither a second block nor a payload.
+  a SessionEvent block and no payload. LEADER_MESSAGE and TIMER_LIMIT have only a payload. RECORDED_HASH has only a
+  RecordedHash block. TIME and CHECKPOINT have neither a second block nor a payload.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.log"
@@ -44,6 +44,7 @@
       <validValue name="LEADER_MESSAGE" description="A message that the leader's state machine has appended. It is the payload">10</validValue>
       <validValue name="CHECKPOINT" description="Every learner hashes its state at the end of this batch">11</validValue>
       <validValue name="RECORDED_HASH" description="The hashes on which a majority has agreed at an earlier checkpoint, with a RecordedHash">12</validValue>
+      <validValue name="TIMER_LIMIT" description="Since format version 2. The payload is an int32: how many timers may be set at once from this entry on">13</validValue>
     </enum>
   </types>
 

@@ -89,7 +89,7 @@
   </sbe:message>
 
   <sbe:message name="TimerTable" id="7" semanticType="Headerless" description="Follows the sessions. It has no message header">
-    <field name="count" id="1" type="int32" description="Number of timers that follow"/>
+    <field name="count" id="1" type="int32" description="Number of timers that follow. Since format version 2, a negative number is the complement of a limit on timers that is not the default, and another TimerTable follows"/>
   </sbe:message>
 
   <sbe:message name="Timer" id="8" semanticType="Headerless" description="A timer of the state machine, without a message header">

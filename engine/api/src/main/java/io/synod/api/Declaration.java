@@ -28,11 +28,12 @@ public record Declaration(
     boolean hasEqualOutput,
     List<Class<? extends Throwable>> fatalTypes) {
   /**
-   * Declares version 1, no heap, 65,536 timers, automatic snapshots, equal output and no fatal
+   * Declares version 1, no heap, a million timers, automatic snapshots, equal output and no fatal
    * types.
    */
   public static final Declaration DEFAULT =
-      new Declaration(1, 1, 0, 1 << 16, SnapshotPolicy.AUTOMATIC, true, List.of());
+      new Declaration(
+          1, 1, 0, EventContext.MAX_TIMERS - 1, SnapshotPolicy.AUTOMATIC, true, List.of());
 
   /**
    * Validates a declaration.
@@ -81,7 +82,13 @@ public record Declaration(
 
   /**
    * Declares how many timers may be set at once. Beyond that, {@link EventContext#schedule} returns
-   * false, so the number must be the same on every replica.
+   * false, and the node warns. A node refuses to start if its heap cannot hold a declared number.
+   * The default of 1,048,575 reserves room for 65,536, and takes about 80 bytes for each further
+   * timer that is set.
+   *
+   * <p>Each leader writes its number to the log, so a rolling restart changes the limit safely.
+   * That needs format version 2. In a cluster of format version 1, the number must never change,
+   * and the default is 65,536.
    *
    * @param count from 0 to {@link EventContext#MAX_TIMERS}.
    */

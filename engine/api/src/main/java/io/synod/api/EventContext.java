@@ -65,7 +65,7 @@ public interface EventContext {
    *     #MAX_INTERVAL_NS}, or 0 to fire once. Periods that are missed while the cluster is down are
    *     skipped.
    * @return false if the timer was not set because {@link Declaration#maxTimers()} other timers are
-   *     set.
+   *     set. The state machine must then refuse whatever needs the timer.
    * @throws IllegalArgumentException if the interval is out of range.
    */
   boolean schedule(long timerId, long deadlineNs, long intervalNs);

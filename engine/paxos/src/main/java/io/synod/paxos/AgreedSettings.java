@@ -25,7 +25,7 @@ public record AgreedSettings(
     int formatVersion,
     List<Long> revoked) {
   /** The highest format version that this build reads and writes. */
-  public static final int HIGHEST_FORMAT_VERSION = 1;
+  public static final int HIGHEST_FORMAT_VERSION = 2;
 
   /** The maximum number of revoked certificates. */
   public static final int MAX_REVOKED = 1024;

@@ -72,9 +72,12 @@ public final class Ledger implements StateMachine {
       if (account.withdrawnToday - amount > DAILY_LIMIT) {
         return Status.OVER_DAILY_LIMIT;
       }
-      account.withdrawnToday -= amount;
       long midnightNs = (context.clusterTimeNs() / dayNs + 1) * dayNs;
-      context.schedule(END_OF_DAY_TIMER, midnightNs); // replaces the timer if it is already set
+      // This replaces the timer if it is already set. It fails only if too many others are set.
+      if (!context.schedule(END_OF_DAY_TIMER, midnightNs)) {
+        throw new IllegalStateException("no timer is left for the end of the day");
+      }
+      account.withdrawnToday -= amount;
     }
     account.balance += amount;
     context.publish(scratch, 0, encodeState(context.principal(), account));

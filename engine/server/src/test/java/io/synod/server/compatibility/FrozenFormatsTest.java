@@ -97,9 +97,10 @@ class FrozenFormatsTest {
       throws IOException {
     for (final String schema : Samples.SCHEMAS) {
       if (fixtures.schema(schema).version() == SbeSchema.current(schema).version()) {
-        final Map<String, byte[]> frozen = fixtures.samples(schema);
-        Samples.of(schema)
-            .forEach((name, bytes) -> assertArrayEquals(frozen.get(name), bytes, name));
+        final Map<String, byte[]> current = Samples.of(schema);
+        fixtures
+            .samples(schema)
+            .forEach((name, bytes) -> assertArrayEquals(bytes, current.get(name), name));
       }
     }
   }

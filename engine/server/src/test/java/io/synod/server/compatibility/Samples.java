@@ -311,6 +311,10 @@ final class Samples {
     batch.appendHash(applier.checkpoints().newest(), 1, new StateOrigin(2, -9));
     batch.finish(4_000);
     add("BATCH_RECORDED_HASH", batch.buffer(), batch.length());
+    batch.clear();
+    batch.appendTimerLimit(70_000);
+    batch.finish(5_000);
+    add("BATCH_TIMER_LIMIT", batch.buffer(), batch.length());
   }
 
   private static Configuration configuration() {

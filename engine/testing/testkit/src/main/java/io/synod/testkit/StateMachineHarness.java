@@ -118,6 +118,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     final int version = stated == 0 ? initial.declaration().maxVersion() : stated;
     checkSupported(initial, version);
     attach(start(initial), version);
+    applier.timerLimit().useDeclared();
     replay = new ReplayCheck(configuration(version), applier, null);
     applyLeaderMessages();
     rethrow();
@@ -498,6 +499,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     attach(restored, version);
     SnapshotBytes.load(applier.systemState()::load, systemState);
     applier.restore(instance, timeNs, 0);
+    applier.timerLimit().useDeclared();
     applyLeaderMessages();
     rethrow();
   }
@@ -512,7 +514,10 @@ public final class StateMachineHarness<M extends StateMachine> {
 
   private static Configuration configuration(final int version) {
     return Configuration.servers(1)
-        .withAgreedSettings(AgreedSettings.DEFAULT.withApplicationVersion(version));
+        .withAgreedSettings(
+            AgreedSettings.DEFAULT
+                .withFormatVersion(AgreedSettings.HIGHEST_FORMAT_VERSION)
+                .withApplicationVersion(version));
   }
 
   private M newMachine(final Supplier<? extends M> release) {

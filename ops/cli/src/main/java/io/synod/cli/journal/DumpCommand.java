@@ -311,6 +311,14 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
     }
 
     @Override
+    public void onTimerLimit(final long batchTimeNs, final int limit) {
+      final Map<String, Object> entry = new LinkedHashMap<>();
+      entry.put("entry", "timer_limit");
+      entry.put("limit", limit);
+      addOfCluster(batchTimeNs, entry);
+    }
+
+    @Override
     public void onCheckpoint(final long batchTimeNs) {
       addOfCluster(batchTimeNs, Map.of("entry", "checkpoint"));
     }

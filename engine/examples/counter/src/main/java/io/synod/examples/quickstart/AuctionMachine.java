@@ -18,10 +18,10 @@ public final class AuctionMachine implements StateMachine {
 
   @Override
   public void onCommand(CommandContext context, DirectBuffer bid, int offset, int length) {
-    if (length == Long.BYTES && bid.getLong(offset) > best.getLong(0)) {
+    boolean isBest = length == Long.BYTES && bid.getLong(offset) > best.getLong(0);
+    if (isBest && context.schedule(HAMMER, context.clusterTimeNs() + TIMEOUT_NS)) {
       best.putLong(0, bid.getLong(offset));
       best.putLong(Long.BYTES, context.sessionId());
-      context.schedule(HAMMER, context.clusterTimeNs() + TIMEOUT_NS);
       context.push(EventContext.ALL_SESSIONS, best, 0, Long.BYTES);
     }
   }

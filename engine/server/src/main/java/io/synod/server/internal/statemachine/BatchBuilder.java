@@ -333,6 +333,18 @@ public final class BatchBuilder {
     return true;
   }
 
+  /** Appends a limit on timers, and returns false if it does not fit into this batch. */
+  public boolean appendTimerLimit(final int limit) {
+    final int entryLength = entryLength(EntryEncoder.BLOCK_LENGTH, Integer.BYTES);
+    if (!hasCapacity(entryLength)) {
+      return false;
+    }
+    begin(EntryKind.TIMER_LIMIT, entryLength, Integer.BYTES);
+    buffer.putInt(length + EntryEncoder.BLOCK_LENGTH, limit, ByteOrder.LITTLE_ENDIAN);
+    end(entryLength, false);
+    return true;
+  }
+
   /** Appends a checkpoint, and returns false if it does not fit into this batch. */
   public boolean appendCheckpoint() {
     if (!hasCapacity(EntryEncoder.BLOCK_LENGTH)) {

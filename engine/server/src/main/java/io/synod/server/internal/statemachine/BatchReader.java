@@ -1,5 +1,6 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.api.EventContext;
 import io.synod.codec.log.BatchDecoder;
 import io.synod.codec.log.EntryDecoder;
 import io.synod.codec.log.EntryKind;
@@ -10,6 +11,7 @@ import io.synod.codec.log.SessionEventDecoder;
 import io.synod.codec.log.SessionOpenDecoder;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -133,6 +135,11 @@ public final class BatchReader {
       handler.onLeaderMessage(instance, clusterTimeNs, buffer, payloadAt, payloadLength);
       return next;
     }
+    if (kind == EntryKind.TIMER_LIMIT.value()) {
+      hasOrigin = false;
+      handler.onTimerLimit(clusterTimeNs, readTimerLimit(buffer, payloadAt, payloadLength));
+      return next;
+    }
     if (kind > EntryKind.NEXT_COMMAND.value() && kind != EntryKind.REJECTED_COMMAND.value()) {
       final int maxLength =
           kind == EntryKind.SESSION_OPEN.value() ? BatchBuilder.MAX_TEXT_LENGTH : 0;
@@ -155,6 +162,13 @@ public final class BatchReader {
     return next;
   }
 
+  private int readTimerLimit(final DirectBuffer buffer, final int offset, final int length) {
+    require(length == Integer.BYTES, "a limit on timers has the wrong length: bytes=", length);
+    final int limit = buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN);
+    require(limit >= 0 && limit <= EventContext.MAX_TIMERS, "invalid limit on timers: ", limit);
+    return limit;
+  }
+
   private int overhead(final int kind) {
     if (kind == EntryKind.NEXT_COMMAND.value()) {
       require(
@@ -174,6 +188,7 @@ public final class BatchReader {
     }
     if (kind == EntryKind.TIME.value()
         || kind == EntryKind.CHECKPOINT.value()
+        || kind == EntryKind.TIMER_LIMIT.value()
         || kind == EntryKind.LEADER_MESSAGE.value()) {
       return EntryDecoder.BLOCK_LENGTH;
     }

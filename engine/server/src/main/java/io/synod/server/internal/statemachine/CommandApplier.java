@@ -181,6 +181,7 @@ public final class CommandApplier {
     configuration = applied;
     isSupported = versions.contains(applicationVersion());
     invoker.applicationVersion(applicationVersion());
+    timerLimit().onFormatVersion(applied.agreed().formatVersion());
   }
 
   /** Returns the last change that was applied or restored, or else the first configuration. */
@@ -213,6 +214,10 @@ public final class CommandApplier {
    */
   public long logBytes() {
     return logBytes;
+  }
+
+  public TimerLimit timerLimit() {
+    return invoker.timerLimit();
   }
 
   public Checkpoints checkpoints() {
@@ -537,6 +542,13 @@ public final class CommandApplier {
       timeCommandsOf(null);
       advance(batchTimeNs);
       invoker.onLeaderMessage(buffer, offset, length);
+    }
+
+    @Override
+    public void onTimerLimit(final long batchTimeNs, final int limit) {
+      // Timers that are due may set others, so the limit comes first.
+      timerLimit().onEntry(limit);
+      advance(batchTimeNs);
     }
 
     @Override

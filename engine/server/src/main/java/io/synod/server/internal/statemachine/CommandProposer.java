@@ -188,6 +188,11 @@ public final class CommandProposer {
         || (propose() > 0 && batch.appendLeaderMessage(buffer, offset, length));
   }
 
+  /** Adds a new leader's limit on timers, if it differs from the cluster's. */
+  public void appendTimerLimit(final TimerLimit limit) {
+    limit.propose(batch);
+  }
+
   /** Adds a checkpoint. */
   public boolean appendCheckpoint() {
     return batch.appendCheckpoint() || (propose() > 0 && batch.appendCheckpoint());

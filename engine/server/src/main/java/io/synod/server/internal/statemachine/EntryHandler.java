@@ -91,6 +91,9 @@ public interface EntryHandler {
   /** Handles an entry that only advances cluster time, because a timer is due. */
   default void onTime(final long clusterTimeNs) {}
 
+  /** Handles an entry that sets how many timers may be set at once. */
+  default void onTimerLimit(final long clusterTimeNs, final int limit) {}
+
   /** Handles a checkpoint, which makes every learner hash its state at the end of the batch. */
   default void onCheckpoint(final long clusterTimeNs) {}
 

@@ -25,6 +25,7 @@ final class StateMachineInvoker implements CommandContext {
   private final SystemState systemState;
   private final SessionTable sessions;
   private final Timers timers;
+  private final TimerLimit timerLimit;
   private final PendingOutput pending = new PendingOutput();
   private final PendingOutput.Handler deliverer = this::deliver;
 
@@ -65,6 +66,11 @@ final class StateMachineInvoker implements CommandContext {
     this.systemState = systemState;
     sessions = systemState.sessions();
     timers = systemState.timers();
+    timerLimit = new TimerLimit(timers, code.declaration());
+  }
+
+  TimerLimit timerLimit() {
+    return timerLimit;
   }
 
   void warnings(final Consumer<String> listener) {
@@ -212,7 +218,7 @@ final class StateMachineInvoker implements CommandContext {
     }
     systemState.onOutput(
         PendingOutput.SCHEDULE, Hash.add(Hash.add(Hash.mix(timerId), deadlineNs), intervalNs));
-    if (timers.size() >= code.declaration().maxTimers() && !timers.isSet(timerId)) {
+    if (!timerLimit.admits(timerId, clusterTimeNs)) {
       return false;
     }
     // If a timer could be due at once, rescheduling it would keep the node in one instance forever.

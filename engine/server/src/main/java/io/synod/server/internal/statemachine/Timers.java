@@ -1,5 +1,6 @@
 package io.synod.server.internal.statemachine;
 
+import io.synod.api.Declaration;
 import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
@@ -20,6 +21,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Timers {
   /** The next deadline if no timer is set. */
   public static final long NEVER = Long.MAX_VALUE;
+
+  /** The limit of a cluster whose log has set none. */
+  static final int DEFAULT_LIMIT = Declaration.DEFAULT.maxTimers();
+
+  /** The default in format version 1, for which every node has room. */
+  private static final int RESERVED_BY_DEFAULT = 1 << 16;
 
   private static final int MIN_CAPACITY = 16;
   private static final int NONE = -1;
@@ -44,6 +51,7 @@ public final class Timers {
   /** All slots: the first {@code size} are in use and form the heap, and the rest are free. */
   private int[] heap = freeSlots(MIN_CAPACITY);
 
+  private int limit = DEFAULT_LIMIT;
   private int size;
   private long hash;
   private long nextDeadlineNs = NEVER;
@@ -56,6 +64,20 @@ public final class Timers {
   /** Returns the number of timers that are set. */
   public int size() {
     return size;
+  }
+
+  /** Returns the number of timers for which a declaration reserves heap. */
+  public static int reserved(final Declaration declaration) {
+    return declaration.maxTimers() == DEFAULT_LIMIT ? RESERVED_BY_DEFAULT : declaration.maxTimers();
+  }
+
+  /** Returns the limit that the log has set. The caller of {@link #schedule} enforces it. */
+  int limit() {
+    return limit;
+  }
+
+  void limit(final int value) {
+    limit = value;
   }
 
   /**
@@ -123,7 +145,7 @@ public final class Timers {
 
   /** Returns a hash of all timers in constant time, because it is maintained incrementally. */
   public long hash() {
-    return hash;
+    return limit == DEFAULT_LIMIT ? hash : Hash.add(hash, limit);
   }
 
   /** Writes all timers in order of id, so the bytes do not depend on the heap's history. */
@@ -133,8 +155,10 @@ public final class Timers {
       sorted[i] = ids[heap[i]];
     }
     Arrays.sort(sorted);
-    new TimerTableEncoder().wrap(block, 0).count(size);
-    output.write(block, 0, TimerTableEncoder.BLOCK_LENGTH);
+    if (limit != DEFAULT_LIMIT) {
+      writeCount(output, ~limit);
+    }
+    writeCount(output, size);
     final TimerEncoder encoder = new TimerEncoder();
     for (final long id : sorted) {
       final int slot = slotOf(id);
@@ -152,11 +176,10 @@ public final class Timers {
     while (size > 0) {
       remove(heap[size - 1]);
     }
-    input.read(block, 0, TimerTableDecoder.BLOCK_LENGTH);
-    final int count =
-        new TimerTableDecoder()
-            .wrap(block, 0, TimerTableDecoder.BLOCK_LENGTH, TimerTableDecoder.SCHEMA_VERSION)
-            .count();
+    final int first = readCount(input);
+    limit = first < 0 ? ~first : DEFAULT_LIMIT;
+    require(limit <= EventContext.MAX_TIMERS, "limit", limit);
+    final int count = first < 0 ? readCount(input) : first;
     require(count >= 0 && count <= EventContext.MAX_TIMERS, "count", count);
     final TimerDecoder decoder = new TimerDecoder();
     for (int i = 0; i < count; i++) {
@@ -168,6 +191,18 @@ public final class Timers {
     }
   }
 
+  private void writeCount(final SnapshotOutput output, final int count) {
+    new TimerTableEncoder().wrap(block, 0).count(count);
+    output.write(block, 0, TimerTableEncoder.BLOCK_LENGTH);
+  }
+
+  private int readCount(final SnapshotInput input) {
+    input.read(block, 0, TimerTableDecoder.BLOCK_LENGTH);
+    return new TimerTableDecoder()
+        .wrap(block, 0, TimerTableDecoder.BLOCK_LENGTH, TimerTableDecoder.SCHEMA_VERSION)
+        .count();
+  }
+
   /** Takes over the contents of another table, which must not be used afterwards. */
   void replaceBy(final Timers other) {
     buckets = other.buckets;
@@ -177,6 +212,7 @@ public final class Timers {
     intervalsNs = other.intervalsNs;
     heapIndexes = other.heapIndexes;
     heap = other.heap;
+    limit = other.limit;
     size = other.size;
     hash = other.hash;
     nextDeadlineNs = other.nextDeadlineNs;

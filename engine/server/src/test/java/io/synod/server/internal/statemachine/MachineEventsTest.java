@@ -242,14 +242,14 @@ class MachineEventsTest {
     final long session = open(100);
     onCommand =
         context -> {
-          for (int id = 0; id < machine.declaration().maxTimers(); id++) {
+          for (int id = 0; id < 65_536; id++) {
             assertTrue(context.schedule(id, 500));
           }
           assertFalse(context.schedule(-1, 500));
           assertTrue(context.schedule(0, 600));
         };
     command(session, 110);
-    assertEquals(machine.declaration().maxTimers(), applier.systemState().timers().size());
+    assertEquals(65_536, applier.systemState().timers().size(), "the default of format version 1");
   }
 
   private static void assertThrown(

@@ -16,6 +16,10 @@ final class EventMutants {
                   "Timers",
                   "schedule(decoder.timerId(), decoder.deadlineNs(), decoder.intervalNs());",
                   "schedule(decoder.timerId(), decoder.deadlineNs() + 1, decoder.intervalNs());"),
+          mutant("timer limit of the node", "the limit on timers is replicated")
+              .edit("TimerLimit", "isReplicated ? timers.limit() :", "false ? 0 :"),
+          mutant("timer limit lost in a snapshot", "the limit on timers is in every snapshot")
+              .edit("Timers", "      writeCount(output, ~limit);\n", ""),
           mutant("timer fired by a local clock", "a timer fires by cluster time")
               .edit(
                   "StateMachineInvoker",

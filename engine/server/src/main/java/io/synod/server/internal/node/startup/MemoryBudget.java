@@ -69,7 +69,8 @@ public final class MemoryBudget {
     machineBytes = hasState ? machine.declaration().maxHeapBytes() : 0;
     // An unused state machine has no old table.
     final int tables = machine.declaration().snapshotPolicy() == SnapshotPolicy.ON_REQUEST ? 1 : 2;
-    timerBytes = tables * Timers.maxHeapBytes(hasState ? machine.declaration().maxTimers() : 0);
+    timerBytes =
+        tables * Timers.maxHeapBytes(hasState ? Timers.reserved(machine.declaration()) : 0);
   }
 
   /**

@@ -400,7 +400,8 @@ public final class ReplicaGroup implements AutoCloseable {
    */
   public List<String> serviceWarnings() {
     return Stream.concat(
-            snapshots.warnings().stream(), Stream.of(lifecycle.warning(), transferRule.warning()))
+            snapshots.warnings().stream(),
+            Stream.of(lifecycle.warning(), transferRule.warning(), applier.timerLimit().warning()))
         .toList();
   }
 
@@ -536,6 +537,7 @@ public final class ReplicaGroup implements AutoCloseable {
   /** Clients and the state machine learn that this node leads only after its replay has ended. */
   private void announceLeadership() {
     if (unannouncedBallot != 0 && replay.isLive()) {
+      proposer.appendTimerLimit(applier.timerLimit());
       lifecycle.onLeading(unannouncedBallot, replica.status().proposedThrough());
       frontend.onLeading(unannouncedBallot);
       unannouncedBallot = 0;
@@ -659,6 +661,7 @@ public final class ReplicaGroup implements AutoCloseable {
             interceptor.pushes(frontend.pushes()),
             events);
     created.warnings(logger::onWarning);
+    created.timerLimit().logger(logger::onWarning);
     created
         .code()
         .failureListener(interceptor.failures(new CallbackFailures(clock, logger, metrics)));
@@ -848,6 +851,8 @@ public final class ReplicaGroup implements AutoCloseable {
     metrics.register(Metric.REPLY_CACHE_LIMIT_BYTES, () -> applier.sessions().replyCache().limit());
     metrics.register(Metric.REPLY_CACHE_EVICTIONS, applier::evicted);
     metrics.register(Metric.TIMERS, () -> applier.systemState().timers().size());
+    metrics.register(Metric.TIMER_LIMIT, applier.timerLimit()::value);
+    metrics.register(Metric.TIMERS_REFUSED, applier.timerLimit()::refusals);
     metrics.register(Metric.CLUSTER_TIME_NANOSECONDS, applier::clusterTimeNs);
     metrics.register(Metric.JOURNAL_HAS_CAPACITY, health::hasCapacity);
     metrics.register(

@@ -210,6 +210,8 @@ public enum Metric {
   REPLY_CACHE_LIMIT_BYTES(GAUGE, "Limit of the reply cache, as set by the leader."),
   REPLY_CACHE_EVICTIONS(COUNTER, "Replies evicted from the reply cache."),
   TIMERS(GAUGE, "Scheduled timers."),
+  TIMER_LIMIT(GAUGE, "The number of timers that may be set at once."),
+  TIMERS_REFUSED(COUNTER, "Timers that were not set, because the limit was reached."),
   CLUSTER_TIME_NANOSECONDS(GAUGE, "Cluster time of the last applied entry, since the Unix epoch."),
   STATE_HASHES(COUNTER, "State hashes that this node computed for divergence detection."),
   STATE_AGREED_INSTANCE(

@@ -37,6 +37,7 @@ public final class EventfulMachine implements StateMachine {
   private final StateMachine machine;
   private final UnsafeBuffer block = new UnsafeBuffer(new byte[MAX_MESSAGE_LENGTH]);
   private final boolean closesSessions;
+  private final int maxTimers;
   private final boolean isFaulty;
   private final boolean appendsMessages;
   private final NumberedMessages messages;
@@ -45,7 +46,14 @@ public final class EventfulMachine implements StateMachine {
   private long lastSender;
   private long lastMessage;
 
-  public EventfulMachine(final StateMachine machine, final SimulationPlan plan) {
+  /**
+   * Wraps a workload.
+   *
+   * @param serial numbers the machines of a run. They declare different limits on timers, as the
+   *     releases of a service may, and some of these limits are reached.
+   */
+  public EventfulMachine(final StateMachine machine, final SimulationPlan plan, final int serial) {
+    maxTimers = serial % 3 == 0 ? Declaration.DEFAULT.maxTimers() : IDS - serial % 3 - 1;
     closesSessions = plan.closesSessions();
     isFaulty = plan.has(Fault.THROWING_CALLBACK);
     appendsMessages = plan.appendsMessages();
@@ -136,7 +144,7 @@ public final class EventfulMachine implements StateMachine {
 
   @Override
   public Declaration declaration() {
-    return machine.declaration();
+    return machine.declaration().withMaxTimers(maxTimers);
   }
 
   @Override

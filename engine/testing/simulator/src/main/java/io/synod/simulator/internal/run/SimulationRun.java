@@ -54,6 +54,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -153,7 +154,7 @@ public final class SimulationRun {
       final UnaryOperator<CommandSource> commands) {
     this(
         plan,
-        () -> workloadMachine(plan, UnaryOperator.identity()),
+        workloadMachines(plan),
         commands.apply(commandsOf(plan)),
         plan.workload().queries(),
         machine -> null,
@@ -392,14 +393,18 @@ public final class SimulationRun {
   private Supplier<? extends StateMachine> machinesOf(
       final int release, final Supplier<? extends StateMachine> machines) {
     return plan.has(Fault.UPGRADE) && !plan.hasCustomWorkload()
-        ? () -> workloadMachine(plan, machine -> new VersionedMachine(machine, release))
+        ? () -> new VersionedMachine(workloadMachine(plan, release), release)
         : machines;
   }
 
-  private static StateMachine workloadMachine(
-      final SimulationPlan plan, final UnaryOperator<StateMachine> versions) {
+  private static Supplier<StateMachine> workloadMachines(final SimulationPlan plan) {
+    final AtomicInteger serial = new AtomicInteger();
+    return () -> workloadMachine(plan, serial.getAndIncrement());
+  }
+
+  private static StateMachine workloadMachine(final SimulationPlan plan, final int serial) {
     final StateMachine workload = plan.workload().machine();
-    return versions.apply(plan.isEventful() ? new EventfulMachine(workload, plan) : workload);
+    return plan.isEventful() ? new EventfulMachine(workload, plan, serial) : workload;
   }
 
   /** Three long replies overflow the buffer that a node has for a slow client. */
