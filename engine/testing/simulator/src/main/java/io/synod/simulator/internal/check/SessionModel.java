@@ -163,6 +163,7 @@ final class SessionModel {
             case COMMAND, NEXT_COMMAND, REJECTED_COMMAND -> command(block, due);
             case SESSION_OPEN -> open(instance << INDEX_BITS | index, block, due);
             case TIME, CHECKPOINT -> block;
+            case TIMER_LIMIT -> block + Integer.BYTES;
             case RECORDED_HASH -> block + RecordedHashDecoder.BLOCK_LENGTH;
             case LEADER_MESSAGE -> message(block, due);
             default -> mark(block, due);

@@ -244,6 +244,7 @@ public record SimulationPlan(
     return new Configuration(1, members, configuration.quorums())
         .withAgreedSettings(
             AgreedSettings.DEFAULT
+                .withFormatVersion(AgreedSettings.HIGHEST_FORMAT_VERSION)
                 .withLengths(MAX_COMMAND_LENGTH, BatchBuilder.lengthOf(MAX_COMMAND_LENGTH))
                 .withLease(lease())
                 .withApplicationVersion(configuration.agreed().applicationVersion()));
@@ -420,7 +421,7 @@ public record SimulationPlan(
       final long entries = oneIn(2, "snapshots of " + node) ? rarity() : 0;
       return new SnapshotSettings(
           Addresses.CLUSTER_ID,
-          configuration,
+          origin(),
           node,
           entries * instanceBytes(),
           0,
@@ -443,7 +444,7 @@ public record SimulationPlan(
             << (drawn.nextInt(5) + (valuePadding() > 200 || has(Fault.SLOW_CLIENT) ? 4 : 1));
     return new SnapshotSettings(
         Addresses.CLUSTER_ID,
-        configuration,
+        origin(),
         node,
         trigger == 1 ? 0 : entries * instanceBytes(),
         trigger == 1 ? entries * 20 * MILLISECOND : 0,
