@@ -81,7 +81,7 @@ final class Venue {
   static String gatewaySettings(final int gateway, final Function<String, Path> identities) {
     final StringBuilder text =
         new StringBuilder(
-            "[default]\nSocketAcceptAddress=%s\nSocketAcceptPort=%s\nClusterTimeout=60\nDayEnd=%s\n"
+            "[default]\nSocketAcceptAddress=%s\nSocketAcceptPort=%s\nTlsRequired=N\nClusterTimeout=60\nDayEnd=%s\n"
                 .formatted(EmulatedHost.address(gateway), FIX_PORT, dayEnd()));
     for (final int client : Schedule.CLIENTS) {
       if (gateway(client) == gateway) {

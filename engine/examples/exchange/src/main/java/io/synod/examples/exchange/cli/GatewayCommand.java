@@ -47,7 +47,7 @@ final class GatewayCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A default for all sessions, such as SocketAcceptAddress=0.0.0.0.")
+      description = "A default for all sessions, such as CancelOnDisconnect=Y.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Override

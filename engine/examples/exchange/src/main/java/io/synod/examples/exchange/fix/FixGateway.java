@@ -66,8 +66,12 @@ public final class FixGateway implements AutoCloseable {
     boolean isStarted = false;
     try {
       cluster.get().conclude();
-      gateway.open(settings.sessionSettings(), directory, cluster);
-      gateway.listen(settings.sessionSettings());
+      final SessionSettings values = settings.sessionSettings();
+      gateway.open(values, directory, cluster);
+      gateway.listen(values);
+      if (!settings.unusedKeys().isEmpty()) {
+        FixSession.logWarning("These settings have no effect: " + settings.unusedKeys());
+      }
       isStarted = true;
       return gateway;
     } catch (final ConfigError e) {
@@ -129,8 +133,9 @@ public final class FixGateway implements AutoCloseable {
     for (final Iterator<SessionID> ids = settings.sectionIterator(); ids.hasNext(); ) {
       final SessionID id = ids.next();
       final SessionOptions options = SessionOptions.of(settings, id);
-      if (!accounts.add(options.account()) || sessions.containsKey(id.getTargetCompID())) {
-        throw new ConfigError("each session needs its own TargetCompID and its own account");
+      if (!accounts.add(options.account())) {
+        throw new ConfigError(
+            "session " + id.getTargetCompID() + ": each session needs its own account in Identity");
       }
       options.secure(cluster.get()).conclude();
       sessions.put(id.getTargetCompID(), new FixSession(id, options, directory, cluster));

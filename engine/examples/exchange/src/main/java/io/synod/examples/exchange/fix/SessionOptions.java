@@ -5,6 +5,8 @@ import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.SelfTradePrevention;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -18,6 +20,7 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import quickfix.ConfigError;
+import quickfix.FileUtil;
 import quickfix.FixVersions;
 import quickfix.SessionID;
 import quickfix.SessionSettings;
@@ -43,6 +46,8 @@ record SessionOptions(
   /** The gateway's guarantees depend on these defaults of QuickFIX/J. */
   private static final Map<String, String> FIXED =
       Map.ofEntries(
+          Map.entry("ConnectionType", "acceptor"),
+          Map.entry("AcceptorTemplate", "N"),
           Map.entry("PersistMessages", "Y"),
           Map.entry("ValidateSequenceNumbers", "Y"),
           Map.entry("UseDataDictionary", "Y"),
@@ -65,14 +70,12 @@ record SessionOptions(
       require(name.matches("[\\w.-]{1,32}"), "TargetCompID must be 1 to 32 of A-Z a-z 0-9 _ . -");
       require(id.getBeginString().equals(FixVersions.BEGINSTRING_FIX44), "only FIX.4.4 works");
       require(
-          id.getSenderCompID().equals(values.getProperty(SessionSettings.SENDERCOMPID)),
-          "set SenderCompID in the sessions file, in or above the session");
-      require(
           directory.isEmpty() || !password.isEmpty(),
           "a session with an Identity needs a Password");
       FIXED.forEach(
           (key, value) ->
               require(values.getProperty(key, value).equals(value), key + " must be " + value));
+      checkPort(values);
       final Path identity = directory.isEmpty() ? null : Path.of(directory);
       final String prevention =
           value(
@@ -101,6 +104,55 @@ record SessionOptions(
   /** Gives a client the account's certificate. */
   ClientContext secure(final ClientContext client) {
     return identity == null ? client : client.tls(identity);
+  }
+
+  /** Refuses the values with which QuickFIX/J would protect the port less than they seem to say. */
+  private static void checkPort(final Properties values) {
+    final String port = value(values, GatewaySettings.PORT, "\\d{1,5}", "0 to 65535");
+    require(Integer.parseInt(port) <= 65_535, GatewaySettings.PORT + " must be 0 to 65535");
+    final String host = values.getProperty("SocketAcceptAddress");
+    final boolean isLoopback = resolve("SocketAcceptAddress", host).isLoopbackAddress();
+    final boolean isTlsRequired = isYes(values, GatewaySettings.TLS_REQUIRED);
+    final boolean hasTls = isYes(values, "SocketUseSSL");
+    require(
+        hasTls || isLoopback || !isTlsRequired,
+        "SocketAcceptAddress="
+            + host
+            + " is not a loopback address, and without TLS the network could read the passwords and"
+            + " forge orders: set SocketUseSSL=Y, SocketKeyStore and SocketKeyStorePassword, or"
+            + " set TlsRequired=N if you trust the network");
+    if (hasTls) {
+      // Without a key QuickFIX/J would start, and then fail every handshake.
+      requireStore(values, "SocketKeyStore", "SocketUseSSL=Y");
+    }
+    if (isYes(values, "NeedClientAuth")) {
+      require(hasTls, "NeedClientAuth=Y needs SocketUseSSL=Y");
+      // Without its own trust store, QuickFIX/J accepts the certificates of strangers.
+      requireStore(values, "SocketTrustStore", "NeedClientAuth=Y");
+    }
+    // QuickFIX/J skips what it cannot resolve, and admits every address if nothing remains.
+    for (final String each : values.getProperty("AllowedRemoteAddresses", "").split(",", -1)) {
+      resolve("AllowedRemoteAddresses", each);
+    }
+  }
+
+  private static InetAddress resolve(final String key, final String host) {
+    try {
+      return InetAddress.getByName(host);
+    } catch (final UnknownHostException e) {
+      throw new IllegalArgumentException(
+          key + " has '" + host + "', which is neither an IP address nor a known host name", e);
+    }
+  }
+
+  private static void requireStore(final Properties values, final String key, final String user) {
+    final String name = values.getProperty(key, "");
+    require(!name.isEmpty(), user + " needs " + key + ": set it to the store's file");
+    try (InputStream store = FileUtil.open(SessionOptions.class, name)) {
+      require(store != null, key + "=" + name + " cannot be read: correct the path or the mode");
+    } catch (final IOException e) {
+      throw new IllegalArgumentException(key + "=" + name + " cannot be read: " + e, e);
+    }
   }
 
   private static String account(final Path file) {

@@ -378,7 +378,7 @@ class FixGatewayTest {
             "DisableHeartBeatCheck", "Y",
             "ClusterTimeout", "10s",
             "CancelOnDisconnect", "yes",
-            "SenderCompID", "LATE");
+            "CheckLatency", "no");
     values.forEach((key, value) -> assertRefused(venue.settings("t19").set(key, value), key));
     assertRefused(venue.settings("t19").session("t19", Map.of("Identity", "absent")), "Identity");
     assertRefused(venue.settings("t19").session("twin", venue.session("t19")), "own account");
