@@ -5,6 +5,7 @@ import io.synod.examples.exchange.itch.Network;
 import io.synod.examples.exchange.itch.Publisher;
 import io.synod.examples.exchange.itch.RequestServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.StandardSocketOptions;
@@ -88,6 +89,16 @@ final class MarketDataCommand implements Callable<Integer> {
       description = "Requests per second from one address (default: ${DEFAULT-VALUE}).")
   private int maxRate;
 
+  @Option(
+      names = "--tls-required",
+      paramLabel = "true|false",
+      arity = "1",
+      defaultValue = "true",
+      description =
+          "These protocols have no TLS, so --listen and --to may name an address other than"
+              + " loopback only if this is false (default: ${DEFAULT-VALUE}).")
+  private boolean isTlsRequired;
+
   @Override
   public Integer call() throws IOException {
     if (ttl < 0 || ttl > 255 || maxRate < 1) {
@@ -96,11 +107,18 @@ final class MarketDataCommand implements Callable<Integer> {
     final Consumer<String> logger = spec.commandLine().getErr()::println;
     final List<Network> networks = allowed.stream().map(Network::parse).toList();
     final List<InetSocketAddress> to = destinations.stream().map(text -> parse(text)).toList();
+    final InetSocketAddress address = parse(listen);
+    final NetworkInterface network = multicastInterface();
+    requireLocal("--listen", address, address.getAddress().isLoopbackAddress());
+    for (final InetSocketAddress each : to) {
+      requireLocal("--to", each, staysOnHost(each.getAddress(), network));
+    }
     try (DatagramChannel live = DatagramChannel.open();
         DatagramChannel requests = DatagramChannel.open();
         ServerSocketChannel snapshots = ServerSocketChannel.open();
         Publisher publisher = new Publisher(cluster.context(), session, live, to, logger)) {
-      configure(live, requests, snapshots);
+      configure(live, to, network);
+      bind(address, requests, snapshots);
       final Thread server =
           new Thread(
               new RequestServer(cluster.context(), session, requests, networks, maxRate, logger),
@@ -126,22 +144,60 @@ final class MarketDataCommand implements Callable<Integer> {
     return 0;
   }
 
+  private NetworkInterface multicastInterface() throws IOException {
+    if (interfaceName == null) {
+      return null;
+    }
+    final NetworkInterface network = NetworkInterface.getByName(interfaceName);
+    if (network == null) {
+      throw new IllegalArgumentException("this host has no interface " + interfaceName);
+    }
+    return network;
+  }
+
+  private boolean staysOnHost(final InetAddress destination, final NetworkInterface network)
+      throws IOException {
+    return destination.isMulticastAddress()
+        ? network != null && network.isLoopback()
+        : destination.isLoopbackAddress();
+  }
+
+  private void requireLocal(
+      final String option, final InetSocketAddress address, final boolean isLocal) {
+    if (isTlsRequired && !isLocal) {
+      throw new IllegalArgumentException(
+          option
+              + " "
+              + address.getHostString()
+              + " is not on loopback, and MoldUDP64 and GLIMPSE have neither TLS nor a login, so the"
+              + " network could read the market data: use a loopback address, or add"
+              + " --tls-required=false if you trust the network");
+    }
+  }
+
   private void configure(
-      final DatagramChannel live,
-      final DatagramChannel requests,
-      final ServerSocketChannel snapshots)
+      final DatagramChannel live, final List<InetSocketAddress> to, final NetworkInterface network)
       throws IOException {
     live.setOption(StandardSocketOptions.IP_MULTICAST_TTL, ttl).configureBlocking(false);
-    if (interfaceName != null) {
-      final NetworkInterface network = NetworkInterface.getByName(interfaceName);
-      if (network == null) {
-        throw new IllegalArgumentException("this host has no interface " + interfaceName);
-      }
+    if (network != null) {
       live.setOption(StandardSocketOptions.IP_MULTICAST_IF, network);
     }
+    // Nothing is read from this socket, but its first packet would bind it to every address.
+    final InetAddress first = to.get(0).getAddress();
+    if (to.stream()
+        .map(InetSocketAddress::getAddress)
+        .allMatch(each -> each.isLoopbackAddress() && each.getClass() == first.getClass())) {
+      live.bind(new InetSocketAddress(first, 0));
+    }
+  }
+
+  private void bind(
+      final InetSocketAddress address,
+      final DatagramChannel requests,
+      final ServerSocketChannel snapshots) {
     try {
-      requests.bind(parse(listen));
-      snapshots.bind(parse(listen));
+      requests.bind(address);
+      snapshots.bind(address);
     } catch (final IOException e) {
       throw new IllegalStateException("cannot use --listen " + listen + ": " + e.getMessage(), e);
     }
