@@ -19,12 +19,15 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The chosen log and the snapshots of one cluster, as immutable objects. There is no index: every
@@ -40,21 +43,25 @@ public final class Archive implements AutoCloseable {
   private static final Pattern TEXT =
       Pattern.compile(
           "(format=(\\d+)\nclusterId=(\\d+)\napplication=(.*)\norigin=(.*)\n(?s:.*))checksum=(.*)\n");
+  private static final Pattern REVOKED = Pattern.compile("(?m)^revoked=(.+)$");
 
   private final ObjectStore store;
   private final long clusterId;
   private final String application;
   private final Configuration origin;
+  private final List<Long> revoked;
 
   Archive(
       final ObjectStore store,
       final long clusterId,
       final String application,
-      final Configuration origin) {
+      final Configuration origin,
+      final List<Long> revoked) {
     this.store = store;
     this.clusterId = clusterId;
     this.application = application;
     this.origin = origin;
+    this.revoked = revoked;
   }
 
   /** Whether a path is an archive's directory, or a file, which can only be a stream. */
@@ -133,7 +140,12 @@ public final class Archive implements AutoCloseable {
       throw new ArchiveException(store.locate("") + " has a newer format: upgrade Synod");
     }
     final Configuration origin = ConfigurationCodec.decode(Base64.getDecoder().decode(m.group(5)));
-    return new Archive(store, Long.parseLong(m.group(3)), m.group(4), origin);
+    final Matcher ids = REVOKED.matcher(m.group(1));
+    final List<Long> revoked =
+        ids.find()
+            ? Stream.of(ids.group(1).split(",", -1)).map(HexFormat::fromHexDigitsToLong).toList()
+            : List.of();
+    return new Archive(store, Long.parseLong(m.group(3)), m.group(4), origin, revoked);
   }
 
   /** Returns the fields of a descriptor, or null if it is damaged. */
@@ -163,15 +175,27 @@ public final class Archive implements AutoCloseable {
       final long clusterId,
       final String application,
       final Configuration origin) {
+    return create(store, clusterId, application, origin, List.of());
+  }
+
+  static Archive create(
+      final ObjectStore store,
+      final long clusterId,
+      final String application,
+      final Configuration origin,
+      final List<Long> revoked) {
     if (find(store) == null) {
       // The descriptor may have been deleted from another cluster's archive.
-      new Archive(store, clusterId, application, origin).lastInstance();
+      new Archive(store, clusterId, application, origin, revoked).lastInstance();
+      final String ids =
+          revoked.stream().map(HexFormat.of()::toHexDigits).collect(Collectors.joining(","));
       final String text =
           String.format(
-              "format=1\nclusterId=%s\napplication=%s\norigin=%s\n",
+              "format=1\nclusterId=%s\napplication=%s\norigin=%s\n%s",
               clusterId,
               application,
-              Base64.getEncoder().encodeToString(ConfigurationCodec.encode(origin)));
+              Base64.getEncoder().encodeToString(ConfigurationCodec.encode(origin)),
+              ids.isEmpty() ? "" : "revoked=" + ids + "\n");
       store.put(DESCRIPTOR, utf8(text + "checksum=" + ObjectDigest.of(utf8(text)) + "\n"));
     }
     final Archive archive = open(store);
@@ -202,6 +226,11 @@ public final class Archive implements AutoCloseable {
   /** Returns the cluster's first configuration. */
   public Configuration origin() {
     return origin;
+  }
+
+  /** Returns the revocations that a restore has saved here, because they may follow the log. */
+  public List<Long> revoked() {
+    return revoked;
   }
 
   /** Returns the instance after which the log begins. Unless it is 0, it has a snapshot. */

@@ -4,6 +4,7 @@ import io.synod.paxos.Configuration;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Writes a backup, which is an archive with one snapshot, a part of the log, or both. */
 public final class Backup implements AutoCloseable {
@@ -11,6 +12,7 @@ public final class Backup implements AutoCloseable {
   private Archive archive;
   private LogWriter log;
   private long snapshotBytes;
+  private List<Long> revoked = List.of();
 
   /**
    * Checks that a destination is empty, but does not create it yet.
@@ -45,7 +47,7 @@ public final class Backup implements AutoCloseable {
       final String application,
       final Configuration origin,
       final Path snapshot) {
-    archive = new Archive(store, clusterId, application, origin);
+    archive = new Archive(store, clusterId, application, origin, List.of());
     long instance = 0;
     if (snapshot != null) {
       final SnapshotEntry entry = archive.addSnapshot(snapshot);
@@ -57,6 +59,11 @@ public final class Backup implements AutoCloseable {
     return log;
   }
 
+  /** Adds certificates that every cluster which is restored from this backup must refuse. */
+  public void keepRevoked(final List<Long> certificates) {
+    revoked = certificates;
+  }
+
   /**
    * Completes the backup, and returns its length in bytes.
    *
@@ -65,7 +72,7 @@ public final class Backup implements AutoCloseable {
   public long finish(final OutputStream stream) throws IOException {
     final long bytes = snapshotBytes + log.finish();
     // An interrupted backup has no descriptor, so it never looks complete.
-    Archive.create(store, archive.clusterId(), archive.application(), archive.origin());
+    Archive.create(store, archive.clusterId(), archive.application(), archive.origin(), revoked);
     if (store instanceof StreamStore packed) {
       packed.pack(stream);
     }

@@ -194,7 +194,7 @@ class FrozenFormatsTest {
       RestoredData.create(
           NodeInternals.config(cluster.context(1).clusterId(1)),
           RestoreSource.of(fixtures.directory().resolve(Fixtures.SNAPSHOT)),
-          null,
+          List.of(),
           read -> {},
           settings -> true);
       try (SynodNode node =

@@ -253,7 +253,7 @@ class ApplicationVersionTest {
     final NodeConfig.Builder builder = NodeConfig.builder();
     settings.forEach(builder::set);
     RestoredData.create(
-        builder.build(), RestoreSource.of(backup), null, bytes -> {}, approved -> true);
+        builder.build(), RestoreSource.of(backup), List.of(), bytes -> {}, approved -> true);
     final NodeContext context = new NodeContext();
     settings.forEach(context::set);
     return context;

@@ -2,6 +2,7 @@ package io.synod.cli.journal;
 
 import io.synod.archive.Archive;
 import io.synod.archive.ArchiveException;
+import io.synod.archive.ChangeSearch;
 import io.synod.archive.SnapshotEntry;
 import io.synod.archive.ValueVisitor;
 import io.synod.cli.FileProblem;
@@ -14,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
 import org.agrona.IoUtil;
 
 /** The history in an archive or a backup, as far as it reached when it was opened. */
@@ -72,6 +75,21 @@ public final class ArchiveHistory implements ClusterHistory {
           });
     } catch (final ArchiveException e) {
       throw new UserException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public List<Long> revokedAfter(final long instance, final Consumer<String> losses) {
+    final Path file = scratch.resolve(".snapshot-" + UUID.randomUUID());
+    try {
+      final Configuration last = ChangeSearch.last(archive, instance, end, file, losses);
+      final List<Long> revoked = new ArrayList<>(archive.revoked());
+      if (last != null) {
+        revoked.addAll(last.agreed().revoked());
+      }
+      return revoked;
+    } finally {
+      IoUtil.delete(file.toFile(), true);
     }
   }
 

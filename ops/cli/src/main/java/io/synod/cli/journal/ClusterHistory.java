@@ -6,6 +6,7 @@ import io.synod.paxos.Configuration;
 import io.synod.server.internal.statemachine.EntryHandler;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The snapshots and the chosen log of one cluster, from an archive or from a data directory. */
@@ -49,6 +50,16 @@ public interface ClusterHistory extends AutoCloseable {
 
   /** After a read to the end, passes on the entries beyond it that may have been chosen. */
   default void forEachUnchosen(final EntryHandler handler) {}
+
+  /**
+   * Returns the certificates that are revoked at the end of the source. They may be omitted if
+   * nothing has changed since an instance.
+   *
+   * @param losses receives the description of each unreadable part that may hide a revocation.
+   */
+  default List<Long> revokedAfter(final long instance, final Consumer<String> losses) {
+    return List.of();
+  }
 
   /** Returns the error for a target after the last instance of the log. */
   default String describeEnd(final long instance) {

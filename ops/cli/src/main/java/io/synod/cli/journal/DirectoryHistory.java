@@ -21,7 +21,9 @@ import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.MutableLong;
 
@@ -138,6 +140,46 @@ public final class DirectoryHistory implements ClusterHistory {
         commands.read(instance, last.view.buffer(), last.view.offset(), last.view.length());
       }
     }
+  }
+
+  /** A vote counts too, because the operator may have been told that its change was chosen. */
+  @Override
+  public List<Long> revokedAfter(final long instance, final Consumer<String> losses) {
+    final Configuration known = membership.latest();
+    final List<Configuration> changes = new ArrayList<>();
+    for (final Path file : files.snapshots()) {
+      try {
+        changes.add(SnapshotReader.head(files.located(file)).change());
+      } catch (final SnapshotException e) {
+        // The seal or the journal has the same change.
+      }
+    }
+    journal.readAfter(
+        instance,
+        new JournalVisitor() {
+          @Override
+          public boolean onRecord(final JournalRecord record) {
+            if (record.kind().hasValue()
+                && record.isIntact()
+                && record.length() > 0
+                && ConfigurationCodec.isChange(record.buffer(), record.offset(), record.length())) {
+              changes.add(
+                  BatchReader.readChange(
+                      record.instance(), record.buffer(), record.offset(), record.length()));
+            }
+            return true;
+          }
+
+          @Override
+          public void onCorruption(final JournalCorruption corruption) {
+            if (corruption.kind() != JournalCorruption.Kind.TORN) {
+              losses.accept(CorruptionText.line(corruption, files));
+            }
+          }
+        });
+    changes.removeIf(change -> change == null || change.number() <= known.number());
+    changes.add(known);
+    return changes.stream().flatMap(change -> change.agreed().revoked().stream()).toList();
   }
 
   /**

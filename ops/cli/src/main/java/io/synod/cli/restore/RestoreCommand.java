@@ -23,6 +23,7 @@ import io.synod.cli.journal.SourceOptions;
 import io.synod.cli.journal.StartOptions;
 import io.synod.cli.node.SettingsOptions;
 import io.synod.cli.node.SupervisedSettings;
+import io.synod.paxos.AgreedSettings;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.export.ValueHandler;
 import io.synod.server.internal.node.startup.RestoreSource;
@@ -41,10 +42,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.agrona.IoUtil;
 import org.agrona.collections.MutableLong;
 import picocli.CommandLine.Command;
@@ -149,9 +155,12 @@ public final class RestoreCommand implements Callable<Integer> {
           ApplicationLoader loader = applications.open()) {
         RestoredData.check(config, history.clusterId());
         final RestoreSource state;
+        final List<Long> revoked;
         try (Backup backup = destination == null ? null : openBackup(scratch)) {
           state = stateAt(target, history, loader, scratch);
+          revoked = revocations(history, state.end());
           if (backup != null) {
+            backup.keepRevoked(revoked);
             state
                 .log()
                 .accept(
@@ -164,7 +173,7 @@ public final class RestoreCommand implements Callable<Integer> {
             backup.finish(OutputStream.nullOutputStream());
           }
         }
-        return create(config, history, state, approval);
+        return create(config, history, state, revoked, approval);
       }
     } catch (final IllegalArgumentException | SnapshotException | ArchiveException e) {
       throw new UserException(e.getMessage(), e);
@@ -178,19 +187,41 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
+  /**
+   * The new cluster accepts the certificates of the former one. It must refuse those that were
+   * revoked at the restored moment, and those that are revoked at the end of the source.
+   */
+  private List<Long> revocations(final ClusterHistory history, final SnapshotMetadata end) {
+    final PrintWriter err = spec.commandLine().getErr();
+    final Set<Long> last =
+        new TreeSet<>(
+            history.revokedAfter(
+                end.instance(),
+                loss ->
+                    err.println(
+                        "warning: "
+                            + loss
+                            + ". If a certificate was revoked there, revoke it again")));
+    final Set<Long> all = new TreeSet<>(last);
+    all.addAll(end.configuration(history.origin()).agreed().revoked());
+    // If both do not fit, the operator has undone the earlier revocations to make room.
+    return List.copyOf(all.size() > AgreedSettings.MAX_REVOKED ? last : all);
+  }
+
   private boolean create(
       final NodeConfig config,
       final ClusterHistory history,
       final RestoreSource state,
+      final List<Long> revoked,
       final Predicate<NodeConfig> approval)
       throws IOException {
     final long length = state.snapshot() == null ? 0 : Files.size(state.snapshot());
     try (TaskProgress progress = new TaskProgress("restoring", 2 * length)) {
-      if (!RestoredData.create(config, state, history.origin(), progress::to, approval)) {
+      if (!RestoredData.create(config, state, revoked, progress::to, approval)) {
         return false;
       }
     }
-    print(config, history, state.end(), state.fullHash());
+    print(config, history, state.end(), state.fullHash(), revoked);
     return true;
   }
 
@@ -354,7 +385,8 @@ public final class RestoreCommand implements Callable<Integer> {
       final NodeConfig config,
       final ClusterHistory history,
       final SnapshotMetadata head,
-      final long fullHash) {
+      final long fullHash,
+      final List<Long> revoked) {
     final PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "restored node %d of cluster %d from cluster %d: %s%n",
@@ -366,6 +398,13 @@ public final class RestoreCommand implements Callable<Integer> {
     out.println(
         "evidence      "
             + (replay == null ? "no log after the snapshot was replayed" : replay.evidence()));
-    out.println("Restore every other node to the same instance and full hash.");
+    out.println(
+        "revoked       "
+            + (revoked.isEmpty()
+                ? "none"
+                : revoked.stream()
+                    .map(HexFormat.of()::toHexDigits)
+                    .collect(Collectors.joining(" "))));
+    out.println("Restore every other node to the same instance, full hash and revocations.");
   }
 }

@@ -18,6 +18,7 @@ import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.statemachine.BatchBuilder;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.SessionTable;
@@ -243,6 +244,85 @@ class RestoreCommandTest {
     assertEquals(List.of(7L), identity("a").agreed().revoked());
     assertEquals("", restore("changed", "b").err());
     assertEquals(List.of(7L, 8L), identity("b").agreed().revoked());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node", "archive"})
+  void shouldKeepTheRevocationsAfterTheRestoredMoment(final String source) {
+    assertRestored(20, restore(source, "before", "--to-instance=20"));
+    final byte[] change = ConfigurationCodec.encode(revoking(VOTED + 1, -7L));
+    archive(VOTED + 1, change);
+    try (Journal journal = open(false)) {
+      // The directory has the change only as a vote.
+      while (journal.vote(VOTED + 1, Ballot.of(1, 1), new UnsafeBuffer(change), 0, change.length)
+          < 0) {
+        journal.doWork();
+      }
+    }
+
+    assertRestored(20, restore(source, "a", "--to-instance=20", "--save=" + temp + "/saved"));
+    assertRestored(60, restore(source, "b", "--to-time=2026-01-01T00:01:00Z"));
+    assertRestored(20, restore("saved", "c"));
+    assertRestored(20, restore("a", "d", "--set=cluster.id=7"));
+
+    for (final String name : List.of("a", "b", "c", "d")) {
+      assertEquals(List.of(-7L), identity(name).agreed().revoked(), name);
+    }
+    assertEquals(identity("a"), identity("c"));
+    assertNotEquals(
+        NodeConfig.fingerprint(identity("before"), ""), NodeConfig.fingerprint(identity("a"), ""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node", "archive"})
+  void shouldKeepARevocationThatOnlyALaterSnapshotHas(final String source) {
+    final SnapshotDirectory snapshots = new SnapshotDirectory(temp.resolve("node/snapshots"), 5, 3);
+    snapshots.save(
+        new SnapshotMetadata(
+            5, revoking(150, 7L), 200, Long.MAX_VALUE, 0, 1, 1, "SumMachine", 1, 1),
+        output -> {},
+        new SystemState()::save);
+    try (Archive archive = Archive.open(temp + "/archive", StoreOptions.DEFAULT)) {
+      archive.addSnapshot(snapshots.file(200));
+    }
+
+    final CommandRun run = restore(source, "new", "--to-instance=30");
+
+    assertRestored(30, run);
+    assertEquals("", run.err());
+    assertEquals(List.of(7L), identity("new").agreed().revoked());
+  }
+
+  @Test
+  void shouldLookForRevocationsBeyondDamage() throws IOException {
+    Files.write(files(temp.resolve("archive/snapshots"), "0060").get(0), new byte[100]);
+    Files.write(files(temp.resolve("archive"), "0031-").get(0), new byte[100]);
+    final CommandRun damaged = restore("archive", "a", "--to-instance=20");
+    assertRestored(20, damaged);
+    assertTrue(damaged.err().contains("revoke it again"), damaged.err());
+
+    archive(100, ConfigurationCodec.encode(revoking(100, 7L, 8L)));
+    archive(101, ConfigurationCodec.encode(revoking(101, 8L)));
+
+    assertEquals("", restore("archive", "b", "--to-instance=20").err());
+    assertEquals(List.of(8L), identity("b").agreed().revoked(), "7 was revoked by mistake");
+  }
+
+  private static Configuration revoking(final long instance, final Long... certificates) {
+    final Configuration first = Configuration.servers(1);
+    return first.next(
+        instance,
+        first.members(),
+        first.quorums(),
+        first.agreed().withRevoked(List.of(certificates)),
+        0);
+  }
+
+  private void archive(final long instance, final byte[] value) {
+    try (Archive archive = Archive.open(temp + "/archive", StoreOptions.DEFAULT);
+        ArchiveWriter writer = new ArchiveWriter(archive)) {
+      writer.append(instance, new UnsafeBuffer(value), 0, value.length);
+    }
   }
 
   @Test

@@ -39,8 +39,9 @@ import org.agrona.collections.MutableLong;
  * Creates the data directory of one node of a new cluster from the state of another cluster. A
  * single node must never be restored from a copy, because the copy lacks its later promises and
  * votes. A whole cluster can be restored safely if it gets a new cluster id and all its nodes start
- * with the same state. The state's instance and full hash are therefore part of the cluster's
- * fingerprint, and nodes that were restored differently do not begin a history together.
+ * with the same state. The state's instance, its full hash and the revocations are therefore part
+ * of the cluster's fingerprint, and nodes that were restored differently do not begin a history
+ * together.
  *
  * <p>The result is the directory of a node that has cast no votes. It starts without {@code
  * bootstrap}, so a node that the operator forgot to restore cannot start with an empty state.
@@ -55,7 +56,7 @@ public final class RestoredData {
    * Creates the directory atomically. It is assembled under a hidden name until it is approved.
    *
    * @param config the node's settings. Its data directory must be absent or empty.
-   * @param former the first configuration of the other cluster, or null if it is not known.
+   * @param revoked the ids of the certificates that the new cluster refuses.
    * @param progress receives the number of bytes verified and copied, up to twice the snapshot's
    *     length.
    * @param approval receives the settings with the new cluster's identity, and may block.
@@ -67,7 +68,7 @@ public final class RestoredData {
   public static boolean create(
       final NodeConfig config,
       final RestoreSource source,
-      final Configuration former,
+      final List<Long> revoked,
       final LongConsumer progress,
       final Predicate<NodeConfig> approval) {
     final SnapshotMetadata origin = source.end();
@@ -77,8 +78,12 @@ public final class RestoredData {
             .withDefaultApplicationName(origin.application())
             .withDefaultApplicationVersion(origin.applicationVersion());
     checkVersions(named, origin);
-    final Configuration last = origin.change() == null ? former : origin.change();
-    final List<Long> revoked = last == null ? List.of() : last.agreed().revoked();
+    if (config.tls() != null && revoked.contains(config.tls().own().certificateId())) {
+      throw new IllegalArgumentException(
+          "tls.certificate.file has been revoked, so the other nodes would refuse this one: run"
+              + " synod cert issue member "
+              + config.ownEndpoint());
+    }
     return write(
         restoredFrom(named, origin, source.fullHash(), revoked), source, progress, approval);
   }
@@ -179,21 +184,21 @@ public final class RestoredData {
     }
   }
 
-  /** The new cluster accepts the certificates of the former one, so it inherits the revocations. */
   private static NodeConfig restoredFrom(
       final NodeConfig config,
       final SnapshotMetadata backup,
       final long fullHash,
       final List<Long> revoked) {
+    final AgreedSettings agreed = config.configuration().agreed().withRevoked(revoked);
     final ByteBuffer fields =
-        ByteBuffer.allocate(4 * Long.BYTES)
+        ByteBuffer.allocate((4 + agreed.revoked().size()) * Long.BYTES)
             .putLong(backup.clusterId())
             .putLong(backup.instance())
             .putLong(backup.clusterTimeNs())
             .putLong(fullHash);
+    agreed.revoked().forEach(fields::putLong);
     // The version bits of a UUID keep the id from being 0, which means that there is no backup.
     final long backupId = UUID.nameUUIDFromBytes(fields.array()).getMostSignificantBits();
-    final AgreedSettings agreed = config.configuration().agreed().withRevoked(revoked);
     final Configuration first =
         config.configuration().withAgreedSettings(agreed).restoredFrom(backupId);
     return config.withIdentity(

@@ -135,7 +135,7 @@ class UnusualHostTest {
       RestoredData.create(
           NodeInternals.config(restored),
           RestoreSource.of(snapshot),
-          null,
+          List.of(),
           bytes -> {},
           settings -> true);
       SynodNode.launchOnCallerThread(restored, new EchoMachine()).close();

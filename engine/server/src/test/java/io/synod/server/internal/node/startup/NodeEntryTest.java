@@ -184,7 +184,7 @@ class NodeEntryTest {
       RestoredData.create(
           config,
           RestoreSource.of(files.findFirst().orElseThrow()),
-          null,
+          List.of(),
           bytes -> {},
           settings -> true);
     }
