@@ -172,6 +172,26 @@ class ClusteredServiceMachineTest {
   }
 
   @Test
+  void shouldFailATestOnlyIfTheServiceThrowsAfterChangingItsOwnState() {
+    final UnsafeBuffer balance = new UnsafeBuffer(new byte[1]);
+    service.onSave = publication -> publication.offer(balance);
+    harness.advanceTime(Duration.ofSeconds(1));
+
+    assertThrows(StateMachineException.class, () -> run(sender -> balance.getByte(1)));
+    final AssertionError error =
+        assertThrows(
+            AssertionError.class,
+            () ->
+                run(
+                    sender -> {
+                      balance.putByte(0, (byte) '4');
+                      balance.getByte(1);
+                    }));
+
+    assertTrue(error.getMessage().contains("after it had changed the state"), error::getMessage);
+  }
+
+  @Test
   void shouldNameEveryNullOfTheContext() throws ReflectiveOperationException {
     final Object context = service.cluster.context();
     final Throwable thrown =
@@ -260,6 +280,7 @@ class ClusteredServiceMachineTest {
     final List<String> loaded = new ArrayList<>();
     service.onSave =
         publication -> {
+          saved.clear();
           final Random random = new Random(2);
           while (publication.position() < 4L * publication.termBufferLength()) {
             final int length = random.nextInt(random.nextInt(200) == 0 ? bytes.length : 3000);

@@ -79,6 +79,13 @@ public interface SnapshotOutput {
   default void declareEmpty() {}
 
   /**
+   * Declares that the bytes written so far are bookkeeping that even a failed callback may change,
+   * such as a count of all commands. They are saved as usual, but the test kit and the simulator
+   * ignore them when they check that a callback has not thrown after changing the state.
+   */
+  default void endBookkeeping() {}
+
+  /**
    * Returns the application version whose format the state machine must write. In a node's
    * snapshots, this is the active version.
    *

@@ -213,6 +213,7 @@ public final class ServiceContainer<S extends ClusteredService> {
   public void save(final SnapshotOutput snapshot) {
     // A hash of the state ends the save at this prefix, and must not start the service.
     state.save(snapshot, true);
+    snapshot.endBookkeeping();
     final S started = service();
     explaining(
         () -> SnapshotChannel.save(state, snapshot, started::onTakeSnapshot, output::unsupported));

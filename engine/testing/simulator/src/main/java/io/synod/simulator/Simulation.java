@@ -39,7 +39,8 @@ import java.util.stream.Collectors;
  *
  * <p>A run fails if the state machine is not deterministic, if a snapshot does not restore the
  * state that was saved, if a callback throws an exception that is not {@linkplain #allowException
- * allowed}, or if an {@linkplain #invariant invariant} is violated.
+ * allowed}, if it throws {@linkplain #allowPartialChanges after changing the state}, or if an
+ * {@linkplain #invariant invariant} is violated.
  *
  * <p>The entries of a snapshot may come back in another order, if no result depends on it.
  *
@@ -70,6 +71,7 @@ public final class Simulation<M extends StateMachine> {
   private final List<Class<? extends Throwable>> allowed = new ArrayList<>();
   private Supplier<? extends CommandSource> commands;
   private CommandSource queries;
+  private boolean allowsPartialChanges;
   private Function<StateMachine, Throttle> throttles;
   private Function<byte[], String> formatter = Operation::show;
 
@@ -196,10 +198,22 @@ public final class Simulation<M extends StateMachine> {
    * its source nor an output invariant sees one.
    *
    * <p>By default an exception fails the run, because it is usually a bug. One at which the state
-   * machine {@linkplain Declaration#stoppingOn stops} always does.
+   * machine {@linkplain Declaration#stoppingOn stops} always does. An allowed exception still fails
+   * the run if its callback has {@linkplain #allowPartialChanges changed the state}.
    */
   public Simulation<M> allowException(final Class<? extends Throwable> exception) {
     allowed.add(Objects.requireNonNull(exception, "exception"));
+    return this;
+  }
+
+  /**
+   * Lets a callback throw an {@linkplain #allowException allowed} exception after it has changed
+   * the state, set or cancelled a timer, published an event or closed a session. As in production,
+   * those effects remain. By default such a callback fails the run, because the cluster keeps half
+   * of its work. The check saves a snapshot before each callback, if any exception is allowed.
+   */
+  public Simulation<M> allowPartialChanges() {
+    allowsPartialChanges = true;
     return this;
   }
 
@@ -295,6 +309,9 @@ public final class Simulation<M extends StateMachine> {
             this::violatedInvariant);
     outputInvariants.forEach((name, invariant) -> run.check(name, invariant.get()));
     allowed.forEach(run::allow);
+    if (!allowed.isEmpty() && !allowsPartialChanges) {
+      run.forbidPartialChanges();
+    }
     run.throttle(throttles);
     return run;
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
+import io.synod.api.EventContext;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
@@ -147,11 +148,73 @@ class FaultyMachineTest {
         report(
             simulation(Throwing::new)
                 .allowException(RuntimeException.class)
+                .allowPartialChanges()
                 .invariant("below 10", machine -> machine.count < 10));
 
     assertTrue(report.startsWith("an invariant does not hold: below 10"), report);
     assertTrue(
-        simulation(Throwing::new).allowException(RuntimeException.class).run(1).replies() > 3);
+        simulation(Throwing::new)
+                .allowException(RuntimeException.class)
+                .allowPartialChanges()
+                .run(1)
+                .replies()
+            > 3);
+  }
+
+  @Test
+  void shouldNameACommandThatThrowsAfterChangingTheState() {
+    final String report =
+        report(
+            simulation(Throwing::new)
+                .allowException(ArithmeticException.class)
+                .formatter(bytes -> "a transfer"));
+
+    assertTrue(report.startsWith("the state machine threw after it had changed the state"), report);
+    assertTrue(report.contains("[a transfer] threw java.lang.ArithmeticException"), report);
+  }
+
+  @Test
+  void shouldNameATimerThatThrowsAfterPublishing() {
+    final Supplier<Plain> machines =
+        () ->
+            new Plain() {
+              @Override
+              void afterCommand(final CommandContext context) {
+                context.schedule(7, 0);
+              }
+
+              @Override
+              public void onTimer(final EventContext context, final long timerId) {
+                context.publish(new UnsafeBuffer(new byte[1]), 0, 1);
+                throw new ArithmeticException();
+              }
+            };
+
+    final String report = report(simulation(machines).allowException(ArithmeticException.class));
+
+    assertTrue(report.startsWith("the state machine threw after it had published"), report);
+    assertTrue(report.contains("TIMER id=7 threw"), report);
+  }
+
+  @Test
+  void shouldContinueAfterAnAllowedExceptionThatHasChangedNothing() {
+    final AtomicLong rejections = new AtomicLong();
+    final Supplier<Plain> machines =
+        () ->
+            new Plain() {
+              @Override
+              void afterCommand(final CommandContext context) {
+                if (context.sequence() % 2 == 0) {
+                  count--;
+                  rejections.incrementAndGet();
+                  throw new ArithmeticException();
+                }
+              }
+            };
+
+    simulation(machines).allowException(ArithmeticException.class).run(1);
+
+    assertTrue(rejections.get() > 0);
   }
 
   @Test

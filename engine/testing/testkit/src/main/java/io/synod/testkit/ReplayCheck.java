@@ -39,6 +39,12 @@ final class ReplayCheck {
     }
   }
 
+  /** Receives a call that has thrown. The failure is null if the call was not one of the log. */
+  @FunctionalInterface
+  interface FailureHandler {
+    void onFailure(WatchedMachine.Failure failure, String call, Throwable thrown);
+  }
+
   private record Action(long instance, Consumer<Replica> call) {}
 
   private final List<Action> actions = new ArrayList<>();
@@ -46,6 +52,11 @@ final class ReplayCheck {
   private final byte[] firstSnapshot;
   private final byte[] firstSystemState;
   private final long firstTimeNs;
+
+  /** The replica that {@link #repeatLast} keeps, so that it applies each action only once. */
+  private Replica follower;
+
+  private int followed;
 
   /**
    * Begins at an applier's system state, and at a snapshot or, if that is null, the initial state.
@@ -66,6 +77,42 @@ final class ReplayCheck {
 
   void onQuery(final long instance, final String principal, final DirectBuffer query) {
     actions.add(new Action(instance, replica -> replica.ask(instance, principal, query)));
+  }
+
+  /**
+   * Repeats the last action on another state machine, and compares the states before and after each
+   * callback that throws. That is as good as watching the original, unless the test has changed the
+   * original directly or the state machine is not deterministic.
+   */
+  void repeatLast(final Supplier<StateMachine> machines, final FailureHandler handler) {
+    try {
+      if (follower == null) {
+        follower = new Replica(machines);
+      }
+      follower.watched.budget(0);
+      follower.applier.code().failureListener((callback, call, thrown) -> {});
+      while (followed < actions.size() - 1) {
+        actions.get(followed++).call.accept(follower);
+      }
+      follower.watched.takeFailure();
+      follower.watched.budget(Long.MAX_VALUE);
+      follower
+          .applier
+          .code()
+          .failureListener(
+              (callback, call, thrown) ->
+                  handler.onFailure(follower.watched.takeFailure(), call, thrown));
+      actions.get(followed++).call.accept(follower);
+    } catch (final RuntimeException e) {
+      // The test cannot be repeated, which verify() reports if the test cares.
+      forgetFollower();
+    }
+  }
+
+  /** Makes {@link #repeatLast} start again, for example with another release. */
+  void forgetFollower() {
+    follower = null;
+    followed = 0;
   }
 
   /** Each pass rules out a cause that would also fail the later passes. */
@@ -94,6 +141,7 @@ final class ReplayCheck {
   /** An applier whose state machine can be exchanged. */
   private final class Replica implements ReplySink {
     private final Supplier<StateMachine> machines;
+    private final WatchedMachine watched;
     private final CommandApplier applier;
     private final QueryInvoker queries;
     private StateMachine current;
@@ -111,7 +159,8 @@ final class ReplayCheck {
                   StateMachine.class.getClassLoader(),
                   new Class<?>[] {StateMachine.class},
                   (proxy, method, arguments) -> forward(method, arguments));
-      applier = new CommandApplier(forwarder, this);
+      watched = new WatchedMachine(forwarder);
+      applier = new CommandApplier(watched, this);
       applier.restore(configuration);
       SnapshotBytes.load(applier.systemState()::load, firstSystemState);
       applier.restore(0, firstTimeNs, 0);

@@ -62,10 +62,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * #START_TIME} and moves only when the test moves it. Sessions never expire by themselves.
  *
  * <p>If the state machine throws from a command, timer or session event, the method that caused the
- * call completes its action and then throws {@link StateMachineException}. As on a node, the
- * effects before the exception remain, and the harness stays usable. If a node would {@linkplain
- * Declaration#stoppingOn stop}, or a message is too long, every later action throws {@link
- * IllegalStateException}.
+ * call completes its action and then throws {@link StateMachineException}. The harness stays
+ * usable. Nothing is rolled back, so the method throws {@link AssertionError} instead if the
+ * callback had already changed the state, unless the test {@linkplain #allowPartialChanges allows
+ * that}. If a node would {@linkplain Declaration#stoppingOn stop}, or a message is too long, every
+ * later action throws {@link IllegalStateException}.
  *
  * <p>The state machine's {@link Lifecycle} is told that node 1 has started and leads. After each
  * action, the harness calls {@link Lifecycle#doWork} and applies the messages that it appends,
@@ -94,6 +95,7 @@ public final class StateMachineHarness<M extends StateMachine> {
 
   private Supplier<? extends M> machines;
   private M machine;
+  private WatchedMachine watched;
   private Metrics metrics;
   private CommandApplier applier;
   private LifecycleInvoker lifecycle;
@@ -105,6 +107,14 @@ public final class StateMachineHarness<M extends StateMachine> {
 
   /** The first exception of the current action after which a node would continue, or null. */
   private StateMachineException thrown;
+
+  /** The first callback of the current action that has thrown after a change, or null. */
+  private AssertionError partialChange;
+
+  private boolean allowsPartialChanges;
+
+  /** Whether a callback of the current instance has thrown while the state was not watched. */
+  private boolean needsRepeat;
 
   private StateMachineHarness(final Supplier<M> machines, final NodeContext settings) {
     this.machines = machines;
@@ -149,6 +159,22 @@ public final class StateMachineHarness<M extends StateMachine> {
       final Supplier<M> machines, final NodeContext settings) {
     ClientJvmFlags.check();
     return new StateMachineHarness<>(machines, settings);
+  }
+
+  /**
+   * Lets callbacks throw after they have changed the state, set or cancelled a timer, published an
+   * event or closed a session. As on a node, those effects remain. By default such a callback fails
+   * the test, because a cluster would keep half of its work.
+   *
+   * <p>The check compares snapshots. It saves one before each of a test's first callbacks, and
+   * later repeats the test's actions on a new state machine if a callback throws.
+   *
+   * @return this harness.
+   */
+  public StateMachineHarness<M> allowPartialChanges() {
+    allowsPartialChanges = true;
+    watched.budget(0);
+    return this;
   }
 
   /** Returns the current state machine. {@link #snapshotRoundTrip} replaces it. */
@@ -373,6 +399,9 @@ public final class StateMachineHarness<M extends StateMachine> {
       // This release may be unable to apply the earlier actions.
       replay = new ReplayCheck(configuration(version), applier, snapshot.clone());
     }
+    if (release != machines) {
+      replay.forgetFollower();
+    }
     machines = release;
     continueWith(started, version);
     return snapshot;
@@ -526,10 +555,12 @@ public final class StateMachineHarness<M extends StateMachine> {
   private void attach(final Started<M> target, final int version) {
     machine = target.machine();
     metrics = target.metrics();
+    watched = new WatchedMachine(machine);
+    watched.budget(allowsPartialChanges ? 0 : WatchedMachine.DEFAULT_BUDGET);
     final Capture capture = new Capture();
     applier =
         new CommandApplier(
-            machine,
+            watched,
             capture,
             capture,
             (number, timeNs, buffer, offset, length) -> events.add(copy(buffer, offset, length)));
@@ -547,6 +578,28 @@ public final class StateMachineHarness<M extends StateMachine> {
     if (callback != Callback.QUERY && thrown == null) {
       thrown = new StateMachineException(call, cause);
     }
+    final WatchedMachine.Failure failed = watched.takeFailure();
+    if (failed != null && !allowsPartialChanges) {
+      checkUnchanged(failed, call, cause);
+      needsRepeat |= !failed.isCompared();
+    }
+  }
+
+  private void checkUnchanged(
+      final WatchedMachine.Failure failed, final String call, final Throwable cause) {
+    if (failed != null && failed.change() != null && partialChange == null) {
+      partialChange =
+          new AssertionError(
+              call
+                  + failed.input()
+                  + " threw "
+                  + cause
+                  + " after it had "
+                  + failed.change()
+                  + "; a node rolls nothing back, so validate before the first change, or call"
+                  + " allowPartialChanges() if this is intended",
+              cause);
+    }
   }
 
   /** A node only warns of a message that is too long, but a test should not overlook it. */
@@ -559,7 +612,12 @@ public final class StateMachineHarness<M extends StateMachine> {
   /** Ends an action. */
   private void rethrow() {
     final StateMachineException first = thrown;
+    final AssertionError partial = partialChange;
     thrown = null;
+    partialChange = null;
+    if (partial != null) {
+      throw partial;
+    }
     if (first != null) {
       throw first;
     }
@@ -613,6 +671,10 @@ public final class StateMachineHarness<M extends StateMachine> {
     } finally {
       batch.clear();
     }
+    if (needsRepeat && partialChange == null) {
+      replay.repeatLast(() -> newMachine(machines), this::checkUnchanged);
+    }
+    needsRepeat = false;
   }
 
   private long after(final Duration duration) {

@@ -259,6 +259,7 @@ class StateMachineHarnessTest {
 
   @Test
   void shouldKeepThePartialEffectsOfAFailedCommand() {
+    harness.allowPartialChanges();
     final StateMachineException e =
         assertThrows(StateMachineException.class, () -> command("fail"));
 
@@ -281,6 +282,7 @@ class StateMachineHarnessTest {
               }
             },
         new NodeContext());
+    harness.allowPartialChanges();
     command("timer 1 2 2");
 
     final StateMachineException e =
@@ -312,6 +314,7 @@ class StateMachineHarnessTest {
 
   @Test
   void shouldCheckDeterminismOnRequest() {
+    harness.allowPartialChanges();
     command("add");
     assertThrows(StateMachineException.class, () -> command("fail"));
     harness.verifyReplay();

@@ -75,6 +75,7 @@ public final class ExecutionCheck {
   private final Set<Long> stateHashes = new HashSet<>();
   private final Set<Long> snapshots = new HashSet<>();
   private Predicate<Throwable> isExpected = InjectedException::explains;
+  private boolean forbidsPartialChanges;
   private long appliedThrough;
   private long clusterTimeNs;
   private List<byte[]> diverged = List.of();
@@ -88,6 +89,15 @@ public final class ExecutionCheck {
   /** Lets the state machines throw further exceptions without failing the run. */
   public void expect(final Predicate<Throwable> exceptions) {
     isExpected = isExpected.or(exceptions);
+  }
+
+  /** Lets a state machine throw an expected exception only before it has changed anything. */
+  public void forbidPartialChanges() {
+    forbidsPartialChanges = true;
+  }
+
+  boolean forbidsPartialChanges() {
+    return forbidsPartialChanges;
   }
 
   boolean isExpected(final Throwable exception) {

@@ -16,6 +16,7 @@ import io.synod.server.internal.statemachine.ApplicationMetrics;
 import io.synod.server.internal.statemachine.SnapshotBytes;
 import io.synod.server.internal.statemachine.SnapshotDigest;
 import io.synod.server.internal.statemachine.SnapshotHash;
+import io.synod.server.internal.statemachine.StateProbe;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.history.AppliedEvent;
 import io.synod.simulator.internal.history.Operation;
@@ -215,9 +216,9 @@ public final class SimulatedMachine implements StateMachine {
     if (isOutputWrong.test(context.instance())) {
       context.push(NO_SESSION, buffer, offset, length);
     }
-    call(
+    apply(
         () -> current.onCommand(watched.of(context), buffer, offset, length),
-        context.instance(),
+        context,
         () ->
             "session="
                 + context.sessionId()
@@ -272,18 +273,18 @@ public final class SimulatedMachine implements StateMachine {
         0,
         "",
         message);
-    callAndCheck(
+    applyAndCheck(
         () -> current.onLeaderMessage(watched.of(context), buffer, offset, length),
-        context.instance(),
+        context,
         () -> "message [" + message + "]");
   }
 
   @Override
   public void onVersionActivated(final EventContext context, final int version) {
     check.onActivated(context.instance(), context.clusterTimeNs(), version);
-    callAndCheck(
+    applyAndCheck(
         () -> current.onVersionActivated(watched.of(context), version),
-        context.instance(),
+        context,
         () -> "activation of version=" + version);
   }
 
@@ -303,7 +304,7 @@ public final class SimulatedMachine implements StateMachine {
     lastQuery = query;
     final long before = isChecked ? exactHash(context.applicationVersion()) : 0;
     try {
-      callAndCheck(
+      call(
           () -> current.onQuery(context, buffer, offset, length),
           context.instance(),
           () -> "query [" + Operation.show(query) + "]");
@@ -311,6 +312,7 @@ public final class SimulatedMachine implements StateMachine {
       if (isChecked) {
         requireUnchanged(before, context, query);
       }
+      checkException();
     }
   }
 
@@ -392,15 +394,59 @@ public final class SimulatedMachine implements StateMachine {
       final String principal,
       final Runnable call) {
     check.onEvent(node, context.instance(), context.clusterTimeNs(), kind, id, principal, "");
-    callAndCheck(call, context.instance(), () -> kind + " id=" + id);
+    applyAndCheck(call, context, () -> kind + " id=" + id);
   }
 
-  private void callAndCheck(
-      final Runnable callback, final long instance, final Supplier<String> occasion) {
+  private void applyAndCheck(
+      final Runnable callback, final EventContext context, final Supplier<String> occasion) {
     try {
-      call(callback, instance, occasion);
+      apply(callback, context, occasion);
     } finally {
       checkException();
+    }
+  }
+
+  /** Makes a call of the log, which must not throw after it has changed the state. */
+  private void apply(
+      final Runnable callback, final EventContext context, final Supplier<String> occasion) {
+    if (!check.forbidsPartialChanges()) {
+      call(callback, context.instance(), occasion);
+      return;
+    }
+    final long before = new StateProbe(context.applicationVersion()).hash(current);
+    try {
+      call(callback, context.instance(), occasion);
+    } catch (final Throwable ex) {
+      if (ex.equals(thrown) && unexpected == null) {
+        final String change = isChanged(before, context) ? "changed the state" : watched.effect;
+        if (change != null) {
+          unexpected =
+              new SimulationFailure(
+                  "the state machine threw after it had "
+                      + change
+                      + ": node="
+                      + node
+                      + " instance="
+                      + context.instance()
+                      + " "
+                      + occasion.get()
+                      + " threw "
+                      + ex
+                      + "\n  A real node rolls nothing back, so validate before the first change."
+                      + " If this is intended, call Simulation.allowPartialChanges.",
+                  ex);
+        }
+      }
+      throw ex;
+    }
+  }
+
+  private boolean isChanged(final long before, final EventContext context) {
+    try {
+      return new StateProbe(context.applicationVersion()).hash(current) != before;
+    } catch (final RuntimeException ex) {
+      // The state could be saved before the callback.
+      return true;
     }
   }
 
@@ -436,7 +482,11 @@ public final class SimulatedMachine implements StateMachine {
 
   /** Forwards the state machine's actions to the real context, and reports them to the check. */
   private final class Watched extends ForwardingContext {
+    /** What the current callback has changed outside the state machine, or null. */
+    String effect;
+
     Watched of(final EventContext real) {
+      effect = null;
       forwardTo(real);
       return this;
     }
@@ -445,6 +495,7 @@ public final class SimulatedMachine implements StateMachine {
     public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {
       final boolean isSet = super.schedule(timerId, deadlineNs, intervalNs);
       if (isSet) {
+        effect = "set a timer";
         check.onSchedule(node, timerId, deadlineNs, intervalNs);
       }
       return isSet;
@@ -453,7 +504,17 @@ public final class SimulatedMachine implements StateMachine {
     @Override
     public void cancel(final long timerId) {
       super.cancel(timerId);
+      effect = "cancelled a timer";
       check.onCancel(node, timerId);
+    }
+
+    @Override
+    public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
+      final boolean isPublished = super.publish(buffer, offset, length);
+      if (isPublished) {
+        effect = "published an event";
+      }
+      return isPublished;
     }
 
     @Override
@@ -467,6 +528,7 @@ public final class SimulatedMachine implements StateMachine {
     public void closeSession(final long sessionId) {
       check.onCloseSession(node, sessionId);
       super.closeSession(sessionId);
+      effect = "closed a session";
     }
   }
 }

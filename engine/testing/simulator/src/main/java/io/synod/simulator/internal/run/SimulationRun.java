@@ -226,6 +226,11 @@ public final class SimulationRun {
     checker.executions().expect(type::isInstance);
   }
 
+  /** Fails the run if a callback throws an allowed exception after it has changed the state. */
+  public void forbidPartialChanges() {
+    checker.executions().forbidPartialChanges();
+  }
+
   /** Gives each node its state machine's throttle. Call this method before {@link #run}. */
   public void throttle(final Function<StateMachine, Throttle> ofMachine) {
     throttles = ofMachine;
