@@ -13,9 +13,10 @@ replicas: 3
 # Identifies the cluster to its nodes and clients. A restored cluster needs a new one.
 clusterId: 1
 
-# Whether the first install creates the cluster, with a Job that runs synod bootstrap. If a tool
-# applies the output of helm template, set this to false after the cluster has started.
-bootstrap: true
+# Whether an install runs synod bootstrap in a Job. Use this only for a disposable cluster: after
+# the loss of all volumes, a reinstall, a rollback or Argo CD would silently create it again.
+# Otherwise run the command once yourself: kubectl exec synod-0 -- synod bootstrap
+bootstrap: false
 
 # Makes the bootstrap create the cluster from an archive or a backup, instead of an empty one.
 restore:
@@ -48,7 +49,7 @@ archiver:
     limits:
       memory: 768Mi
 
-# Any node settings, such as {durability: durable}. A change restarts the pods one by one.
+# Any node settings, such as {session.limit: 4096}. A change restarts the pods one by one.
 # For production we recommend {warm.up: auto}. A pod then compiles its code before it votes, and
 # takes up to a minute longer to become ready.
 settings: {}

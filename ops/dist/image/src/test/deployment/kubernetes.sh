@@ -107,7 +107,7 @@ set_up() {
 
 install_cluster() {
   follow kubernetes 'create namespace' 'synod init cluster' 'synod init cluster --clients operator' \
-    --wait '--wait -f values.yaml'
+    'helm install synod' 'helm install -f values.yaml synod'
   follow kubernetes 'create secret generic s3' KEY_ID=... KEY_ID=key \
     KEY=... "KEY=secret --from-literal=AWS_ENDPOINT_URL=http://$GATEWAY:8333" \
     'kubectl exec deploy' 'await kubectl exec deploy'
@@ -144,11 +144,13 @@ lose_restored_disk() {
   operator members replace 3 --timeout 4m
 }
 
+# No install may create a cluster by default, because it cannot tell that the volumes were lost.
 restore_backup() {
   operator backup - >backup.zip
   helm uninstall synod
   kubectl delete pvc -l app.kubernetes.io/instance=synod
-  helm install synod $CHART -f values.yaml --set clusterId=9,bootstrap=false
+  helm install synod $CHART -f values.yaml --set clusterId=9
+  prints 'No resources found' kubectl get jobs
   for n in 0 1 2; do await prints bootstrap kubectl logs synod-$n; done
   follow kubernetes 'restore --from -'
   follow backup 'cluster/*/*.properties' id=8 id=9
@@ -182,15 +184,18 @@ check_chart() {
   local each values=(--set secret=a --set-json 'settings={"feed.max.bytes":2000000000,"driver.tuning":false}'
     --set archiver.to=/archive/a,archiver.claim=b,restore.from=/archive/a,restore.claim=c)
   helm lint --strict $CHART
+  # Tools such as Argo CD apply this output again and again.
   helm template other $CHART "${values[@]}" >rendered.yaml
-  for each in 'TUNING: "false"' 'BYTES: "2000000000"' 'kind: NetworkPolicy'; do grep "$each" rendered.yaml; done
+  prints '^0$' grep -c 'kind: Job' rendered.yaml
+  helm template other $CHART "${values[@]}" --set bootstrap=true >rendered.yaml
+  for each in 'TUNING: "false"' 'BYTES: "2000000000"' 'kind: NetworkPolicy' 'kind: Job'; do grep "$each" rendered.yaml; done
   kubectl apply --dry-run=server --warnings-as-errors -f rendered.yaml
   for each in --set --set-json; do prints ':20270101"' helm template x $CHART $each image.tag=20270101; done
   for each in settings.bootstrap=true 'settings.node\.id=1' replica=5 replicas=0 archiver.to=/archive/a; do
     prints "meet the specifications of the schema" helm template x $CHART --set "$each"
   done
   prints 'data-synod-2 is left from an earlier cluster' \
-    helm install synod $CHART --dry-run=server --take-ownership --set replicas=2
+    helm install synod $CHART --dry-run=server --take-ownership --set replicas=2,bootstrap=true
 }
 
 further_steps() {

@@ -126,7 +126,7 @@ trap 'save_logs >"$WORK/nodes.log" 2>&1 || :' EXIT
 
 step "set up" set_up
 step "install" install_cluster
-step "load" trading :
+step "load" trading prints durability=durable operator settings list
 step "kill the leader" trading kill_leader
 step "replace a node that has lost its disk" trading replace_node
 step "upgrade" trading upgrade

@@ -1,7 +1,7 @@
 {{- /*
-The pod template outlives the install, so it cannot allow a bootstrap. This Job does instead. It is
-not a post-install hook, because helm install --wait runs hooks only after the pods are ready.
-A reinstall or a rollback runs it again, which does nothing while any pod has its data.
+A chart cannot tell a first install from one after the loss of all volumes, so this Job is off by
+default. It is not a post-install hook, because helm install --wait runs hooks only after the pods
+are ready. A reinstall or a rollback runs it again, which does nothing while any pod has its data.
 */}}
 {{- if and .Values.bootstrap .Release.IsInstall }}
 {{- /* The Job asks only the pods below replicas, so it would overlook the data of any other pod. */}}
