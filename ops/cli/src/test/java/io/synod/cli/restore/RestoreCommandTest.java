@@ -14,6 +14,7 @@ import io.synod.archive.StoreOptions;
 import io.synod.cli.CommandRun;
 import io.synod.cli.SumMachine;
 import io.synod.cli.TestJournal;
+import io.synod.net.tls.Identity;
 import io.synod.paxos.AgreedSettings;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
@@ -31,9 +32,13 @@ import io.synod.server.internal.storage.journal.RedoFile;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -306,6 +311,26 @@ class RestoreCommandTest {
 
     assertEquals("", restore("archive", "b", "--to-instance=20").err());
     assertEquals(List.of(8L), identity("b").agreed().revoked(), "7 was revoked by mistake");
+  }
+
+  @Test
+  void shouldNotRestoreANodeWhoseCertificateIsRevoked() throws Exception {
+    final Path node = temp.resolve("cluster/node-1");
+    assertEquals(0, CommandRun.of("init", temp + "/cluster", "--hosts=127.0.0.1").exitCode());
+    try (InputStream file = Files.newInputStream(node.resolve("tls.crt"))) {
+      final Certificate own = CertificateFactory.getInstance("X.509").generateCertificate(file);
+      final long id = Identity.of((X509Certificate) own).certificateId();
+      archive(CHOSEN + 1, ConfigurationCodec.encode(revoking(CHOSEN + 1, id)));
+    }
+
+    assertRefused(
+        restore(
+            "archive",
+            "new",
+            "--to-instance=20",
+            "--set=application.name=SumMachine",
+            node + "/node.properties"),
+        "has been revoked");
   }
 
   private static Configuration revoking(final long instance, final Long... certificates) {

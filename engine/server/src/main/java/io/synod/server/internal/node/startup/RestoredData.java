@@ -81,8 +81,7 @@ public final class RestoredData {
     if (config.tls() != null && revoked.contains(config.tls().own().certificateId())) {
       throw new IllegalArgumentException(
           "tls.certificate.file has been revoked, so the other nodes would refuse this one: run"
-              + " synod cert issue member "
-              + config.ownEndpoint());
+              + " synod cert renew for this node, and copy its new tls.crt and tls.key here");
     }
     return write(
         restoredFrom(named, origin, source.fullHash(), revoked), source, progress, approval);
