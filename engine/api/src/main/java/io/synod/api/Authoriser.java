@@ -20,7 +20,10 @@ public interface Authoriser {
     COMMAND,
     /** A query, which only reads the state. */
     QUERY,
-    /** A connection that reads the event feed. It is checked once, with an empty buffer. */
+    /**
+     * A connection that reads the event feed. It is checked once, with an empty buffer. Allowing it
+     * is not enough: a client also needs {@code feed.readers} or an {@link EventFilter}.
+     */
     FEED
   }
 

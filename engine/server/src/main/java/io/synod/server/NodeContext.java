@@ -234,6 +234,14 @@ public final class NodeContext {
     return with(NodeSettings.FEED_MAX_BYTES, value);
   }
 
+  /**
+   * Sets {@code feed.readers}, the clients that may read the event feed if there is no {@linkplain
+   * #eventFilter filter}. By default only operators may. The name {@code *} stands for all clients.
+   */
+  public NodeContext feedReaders(final String... principals) {
+    return with(NodeSettings.FEED_READERS, String.join(",", principals));
+  }
+
   /** Sets {@code idle.strategy}, which determines how the node's thread waits for work. */
   public NodeContext idleStrategy(final IdleStrategyType value) {
     return with(NodeSettings.IDLE_STRATEGY, value);
@@ -286,7 +294,10 @@ public final class NodeContext {
     return this;
   }
 
-  /** Sets the filter for the event feed. By default every subscriber reads every event. */
+  /**
+   * Sets the filter for the event feed, which every client may then subscribe to. Without a filter,
+   * only operators and the {@linkplain #feedReaders readers} may, and they read every event.
+   */
   public NodeContext eventFilter(final EventFilter value) {
     builder().eventFilter(value);
     return this;

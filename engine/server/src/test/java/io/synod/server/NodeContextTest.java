@@ -154,6 +154,7 @@ class NodeContextTest {
         "reply.buffer.length=1000000 | must be a power of two",
         "preferred.leaders=1,9 | names 9, which is not a server",
         "preferred.leaders=one | must be a comma-separated list of node ids",
+        "feed.readers=audit kafka | must be * or the names of clients, separated by commas",
         "feed.max.bytes=1 | must be 0 or at least 16777216",
         "http.port=base | must be a port, auto or off",
         "bind.address=h:0 | must not have port 0"

@@ -41,7 +41,7 @@ public record Identity(long clusterId, Role role, String name, BigInteger serial
   public enum Role {
     /** Replicates the log, and serves clients and operators. */
     MEMBER,
-    /** Opens sessions and reads the event feed. */
+    /** Opens sessions, and reads the event feed if it has been given that. */
     CLIENT,
     /** Uses the admin API, and reads the log. */
     OPERATOR,

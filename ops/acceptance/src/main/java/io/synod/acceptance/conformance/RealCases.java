@@ -176,7 +176,7 @@ final class RealCases implements AutoCloseable {
               3,
               Counter::new,
               node ->
-                  node.set("feed.max.bytes", 16 << 20)
+                  node.feedReaders("*")
                       .set("session.timeout.ms", 60_000)
                       .set("lease.ms", 100));
     }

@@ -63,7 +63,7 @@ class SecureClusterTest {
     root = temp.resolve("cluster");
     synod(
         0,
-        "init %s --hosts=%s,%s,%s/witness --set=cluster.id=1 --set=profile=small --set=feed.max.bytes=16MiB --set=election.timeout.ms=2s"
+        "init %s --hosts=%s,%s,%s/witness --set=cluster.id=1 --set=profile=small --set=feed.readers=app --set=election.timeout.ms=2s"
             .formatted(root, cluster.endpoint(1), cluster.endpoint(2), cluster.endpoint(3)));
     for (final String party : PARTIES) {
       deliver(party);

@@ -832,6 +832,12 @@ public final class NodeConfig {
     return feedMaxBytes() > 0 && self().member().isLearner();
   }
 
+  /** Returns true if {@code feed.readers} gives a principal the event feed. */
+  public boolean isFeedReader(final String principal) {
+    final List<String> readers = List.of(get(NodeSettings.FEED_READERS).strip().split("\\s*,\\s*"));
+    return readers.contains("*") || readers.contains(principal);
+  }
+
   public long feedMaxBytes() {
     return get(NodeSettings.FEED_MAX_BYTES);
   }

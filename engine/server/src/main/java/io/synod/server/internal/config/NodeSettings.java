@@ -1,5 +1,6 @@
 package io.synod.server.internal.config;
 
+import io.synod.net.protocol.ClientName;
 import static io.synod.server.internal.config.Setting.choice;
 import static io.synod.server.internal.config.Setting.flag;
 import static io.synod.server.internal.config.Setting.number;
@@ -463,6 +464,17 @@ public final class NodeSettings {
               + " data.dir/feed, for subscribers and for processes that tail its Chronicle Queue. If"
               + " 0, the node has no event feed.");
 
+  public static final Setting<String> FEED_READERS =
+      add(
+          text(
+              "feed.readers",
+              "comma-separated list of principals, or *",
+              "",
+              NodeSettings::checkPrincipals),
+          "The clients that may read every event of the feed, or * for all clients. Operators"
+              + " need not be listed. If the application has an event filter, every client may"
+              + " subscribe, and the filter decides what it reads. Use the same value on every node.");
+
   public static final Setting<Long> FEED_CONNECTION_LIMIT =
       add(
           number("feed.connection.limit", "connections", 1024L, 8, 1 << 16),
@@ -510,6 +522,12 @@ public final class NodeSettings {
     return value.matches("|\\s*\\d{1,5}\\s*(,\\s*\\d{1,5}\\s*)*")
         ? null
         : "must be a comma-separated list of node ids";
+  }
+
+  private static String checkPrincipals(final String value) {
+    return value.matches("\\s*(|\\*|%1$s(\\s*,\\s*%1$s)*)\\s*".formatted(ClientName.REGEX))
+        ? null
+        : "must be * or the names of clients, separated by commas, such as audit,kafka";
   }
 
   private static String checkAdminBindAddress(final String value) {

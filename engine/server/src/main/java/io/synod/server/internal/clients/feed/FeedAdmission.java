@@ -27,6 +27,7 @@ public final class FeedAdmission {
 
   private final Authoriser authoriser;
   private final EventFilter filter;
+  private final Predicate<String> isReader;
   private final InputView input = new InputView();
   private final Predicate<Identity> isAccepted;
   private final TimeShare.Party party = new TimeShare.Party(Callback.AUTHORISER);
@@ -38,12 +39,17 @@ public final class FeedAdmission {
   /**
    * Creates the gate.
    *
-   * @param authoriser null if every client may read.
-   * @param filter null if a client may read every event.
+   * @param authoriser may refuse a subscriber, but cannot give it the feed. It may be null.
+   * @param filter null if a subscriber reads every event.
+   * @param isReader tells whether a principal has been given the feed.
    * @param isAccepted false for a revoked certificate or a removed member. Any thread may call it.
    */
   public FeedAdmission(
-      final Authoriser authoriser, final EventFilter filter, final Predicate<Identity> isAccepted) {
+      final Authoriser authoriser,
+      final EventFilter filter,
+      final Predicate<String> isReader,
+      final Predicate<Identity> isAccepted) {
+    this.isReader = isReader;
     this.authoriser = authoriser;
     this.filter = filter;
     this.isAccepted = isAccepted;
@@ -81,10 +87,20 @@ public final class FeedAdmission {
   CompletableFuture<Optional<String>> decide(
       final Identity peer, final boolean claimsMembership, final String statedName) {
     final Optional<String> refusal = checkIdentity(peer, statedName);
-    if (refusal.isPresent() || isMember(peer, claimsMembership) || authoriser == null) {
+    if (refusal.isPresent() || isMember(peer, claimsMembership)) {
       return CompletableFuture.completedFuture(refusal);
     }
     final String principal = principal(peer, statedName);
+    if (filter == null && !isOperator(peer, statedName) && !isReader.test(principal)) {
+      return CompletableFuture.completedFuture(
+          Optional.of(
+              principal
+                  + " has not been given the event feed; add it to feed.readers on every node, or"
+                  + " give the application an event filter"));
+    }
+    if (authoriser == null) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
     final CompletableFuture<Optional<String>> verdict = new CompletableFuture<>();
     final boolean isQueued = waiting.offer(code -> verdict.complete(authorise(code, principal)));
     hasWaiting = true;
@@ -105,6 +121,11 @@ public final class FeedAdmission {
 
   private static boolean isMember(final Identity peer, final boolean claimsMembership) {
     return peer == null ? claimsMembership : peer.role() == Identity.Role.MEMBER;
+  }
+
+  /** Without TLS an operator has no way to name itself, so it is a caller that states no name. */
+  private static boolean isOperator(final Identity peer, final String statedName) {
+    return peer == null ? statedName.isEmpty() : peer.role() == Identity.Role.OPERATOR;
   }
 
   private static String principal(final Identity peer, final String statedName) {

@@ -37,7 +37,7 @@ public final class NodeFeed implements AutoCloseable {
       final NodeLogger logger) {
     this.config = config;
     newest = config.latestConfiguration();
-    admission = new FeedAdmission(config.authoriser(), config.eventFilter(), this::isAccepted);
+    admission = new FeedAdmission(config.authoriser(), config.eventFilter(), config::isFeedReader, this::isAccepted);
     feed =
         config.hasFeed()
             ? new EventFeed(

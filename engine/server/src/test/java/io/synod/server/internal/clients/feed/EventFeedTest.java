@@ -51,7 +51,7 @@ class EventFeedTest {
   @TempDir private Path directory;
 
   private final List<String> logged = new CopyOnWriteArrayList<>();
-  private final FeedAdmission admission = new FeedAdmission(null, null, peer -> true);
+  private final FeedAdmission admission = new FeedAdmission(null, null, name -> true, peer -> true);
   private TestPort port;
 
   @BeforeEach

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
 import static io.synod.server.internal.clients.listener.TestPort.TIMEOUT_MS;
 import static io.synod.test.Await.await;
@@ -199,6 +200,29 @@ class FeedServerTest {
     final ClientContext operator =
         context("unused", node).tls(authority.issue(Role.OPERATOR, "app"));
     assertDenied(subscribe(operator, checker), "FEED is not for operator/app");
+  }
+
+  /** An authoriser that only restricts commands allows the feed, and must not open it thereby. */
+  @ParameterizedTest
+  @CsvSource({"true, false", "true, true", "false, false"})
+  void shouldServeOnlyOperatorsAndReadersWithoutAFilter(
+      final boolean hasTls, final boolean hasAuthoriser) throws Exception {
+    authoriser = hasAuthoriser ? (operation, principal, buffer, offset, length) -> null : null;
+    final Node node = start(hasTls);
+    publish(node, 1, 1, 8);
+
+    final Checker stranger = new Checker();
+    assertDenied(subscribe(context("bob", node).name("bob"), stranger), "add it to feed.readers");
+    assertEquals(0, stranger.last);
+
+    final ClientContext operator = context("unused", node);
+    if (hasTls) {
+      operator.tls(authority.issue(Role.OPERATOR, "bob"));
+    }
+    for (final ClientContext allowed : List.of(context("ann", node).name("ann"), operator)) {
+      final Checker checker = new Checker();
+      poll(subscribe(allowed, checker), () -> checker.last == 1);
+    }
   }
 
   @Test
@@ -462,7 +486,7 @@ class FeedServerTest {
         new TestPort(
             id, hasTls ? authority.context(Role.MEMBER, "node:" + id) : null, TestPort.ROOMY);
     final FeedAdmission admission =
-        new FeedAdmission(authoriser, filter, peer -> !revoked.contains(peer.name()));
+        new FeedAdmission(authoriser, filter, name -> !name.equals("bob"), peer -> !revoked.contains(peer.name()));
     final FeedSettings settings =
         new FeedSettings(
             CLUSTER,
