@@ -39,7 +39,7 @@ def free_port():
 def venue(tmp_path_factory):
     """The directory of a running exchange with one node, the instrument ACME and two accounts."""
     directory = tmp_path_factory.mktemp("cluster") / "venue"
-    settings = "--set profile=small --set feed.max.bytes=256MiB --clients operator,ann,bob"
+    settings = "--set profile=small --clients operator,ann,bob"
     run_synod(
         "init", directory, "--example", "--hosts", f"127.0.0.1:{free_port()}", *settings.split()
     )

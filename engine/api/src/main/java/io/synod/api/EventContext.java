@@ -92,7 +92,8 @@ public interface EventContext {
   /**
    * Publishes an event, such as a trade, to the cluster's event feed. Events are numbered
    * consecutively from 1. A subscriber receives each event exactly once and in order, even across
-   * failovers, as long as a node still retains it ({@code feed.max.bytes}).
+   * failovers, as long as a node still retains it. By default each node keeps the newest events in
+   * a share of its disk ({@code feed.max.bytes}).
    *
    * @param buffer the event, which is copied before the call returns.
    * @param length the event's length in bytes.

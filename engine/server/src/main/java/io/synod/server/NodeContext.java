@@ -228,7 +228,7 @@ public final class NodeContext {
 
   /**
    * Sets {@code feed.max.bytes}, the disk space for published events: at least 16 MiB, or 0 for no
-   * event feed.
+   * event feed. The default is a share of the file system, of at most 1 GiB.
    */
   public NodeContext feedMaxBytes(final long value) {
     return with(NodeSettings.FEED_MAX_BYTES, value);

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -407,6 +408,24 @@ class FeedTest {
           TransportException.class, () -> SynodNode.launchOnCallerThread(context, new Publisher()));
 
       assertTrue(Files.isDirectory(events));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldStoreEventsWithoutASetting(final boolean subscribesFirst) {
+    try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server")) {
+      cluster.start(1, true, new Publisher());
+      final SynodClient client = connect(cluster, 1);
+      assertFalse(Files.exists(directory.resolve("node-1").resolve("feed")));
+      final Follower follower = new Follower();
+      try (FeedSubscriber feed = FeedSubscriber.connect(cluster.clientContext(1), 1, follower)) {
+        if (subscribesFirst) {
+          cluster.await("admission", () -> feed.poll() >= 0 && feed.connectionProblem().isEmpty());
+        }
+        publish(cluster, client, 5, 8);
+        cluster.await("the events", () -> feed.poll() >= 0 && follower.last == 5);
+      }
     }
   }
 

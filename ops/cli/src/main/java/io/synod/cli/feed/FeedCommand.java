@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Prints a cluster's events, one per line, in order and exactly once, even if"
           + " nodes fail. Events are printed in hex unless the application has a formatter.",
-      "The nodes must set feed.max.bytes. Ctrl-C prints a summary and exits."
+      "A client must be among the nodes' feed.readers. Ctrl-C prints a summary and exits."
     })
 public final class FeedCommand implements Callable<Integer> {
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);

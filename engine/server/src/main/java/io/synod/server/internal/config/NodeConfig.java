@@ -829,7 +829,7 @@ public final class NodeConfig {
 
   /** Returns whether the node has a feed. A witness applies no commands, so it never has one. */
   public boolean hasFeed() {
-    return feedMaxBytes() > 0 && self().member().isLearner();
+    return isFeedEnabled() && self().member().isLearner();
   }
 
   /** Returns true if {@code feed.readers} gives a principal the event feed. */
@@ -838,7 +838,17 @@ public final class NodeConfig {
     return readers.contains("*") || readers.contains(principal);
   }
 
+  public boolean isFeedEnabled() {
+    return !FeedBudget.isZero(get(NodeSettings.FEED_MAX_BYTES));
+  }
+
+  /** Returns true if the operator has not sized the feed, so the service may well not use it. */
+  public boolean isFeedAutomatic() {
+    return get(NodeSettings.FEED_MAX_BYTES).equals(FeedBudget.AUTO);
+  }
+
+  /** Returns the budget of the feed. This may ask the file system for its size. */
   public long feedMaxBytes() {
-    return get(NodeSettings.FEED_MAX_BYTES);
+    return FeedBudget.bytes(get(NodeSettings.FEED_MAX_BYTES), dataDirectory());
   }
 }

@@ -4,7 +4,6 @@ import io.synod.net.protocol.ClientName;
 import static io.synod.server.internal.config.Setting.choice;
 import static io.synod.server.internal.config.Setting.flag;
 import static io.synod.server.internal.config.Setting.number;
-import static io.synod.server.internal.config.Setting.optionalNumber;
 import static io.synod.server.internal.config.Setting.optionalPath;
 import static io.synod.server.internal.config.Setting.powerOfTwo;
 import static io.synod.server.internal.config.Setting.text;
@@ -50,7 +49,6 @@ public final class NodeSettings {
   private static final long MIB = 1024 * KIB;
   private static final long HOUR_MS = 3_600_000;
   private static final int MAX_MTU = 65_504;
-  private static final long MIN_FEED_BYTES = 16 * MIB;
 
   private static final List<Setting<?>> TABLE = new ArrayList<>();
 
@@ -457,12 +455,14 @@ public final class NodeSettings {
           "The private file with a token that allows only reading the status and the metrics, for"
               + " Prometheus and the console. Without TLS and this token, anybody may read.");
 
-  public static final Setting<Long> FEED_MAX_BYTES =
+  public static final Setting<String> FEED_MAX_BYTES =
       add(
-          optionalNumber("feed.max.bytes", "bytes", MIN_FEED_BYTES),
+          text("feed.max.bytes", "bytes, 0 or at least " + FeedBudget.MIN_BYTES + ", or auto", FeedBudget.AUTO, FeedBudget::check),
           "The maximum total length of the published events that this node keeps in"
-              + " data.dir/feed, for subscribers and for processes that tail its Chronicle Queue. If"
-              + " 0, the node has no event feed.");
+              + " data.dir/feed, for subscribers and for processes that tail its Chronicle Queue. The"
+              + " oldest events yield to new ones. With auto, they take up to a sixteenth of the file"
+              + " system, but at most 1 GiB, or 64 MiB on tmpfs, and the feed opens at its first use."
+              + " If 0, the node has no event feed and discards the events.");
 
   public static final Setting<String> FEED_READERS =
       add(

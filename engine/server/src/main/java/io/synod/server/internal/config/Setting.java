@@ -45,18 +45,6 @@ public record Setting<T>(
         "");
   }
 
-  /** An integer that is at least {@code min}, or the default of 0, which disables a feature. */
-  static Setting<Long> optionalNumber(final String name, final String unit, final long min) {
-    final String bounds = "0 or at least " + min;
-    return new Setting<>(
-        name,
-        unit + ", " + bounds,
-        0L,
-        numberParser(unit),
-        value -> value == 0 || value >= min ? null : "must be " + bounds,
-        "");
-  }
-
   static Setting<Long> powerOfTwo(
       final String name,
       final String unit,

@@ -89,7 +89,7 @@ class SettingSourcesTest {
     "journal.max.bytes, 256MiB, 268435456",
     "journal.max.bytes, 1.5 GiB, 1610612736",
     "journal.max.bytes, 8388607TiB, 9223370937343148032",
-    "feed.max.bytes, 16384KiB, 16777216",
+    "segment.length, 16384KiB, 16777216",
     "snapshot.interval.ms, 200ms, 200",
     "snapshot.interval.ms, 0.25s, 250",
     "snapshot.interval.ms, 0.0s, 0",

@@ -187,7 +187,7 @@ public final class FeedConnection implements AutoCloseable {
     if (isUnreached && !isRefused) {
       failure = reason + "; check that the node is running and that this is its address";
     } else if (isWithoutFeed() && stream.welcome().status() == Greeting.Status.NOT_OFFERED) {
-      failure = "it stores no events; set feed.max.bytes on the nodes";
+      failure = "it is a witness or has turned its feed off; set feed.max.bytes=auto on the nodes";
     } else {
       failure = reason;
     }

@@ -34,15 +34,15 @@ final class EventBuffer implements EventSink {
   /** The rest of the buffer is left for the events of the instance that is being applied. */
   private static final int HIGH_WATER_MARK = CAPACITY / 4 * 3;
 
-  private final OneToOneRingBuffer ring =
-      new OneToOneRingBuffer(
-          new UnsafeBuffer(
-              ByteBuffer.allocateDirect(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH)));
   private final EventMessage message = new EventMessage();
   private final EventGate gate;
   private final LongPredicate lacks;
   private final Consumer<BooleanSupplier> syncer;
 
+  /** Null until it is allocated, so that a service without events does not pay for it. */
+  private volatile OneToOneRingBuffer ring;
+
+  private Runnable onAllocated = () -> {};
   private volatile boolean hasReader;
   private Runnable backPressure = YieldingIdleStrategy.INSTANCE::idle;
   private long reportedThrough;
@@ -60,7 +60,7 @@ final class EventBuffer implements EventSink {
    */
   EventBuffer(
       final LongPredicate lacks, final Consumer<BooleanSupplier> syncer, final EventSpill spill) {
-    gate = new EventGate(ring, spill, lacks);
+    gate = new EventGate(spill, lacks);
     this.lacks = lacks;
     this.syncer = syncer;
   }
@@ -72,6 +72,7 @@ final class EventBuffer implements EventSink {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
+    allocate();
     final int index = claim(EventMessage.lengthOf(length));
     if (index < 0) {
       skipped++;
@@ -92,6 +93,7 @@ final class EventBuffer implements EventSink {
    */
   void onPublished(final long through) {
     if (through > reportedThrough) {
+      allocate();
       final int index = ring.tryClaim(MARK, Long.BYTES);
       if (index > 0) {
         ring.buffer().putLong(index, through);
@@ -105,7 +107,7 @@ final class EventBuffer implements EventSink {
 
   @Override
   public boolean hasRoom() {
-    return ring.size() <= HIGH_WATER_MARK || !hasReader;
+    return ring == null || ring.size() <= HIGH_WATER_MARK || !hasReader;
   }
 
   @Override
@@ -128,8 +130,8 @@ final class EventBuffer implements EventSink {
 
   @Override
   public void sync() {
-    final long end = ring.producerPosition();
-    syncer.accept(() -> gate.hasPassed(end));
+    final long end = ring == null ? 0 : ring.producerPosition();
+    syncer.accept(() -> end == 0 || gate.hasPassed(ring, end));
   }
 
   @Override
@@ -144,12 +146,28 @@ final class EventBuffer implements EventSink {
 
   /** Passes buffered messages to a handler, as {@link EventGate#read} does. */
   int read(final ControlledMessageHandler handler, final int limit, final boolean hasGap) {
-    return gate.read(handler, limit, hasGap);
+    return ring == null ? 0 : gate.read(ring, handler, limit, hasGap);
   }
 
   /** Sets whether the feed's thread is running. Only then does the node wait for room. */
   void hasReader(final boolean value) {
     hasReader = value;
+  }
+
+  /** Sets what the node's thread does when the first message is about to be buffered. */
+  void onAllocated(final Runnable listener) {
+    onAllocated = listener;
+  }
+
+  /** Allocates the memory unless that has happened. Only the node's thread may call this method. */
+  void allocate() {
+    if (ring == null) {
+      ring =
+          new OneToOneRingBuffer(
+              new UnsafeBuffer(
+                  ByteBuffer.allocateDirect(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH)));
+      onAllocated.run();
+    }
   }
 
   private int claim(final int length) {

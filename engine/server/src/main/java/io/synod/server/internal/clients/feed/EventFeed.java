@@ -1,5 +1,9 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.net.socket.SocketStream;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
 import io.synod.client.internal.feed.FeedAccess;
@@ -37,6 +41,9 @@ import org.agrona.concurrent.IdleStrategy;
  * the node's {@link EventQueue}, from which the {@link FeedServer} serves subscribers. If this node
  * has missed events, for example because it installed a snapshot, the thread first fetches them
  * from the other nodes.
+ *
+ * <p>A feed can wait for its first event or subscriber. Until then it has no files and no buffer,
+ * and its only thread is parked.
  */
 public final class EventFeed implements AutoCloseable {
   /** The name of the feed's directory within the data directory. */
@@ -65,7 +72,8 @@ public final class EventFeed implements AutoCloseable {
   private final FeedAdmission admission;
   private final FeedNodes sources;
   private final EventRequests requests;
-  private final SideFunction storage;
+  private final Queue<SocketStream> arrivals = new ConcurrentLinkedQueue<>();
+  private final ThreadWorker opener = new ThreadWorker("synod-open-events");
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
   private final Runnable faultReporter = NodeThread.repeatable(this::reportFault);
@@ -75,6 +83,10 @@ public final class EventFeed implements AutoCloseable {
   private final RuntimeException tornWrite =
       new IllegalStateException("the heap was full while a file was being written");
 
+  /** Null until the first attempt to open the feed has ended. */
+  private volatile SideFunction storage;
+
+  private volatile boolean isWanted;
   private volatile Throwable fault;
   private EventQueue queue;
   private volatile EventOrder order;
@@ -129,8 +141,53 @@ public final class EventFeed implements AutoCloseable {
     spill = new EventSpill(settings, freeSpace, () -> queue.deleteOldest());
     buffer = new EventBuffer(this::lacks, this::sync, spill);
     members = settings.members();
-    storage =
-        new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
+    final Supplier<SideFunction> attempt =
+        () -> new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
+    if (settings.opensOnDemand()) {
+      // The first events must not be dropped while the queue is being opened.
+      buffer.hasReader(true);
+      buffer.onAllocated(this::onDemand);
+      // A thread that the node's thread started later would inherit its pinned core.
+      opener.start(() -> openOnDemand(attempt));
+      listener.serve(Service.FEED, this::onFirstSubscriber);
+    } else {
+      buffer.allocate();
+      storage = attempt.get();
+    }
+  }
+
+  /** Returns true if a data directory may hold stored events. */
+  public static boolean hasEvents(final Path dataDirectory) {
+    return EventQueue.hasEvents(dataDirectory.resolve(DIRECTORY));
+  }
+
+  private void onFirstSubscriber(final SocketStream stream) {
+    arrivals.add(stream);
+    onDemand();
+  }
+
+  private void onDemand() {
+    isWanted = true;
+    opener.wake();
+  }
+
+  private void openOnDemand(final Supplier<SideFunction> attempt) {
+    while (!isWanted && isRunning) {
+      opener.idle();
+    }
+    try {
+      if (isWanted) {
+        storage = attempt.get();
+      }
+    } finally {
+      if (order == null) {
+        buffer.hasReader(false);
+        listener.serve(Service.FEED, null);
+        while (!arrivals.isEmpty()) {
+          arrivals.remove().close();
+        }
+      }
+    }
   }
 
   /** Until this succeeds, the buffer keeps the first events, and later ones must be fetched. */
@@ -148,6 +205,7 @@ public final class EventFeed implements AutoCloseable {
       server =
           new FeedServer(
               listener,
+              arrivals,
               admission,
               settings.connectionLimit(),
               queue,
@@ -202,7 +260,7 @@ public final class EventFeed implements AutoCloseable {
       return "serves no subscribers of its event feed: take a thread dump to see where synod-feed-server is blocked";
     }
     if (order == null) {
-      return storage.problem();
+      return storage == null ? "" : storage.problem();
     }
     return problem.isEmpty() ? spill.problem() : problem;
   }
@@ -217,8 +275,10 @@ public final class EventFeed implements AutoCloseable {
   /** Stores the events that are still buffered, and then stops the feed's thread. */
   @Override
   public void close() {
-    storage.close();
     isRunning = false;
+    opener.wake();
+    opener.join();
+    CloseHelper.close(storage);
     if (order != null) {
       worker.join();
     }
@@ -227,7 +287,10 @@ public final class EventFeed implements AutoCloseable {
 
   /** A feed that has failed or has no disk space cannot take the place of another, either. */
   private boolean lacks(final long through) {
-    return order == null || !problem.isEmpty() || (through > 0 && through >= order.next());
+    if (order == null) {
+      return storage != null || through > 0;
+    }
+    return !problem.isEmpty() || (through > 0 && through >= order.next());
   }
 
   /**
@@ -235,6 +298,9 @@ public final class EventFeed implements AutoCloseable {
    * of space fails the snapshot instead, because the disks of all nodes tend to fill up together.
    */
   private void sync(final BooleanSupplier isStored) {
+    if (isWanted) {
+      opener.join();
+    }
     if (order == null) {
       return;
     }

@@ -18,7 +18,6 @@ final class EventGate {
   /** The spill is read faster than it is written, so that it becomes empty under load. */
   private static final int SPILL_READ_FACTOR = 4;
 
-  private final OneToOneRingBuffer ring;
   private final EventSpill spill;
   private final LongPredicate lacks;
   private final EventMessage message = new EventMessage();
@@ -37,8 +36,7 @@ final class EventGate {
   private volatile long discardedAfter;
 
   /** Creates an open gate. {@code lacks} tells whether the feed has yet to store an event. */
-  EventGate(final OneToOneRingBuffer ring, final EventSpill spill, final LongPredicate lacks) {
-    this.ring = ring;
+  EventGate(final EventSpill spill, final LongPredicate lacks) {
     this.spill = spill;
     this.lacks = lacks;
   }
@@ -63,7 +61,7 @@ final class EventGate {
   }
 
   /** Whether all messages before a position in the ring have passed, other than held ones. */
-  boolean hasPassed(final long position) {
+  boolean hasPassed(final OneToOneRingBuffer ring, final long position) {
     return isHolding() || (ring.consumerPosition() >= position && spill.isEmpty());
   }
 
@@ -72,10 +70,10 @@ final class EventGate {
    *
    * @param hasGap whether the handler refuses messages until it has fetched earlier events.
    */
-  int read(final ControlledMessageHandler handler, final int limit, final boolean hasGap) {
+  int read(final OneToOneRingBuffer ring, final ControlledMessageHandler handler, final int limit, final boolean hasGap) {
     target = handler;
     final int passed =
-        spill.isEmpty() ? readRing(limit) : spill.read(passer, SPILL_READ_FACTOR * limit);
+        spill.isEmpty() ? readRing(ring, limit) : spill.read(passer, SPILL_READ_FACTOR * limit);
     final boolean blocksRing = hasGap || isHolding() || (passed > 0 && !spill.isEmpty());
     if (blocksRing && ring.size() > ring.capacity() / 2) {
       return passed + ring.controlledRead(spiller, limit);
@@ -85,7 +83,7 @@ final class EventGate {
   }
 
   /** Skipping the padding at the ring's end counts as work, because messages follow it. */
-  private int readRing(final int limit) {
+  private int readRing(final OneToOneRingBuffer ring, final int limit) {
     final long before = ring.consumerPosition();
     final int count = ring.controlledRead(passer, limit);
     return ring.consumerPosition() > before ? Math.max(1, count) : 0;

@@ -251,6 +251,15 @@ final class EventQueue implements AutoCloseable {
     Files.deleteIfExists(directory.resolve(BOOT));
   }
 
+  /** Returns false if a directory is known to have no file with events. */
+  static boolean hasEvents(final Path directory) {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.anyMatch(file -> file.toString().endsWith(SingleChronicleQueue.SUFFIX));
+    } catch (final IOException | UncheckedIOException e) {
+      return Files.exists(directory);
+    }
+  }
+
   private EventDocument newDocument() {
     return new EventDocument(settings.clusterId(), salt);
   }

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -47,7 +46,7 @@ final class FeedServer extends SelectorLoop {
   private final EventPage live;
   private final EventPage history;
   private final EventPage redacted;
-  private final Queue<SocketStream> arrivals = new ConcurrentLinkedQueue<>();
+  private final Queue<SocketStream> arrivals;
   private final FairShare<Subscriber> shares = new FairShare<>();
   private final List<Subscriber> subscribers = new ArrayList<>();
   private final Consumer<SelectionKey> onReady = this::onReady;
@@ -72,6 +71,7 @@ final class FeedServer extends SelectorLoop {
 
   FeedServer(
       final Listener listener,
+      final Queue<SocketStream> arrivals,
       final FeedAdmission admission,
       final int limit,
       final EventQueue queue,
@@ -81,6 +81,7 @@ final class FeedServer extends SelectorLoop {
       throws IOException {
     super("synod-feed-server", logger);
     this.listener = listener;
+    this.arrivals = arrivals;
     this.admission = admission;
     this.limit = limit;
     this.order = order;
@@ -100,6 +101,8 @@ final class FeedServer extends SelectorLoop {
           arrivals.add(stream);
           selector.wakeup();
         });
+    // The connection that has opened the feed is already waiting.
+    selector.wakeup();
   }
 
   /** Announces that events have been stored. Any thread may call this. */

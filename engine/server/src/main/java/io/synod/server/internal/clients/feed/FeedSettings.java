@@ -11,6 +11,7 @@ import java.nio.file.Path;
  * @param reserveBytes the disk space to leave free.
  * @param connectionLimit the most connections of subscribers.
  * @param members the nodes that store events when the feed starts.
+ * @param opensOnDemand whether the feed waits for the first event or subscriber before it opens.
  */
 public record FeedSettings(
     long clusterId,
@@ -18,4 +19,17 @@ public record FeedSettings(
     long maxBytes,
     long reserveBytes,
     int connectionLimit,
-    FeedMembers members) {}
+    FeedMembers members,
+    boolean opensOnDemand) {
+
+  /** Describes a feed that opens at once. */
+  FeedSettings(
+      final long clusterId,
+      final Path directory,
+      final long maxBytes,
+      final long reserveBytes,
+      final int connectionLimit,
+      final FeedMembers members) {
+    this(clusterId, directory, maxBytes, reserveBytes, connectionLimit, members, false);
+  }
+}

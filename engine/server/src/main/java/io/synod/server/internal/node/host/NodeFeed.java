@@ -105,7 +105,8 @@ public final class NodeFeed implements AutoCloseable {
         config.feedMaxBytes(),
         config.diskReserveBytes(),
         connections,
-        members(config, config.latestConfiguration()));
+        members(config, config.latestConfiguration()),
+        config.isFeedAutomatic() && !EventFeed.hasEvents(config.dataDirectory()));
   }
 
   /** A node that was just removed may still hold events that this one lacks. */

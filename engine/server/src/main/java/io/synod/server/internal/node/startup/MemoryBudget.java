@@ -1,5 +1,6 @@
 package io.synod.server.internal.node.startup;
 
+import io.synod.server.internal.clients.feed.EventFeed;
 import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
@@ -61,10 +62,16 @@ public final class MemoryBudget {
   private final Values configured;
   private final long machineBytes;
   private final long timerBytes;
+  private final long feedBytes;
 
   public MemoryBudget(final NodeConfig config, final StateMachine machine) {
     this.config = config;
     configured = config::get;
+    final boolean isFeedInUse =
+        config.isFeedAutomatic()
+            ? EventFeed.hasEvents(config.dataDirectory())
+            : config.isFeedEnabled();
+    feedBytes = isFeedInUse ? FEED_DIRECT : 0;
     final boolean hasState = config.self().member().isLearner();
     machineBytes = hasState ? machine.declaration().maxHeapBytes() : 0;
     // An unused state machine has no old table.
@@ -148,7 +155,7 @@ public final class MemoryBudget {
         item(
             NodeSettings.REPLY_BUFFER_LENGTH,
             ConnectionLimits.backlogBudget(values.applyAsLong(NodeSettings.REPLY_BUFFER_LENGTH))),
-        item(NodeSettings.FEED_MAX_BYTES, config.feedMaxBytes() > 0 ? FEED_DIRECT : 0),
+        new Item(NodeSettings.FEED_MAX_BYTES.name(), feedBytes),
         item(
             NodeSettings.REPLY_CACHE_BYTES, 2 * values.applyAsLong(NodeSettings.REPLY_CACHE_BYTES)),
         item(

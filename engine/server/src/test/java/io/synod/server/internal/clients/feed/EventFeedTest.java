@@ -89,6 +89,42 @@ class EventFeedTest {
   }
 
   @Test
+  void shouldCreateNothingUntilTheFirstEventAndThenLoseNone() {
+    directory = directory.resolve("on-demand");
+    final FeedSettings onDemand =
+        new FeedSettings(1, directory, 64 << 20, 0, 8, settings().members(), true);
+    try (EventFeed feed = feed(onDemand, FreeSpaceProbe.SYSTEM)) {
+      feed.onPublished(0);
+      feed.events().sync();
+      assertFalse(feed.events().isIncomplete(0));
+      assertEquals("", feed.problem());
+    }
+    assertFalse(Files.exists(directory));
+
+    try (EventFeed feed = feed(onDemand, FreeSpaceProbe.SYSTEM)) {
+      publish(feed.events(), 1, 1);
+      feed.events().sync();
+      assertFalse(feed.events().isIncomplete(1));
+    }
+    try (EventFeed feed = feed(onDemand, FreeSpaceProbe.SYSTEM)) {
+      publish(feed.events(), 1, MANY);
+    }
+    assertEquals(LongStream.rangeClosed(1, MANY).boxed().toList(), tail());
+  }
+
+  @Test
+  void shouldWarnAndNotHoldUpTheNodeIfItCannotOpenOnDemand() throws IOException {
+    final Path file = Files.createFile(directory.resolve("file"));
+    final FeedSettings onDemand =
+        new FeedSettings(1, file.resolve("feed"), 64 << 20, 0, 8, settings().members(), true);
+    try (EventFeed feed = feed(onDemand, FreeSpaceProbe.SYSTEM)) {
+      publish(feed.events(), 1, MANY);
+      feed.events().sync();
+      assertTrue(feed.problem().contains("runs without its event feed"), feed::problem);
+    }
+  }
+
+  @Test
   void shouldStoreOnlyTheConfirmedEventsOfAReplay() {
     try (EventFeed feed = holdingFeed()) {
       publish(feed.events(), 1, 5);
