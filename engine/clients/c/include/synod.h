@@ -51,7 +51,10 @@ enum synod_code {
     SYNOD_E_EVICTED = -11,  /**< The command has run, but its outcome is no longer cached. */
     SYNOD_E_REPLY_TOO_LONG = -12, /**< The command was applied, but its reply is too long. */
     SYNOD_E_TIMEOUT = -13,        /**< The query has no result, and has had no effect. */
-    SYNOD_E_FAILED = -14 /**< The state machine threw, so the command may be applied in part. */
+    SYNOD_E_FAILED = -14, /**< The state machine threw, so the command may be applied in part. */
+
+    /** The feed has stopped for good, because the cluster cannot vouch for its earlier events. */
+    SYNOD_E_HISTORY = -15
 };
 
 /** Returns a constant text that describes a code and its remedy. */
@@ -250,7 +253,7 @@ SYNOD_API synod_status_t synod_client_status(const synod_client_t *client);
 SYNOD_API bool synod_client_token(const synod_client_t *client, char token[SYNOD_TOKEN_SIZE]);
 
 /**
- * Creates a subscriber of the event feed, which connects while it is polled.
+ * Creates a subscriber in the cluster's current history, which connects while it is polled.
  *
  * @param from the number of the first event, from 1, or 0 for the next one that is published.
  * @return the same as synod_client_open.
@@ -258,14 +261,33 @@ SYNOD_API bool synod_client_token(const synod_client_t *client, char token[SYNOD
 SYNOD_API int synod_feed_open(synod_feed_t **feed, const synod_options_t *options, int64_t from,
                               synod_error_t *error);
 
+/**
+ * Like synod_feed_open, but continues at a saved position. Unless the cluster still has the events
+ * before that position, a poll fails with SYNOD_E_HISTORY.
+ *
+ * @param history the result of synod_feed_history, or 0 to accept the current history.
+ * @param from the result of synod_feed_next at the same time.
+ */
+SYNOD_API int synod_feed_resume(synod_feed_t **feed, const synod_options_t *options,
+                                int64_t history, int64_t from, synod_error_t *error);
+
 /** Returns the number of the next event, or 0 while it is unknown. Save it to continue later. */
 SYNOD_API int64_t synod_feed_next(const synod_feed_t *feed);
 
 /**
- * Returns the id of the history to which the events belong, or 0 until a node has answered. Save
- * it with the event number, because every bootstrap and every restore begins another history.
+ * Returns the id of the history to which the events belong, or 0 while it is unknown. Save it with
+ * the event number, because every bootstrap, restore and unsafe recovery begins another history.
  */
 SYNOD_API int64_t synod_feed_history(const synod_feed_t *feed);
+
+/**
+ * After SYNOD_E_HISTORY, returns the last event that is the same in the cluster's current history,
+ * or 0 if none is. Discard what you have derived from later ones, and resume after it.
+ *
+ * @param history receives the id of the current history, unless it is NULL.
+ * @return -1 if the feed has not stopped with that code.
+ */
+SYNOD_API int64_t synod_feed_last_safe(const synod_feed_t *feed, int64_t *history);
 
 /* These work like the client's functions with the same names. */
 SYNOD_API void synod_feed_close(synod_feed_t *feed);

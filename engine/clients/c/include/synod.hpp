@@ -223,11 +223,17 @@ class feed
 {
 public:
     feed(const synod_options_t &options, int64_t from, handlers functions)
+        : feed(options, 0, from, std::move(functions))
+    {
+    }
+
+    /// Continues at the saved results of history() and next().
+    feed(const synod_options_t &options, int64_t history, int64_t from, handlers functions)
         : state_(std::make_unique<state>(std::move(functions)))
     {
         synod_options_t bound = state_->bind(options);
         synod_error_t failure;
-        if (synod_feed_open(&state_->handle, &bound, from, &failure) < 0)
+        if (synod_feed_resume(&state_->handle, &bound, history, from, &failure) < 0)
             throw error(failure.code, failure.message);
     }
 
@@ -241,6 +247,7 @@ public:
     void interest(synod_interest_t &result) { synod_feed_interest(get(), &result); }
     int64_t next() const { return synod_feed_next(get()); }
     int64_t history() const { return synod_feed_history(get()); }
+    int64_t last_safe(int64_t *id = nullptr) const { return synod_feed_last_safe(get(), id); }
     const char *problem() const { return synod_feed_problem(get()); }
     synod_feed_t *get() const noexcept { return state_->handle; }
 

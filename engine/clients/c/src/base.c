@@ -23,6 +23,8 @@ const char *synod_strerror(int code)
         return "the session has ended; open a new client";
     case SYNOD_E_LOST:
         return "events are lost; set on_lost to continue after them";
+    case SYNOD_E_HISTORY:
+        return "the cluster has lost earlier events; resume after synod_feed_last_safe";
     case SYNOD_E_NOT_SENT:
         return "the command was not sent; it is safe to send it again";
     case SYNOD_E_UNKNOWN:

@@ -265,7 +265,7 @@ size_t synod_conn_room(struct conn *conn)
 }
 
 bool synod_conn_append(struct conn *conn, uint16_t schema_id, uint16_t template_id,
-                       uint16_t block_length, size_t extra)
+                       uint16_t version, uint16_t block_length, size_t extra)
 {
     size_t length = HEADER_SIZE + block_length + extra;
     if (synod_conn_room(conn) < LENGTH_SIZE + length)
@@ -278,7 +278,7 @@ bool synod_conn_append(struct conn *conn, uint16_t schema_id, uint16_t template_
     session_messageHeader_set_blockLength(&header, block_length);
     session_messageHeader_set_templateId(&header, template_id);
     session_messageHeader_set_schemaId(&header, schema_id);
-    session_messageHeader_set_version(&header, session_messageHeader_sbe_schema_version());
+    session_messageHeader_set_version(&header, version);
     memset(data + LENGTH_SIZE + HEADER_SIZE, 0, block_length);
     conn->out.end += LENGTH_SIZE + length;
     return true;

@@ -67,7 +67,7 @@ struct frame {
  */
 #define ENCODE(type, encoder, conn, extra)                                                         \
     (synod_conn_append(conn, type##_sbe_schema_id(), type##_sbe_template_id(),                     \
-                       type##_sbe_block_length(), extra) &&                                        \
+                       type##_sbe_schema_version(), type##_sbe_block_length(), extra) &&           \
      type##_wrap_for_encode(encoder, (conn)->out.data,                                             \
                             (conn)->out.end - type##_sbe_block_length() - (extra),                 \
                             (conn)->out.end))
@@ -106,7 +106,7 @@ size_t synod_conn_room(struct conn *conn);
 
 /* Use ENCODE instead. */
 bool synod_conn_append(struct conn *conn, uint16_t schema_id, uint16_t template_id,
-                       uint16_t block_length, size_t extra);
+                       uint16_t version, uint16_t block_length, size_t extra);
 
 /* Writes as many queued frames as the socket takes. */
 void synod_conn_flush(struct conn *conn);

@@ -44,6 +44,7 @@
 struct source {
     struct conn conn;
     int64_t from;     /* Of the last request. */
+    int64_t history;  /* That of the last request, or the one that the node has announced since. */
     int64_t tried_at; /* It has not provided the event with this number. */
     int64_t lacks;    /* It never will provide the event with this number. */
     bool is_refused;
@@ -59,6 +60,9 @@ struct synod_feed {
     bool was_served; /* From then on a refusal may pass, as when a certificate is renewed. */
     int stop_code;
     synod_error_t problem;
+
+    int64_t history;                 /* That of the delivered events, or 0 while it is unknown. */
+    int64_t safe_history, last_safe; /* Where the user can resume after SYNOD_E_HISTORY. */
 
     int64_t next;  /* The next event to deliver, or 0 while that is unknown. */
     int64_t ahead; /* The first event after a gap that some node has, or NO_GAP. */
@@ -94,7 +98,9 @@ static void send_request(synod_feed_t *feed, struct source *source)
     uint32_t length = feed->cluster.name_length;
     if (ENCODE(feed_request, &message, &source->conn, LENGTH_SIZE + length) &&
         feed_request_flags(&message, &flags)) {
+        source->history = feed->history;
         feed_request_set_from(&message, source->from);
+        feed_request_set_historyId(&message, source->history);
         feed_requestFlags_set_follow(&flags, source == feed->live);
         feed_request_put_name(&message, feed->cluster.name, length);
         source->sent_ns = feed->now_ns;
@@ -238,22 +244,60 @@ static int on_refusal(struct source *source, const struct frame *frame)
                       "refused the subscriber: %.*s", SPAN_ARGS(reason));
 }
 
+static void on_history(synod_feed_t *feed, struct source *source, int64_t id, int64_t last_safe)
+{
+    if (source->history == feed->history && feed->next - 1 > last_safe) {
+        feed->safe_history = id;
+        feed->last_safe = last_safe;
+        stop(feed, synod_fail(&feed->problem, SYNOD_E_HISTORY,
+                              "cannot continue at event %" PRId64
+                              ", because the cluster has lost or never had earlier events: the "
+                              "last safe event is %" PRId64
+                              ". Discard what was derived from later ones, and continue at event "
+                              "%" PRId64 " of history %" PRId64,
+                              feed->next, last_safe, last_safe + 1, id));
+    } else if (source->history == feed->history) {
+        feed->history = id;
+    }
+    source->history = id;
+}
+
+/* A node of release 0.1 sends a shorter block, and knows only the history of its welcome. */
+static int on_members(synod_feed_t *feed, struct source *source, const struct frame *frame)
+{
+    struct feed_members message;
+    struct span data;
+    if (frame->block_length < feed_members_historyId_encoding_offset() ||
+        !feed_members_wrap_for_decode(&message, frame->body, 0, frame->block_length, frame->version,
+                                      frame->length) ||
+        !synod_frame_data(frame, &data) ||
+        !synod_cluster_update(&feed->cluster, feed_members_configuration(&message), data))
+        return synod_conn_malformed(&source->conn);
+    int64_t id = source->conn.history;
+    int64_t last_safe = source->history == 0 || source->history == id ? INT64_MAX : 0;
+    if (frame->block_length >= feed_members_sbe_block_length()) {
+        id = feed_members_historyId(&message);
+        last_safe = feed_members_lastSafeEvent(&message);
+    }
+    if (id < 0 || last_safe < 0)
+        return synod_conn_malformed(&source->conn);
+    on_history(feed, source, id, last_safe);
+    return 0;
+}
+
 static int on_frame(synod_feed_t *feed, struct source *source, const struct frame *frame)
 {
-    struct feed_members members;
-    struct span data;
     switch (frame->template_id) {
     case FEED_EVENT_SBE_TEMPLATE_ID:
-        return on_event(feed, source, frame);
     case FEED_POSITION_SBE_TEMPLATE_ID:
-        return on_position(feed, source, frame);
+        if (source->history != feed->history)
+            return synod_fail(&source->conn.error, E_BROKEN, "is in an earlier history");
+        return frame->template_id == FEED_EVENT_SBE_TEMPLATE_ID ? on_event(feed, source, frame)
+                                                                : on_position(feed, source, frame);
     case FEED_REFUSAL_SBE_TEMPLATE_ID:
         return on_refusal(source, frame);
     case FEED_MEMBERS_SBE_TEMPLATE_ID:
-        if (!DECODE(feed_members, &members, frame) || !synod_frame_data(frame, &data) ||
-            !synod_cluster_update(&feed->cluster, feed_members_configuration(&members), data))
-            return synod_conn_malformed(&source->conn);
-        return 0;
+        return on_members(feed, source, frame);
     default:
         return 0; /* A later release has added the message. */
     }
@@ -309,6 +353,8 @@ static int receive(synod_feed_t *feed, struct source *source)
 static int poll_source(synod_feed_t *feed, struct source *source)
 {
     int work = receive(feed, source);
+    if (feed->stop_code)
+        return 0;
     if (work < 0) {
         on_failure(feed, source);
         return 1;
@@ -453,6 +499,9 @@ static int init(synod_feed_t *feed, const synod_options_t *options, int64_t from
         return synod_fail(
             error, SYNOD_E_INVALID,
             "a feed needs on_message, and an event number from 1, or 0 for the next one");
+    if (feed->history < 0)
+        return synod_fail(error, SYNOD_E_INVALID,
+                          "the history must be a result of synod_feed_history, or 0");
     if (synod_cluster_init(&feed->cluster, options, error) < 0)
         return error->code;
     size_t size = INPUT_CAPACITY + OUTPUT_CAPACITY;
@@ -472,11 +521,18 @@ static int init(synod_feed_t *feed, const synod_options_t *options, int64_t from
 int synod_feed_open(synod_feed_t **feed, const synod_options_t *options, int64_t from,
                     synod_error_t *error)
 {
+    return synod_feed_resume(feed, options, 0, from, error);
+}
+
+int synod_feed_resume(synod_feed_t **feed, const synod_options_t *options, int64_t history,
+                      int64_t from, synod_error_t *error)
+{
     synod_error_t ignored;
     error = error ? error : &ignored;
     *feed = calloc(1, sizeof **feed);
     if (!*feed)
         return synod_fail(error, SYNOD_E_SYSTEM, "there is no memory for the feed");
+    (*feed)->history = history;
     int result = init(*feed, options, from, error);
     if (result < 0) {
         synod_feed_close(*feed);
@@ -502,7 +558,14 @@ int64_t synod_feed_next(const synod_feed_t *feed)
 
 int64_t synod_feed_history(const synod_feed_t *feed)
 {
-    return feed->cluster.history;
+    return feed->history;
+}
+
+int64_t synod_feed_last_safe(const synod_feed_t *feed, int64_t *history)
+{
+    if (history)
+        *history = feed->safe_history;
+    return feed->stop_code == SYNOD_E_HISTORY ? feed->last_safe : -1;
 }
 
 const char *synod_feed_problem(const synod_feed_t *feed)

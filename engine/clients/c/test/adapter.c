@@ -172,7 +172,7 @@ static void start(struct adapter *adapter, char *line, bool is_feed)
         .on_message = is_feed ? on_message : NULL,
         .on_lost = on_lost,
     };
-    int64_t from = is_feed ? next_number(&line) : 0;
+    int64_t from = is_feed ? next_number(&line) : 0, history = 0;
     while (*line) {
         char *option = next_field(&line), *value = option + strcspn(option, "=");
         if (*value)
@@ -191,9 +191,11 @@ static void start(struct adapter *adapter, char *line, bool is_feed)
             adapter->slow_ms = (int)next_number(&value);
         } else if (strcmp(option, "name") == 0) {
             options.name = value;
+        } else if (strcmp(option, "history") == 0) {
+            history = next_number(&value);
         }
     }
-    if (is_feed ? synod_feed_open(&adapter->feed, &options, from, &adapter->error)
+    if (is_feed ? synod_feed_resume(&adapter->feed, &options, history, from, &adapter->error)
                 : synod_client_open(&adapter->client, &options, &adapter->error))
         print_error(adapter);
 }
@@ -287,6 +289,10 @@ static void poll_once(struct adapter *adapter)
         snprintf(adapter->error.message, sizeof adapter->error.message, "%s",
                  adapter->client ? synod_client_problem(adapter->client)
                                  : synod_feed_problem(adapter->feed));
+        if (result == SYNOD_E_HISTORY) {
+            int64_t history, last_safe = synod_feed_last_safe(adapter->feed, &history);
+            printf("unsafe %" PRId64 " %" PRId64 "\n", last_safe, history);
+        }
         print_error(adapter);
     }
     submit(adapter, &adapter->commands);

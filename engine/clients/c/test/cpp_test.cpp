@@ -74,6 +74,7 @@ static void delivers_events_until_some_are_lost()
     synod::feed feed(options(), 1, handlers);
     feed.poll();
     fake_welcome(fake_peer(1), 1);
+    fake_frame(fake_peer(1), 7005, 5, "4s", int64_t{1}, "1=127.0.0.1:1");
     fake_frame(fake_peer(1), 7005, 6, "88s", int64_t{1}, int64_t{0}, "one");
     fake_frame(fake_peer(1), 7005, 7, "8", int64_t{5});
     CHECK(throws<synod::error>([&] {

@@ -169,16 +169,18 @@ class AsyncSubscriber:
     """Iterates over the events from the number `start`, or from the next one if that is 0.
 
     It starts to connect at once. `await` and `async with` wait until it is admitted, and raise
-    ConnectError. The iteration raises EventsLostError.
+    ConnectError. The iteration raises EventsLostError. Both raise HistoryChangedError if the
+    cluster cannot vouch for the earlier events of the history `history_id`, which by default is its
+    current one.
     """
 
-    def __init__(self, cluster: Cluster, start: int = 0) -> None:
-        self._feed = Feed(cluster, start)
+    def __init__(self, cluster: Cluster, start: int = 0, *, history_id: int = 0) -> None:
+        self._feed = Feed(cluster, start, history_id)
 
     @property
     def history_id(self) -> int:
-        """The id of the events' history. Save it with an event number, and compare it later."""
-        return self._feed.history_id
+        """The id of the events' history. Save it with an event number, and pass both to resume."""
+        return self._feed.feed_history_id
 
     async def close(self) -> None:
         """Closes the connections. The iteration ends after the events that have arrived."""

@@ -228,17 +228,18 @@ class Subscriber:
     """Iterates over the events from the number `start`, or from the next one if that is 0.
 
     It returns when it is admitted, and raises ConfigError or ConnectError otherwise. The iteration
-    raises EventsLostError.
+    raises EventsLostError. Both raise HistoryChangedError if the cluster cannot vouch for the
+    earlier events of the history `history_id`, which by default is its current one.
     """
 
-    def __init__(self, cluster: Cluster, start: int = 0) -> None:
-        self._worker = _Worker(lambda: Feed(cluster, start))
+    def __init__(self, cluster: Cluster, start: int = 0, *, history_id: int = 0) -> None:
+        self._worker = _Worker(lambda: Feed(cluster, start, history_id))
         self._events = self._worker.protocol.events
 
     @property
     def history_id(self) -> int:
-        """The id of the events' history. Save it with an event number, and compare it later."""
-        return self._worker.protocol.history_id
+        """The id of the events' history. Save it with an event number, and pass both to resume."""
+        return self._worker.protocol.feed_history_id
 
     def get(self, timeout: float | None = None) -> Event:
         """Returns the next event. Raises TimeoutError after `timeout` seconds, or ClosedError."""

@@ -51,6 +51,7 @@ class Connection(asyncio.Protocol):
         self.node_id = 0
         self.cluster_id = -1
         self.history_id = 0
+        self.feed_history_id = 0  # That of the last request, or the one announced since.
         self.patience = math.inf  # The seconds that may still be spent waiting for the node.
         self.silence_limit = 0.0  # If set, the patience that every received byte restores.
         self.heard_at = self.sent_at = monotonic()

@@ -62,6 +62,19 @@ class EventsLostError(SynodError):
         self.count = count
 
 
+class HistoryChangedError(SynodError):
+    """The cluster cannot vouch for the events before the next one. The subscriber has stopped.
+
+    Discard what you have derived from the events after `last_safe_event`, and subscribe again with
+    `start=last_safe_event + 1` and this `history_id`.
+    """
+
+    def __init__(self, message: str, last_safe_event: int = 0, history_id: int = 0) -> None:
+        super().__init__(message)
+        self.last_safe_event = last_safe_event
+        self.history_id = history_id
+
+
 class Failure(Exception):
     """Ends one connection. It never reaches the application."""
 

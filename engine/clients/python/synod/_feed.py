@@ -15,6 +15,7 @@ from ._errors import (
     ConnectError,
     EventsLostError,
     Failure,
+    HistoryChangedError,
     Refusal,
     SynodError,
 )
@@ -22,6 +23,7 @@ from ._inbox import Inbox
 from ._values import Event
 
 _DENIED, _MALFORMED = 1, 3
+_ALL_SAFE = 2**63 - 1
 _SILENCE_LIMIT = 3.0
 _IDLE_CHECK_INTERVAL = 1.0
 _MIN_PAUSE, _MAX_PAUSE = 0.02, 0.5
@@ -31,10 +33,13 @@ _LOSS_TIMEOUT = 10.0  # A member that does not answer is retried for this long.
 class Feed(Dialer):
     """The protocol of both subscribers. Only the thread of its event loop may use it."""
 
-    def __init__(self, cluster: Cluster, start: int) -> None:
+    def __init__(self, cluster: Cluster, start: int, history_id: int) -> None:
         if not 0 <= start < 2**63:
             raise ConfigError(f"start must be an event's number, or 0 for the next, not {start}")
+        if not 0 <= history_id < 2**63:
+            raise ConfigError(f"history_id must be that of a subscriber, or 0, not {history_id}")
         super().__init__(cluster, wire.FEED_SERVICE)
+        self.feed_history_id = history_id  # That of the delivered events, or 0 while it is unknown.
         self.events: Inbox[Event] = Inbox()
         self._next = start
         self._better: Route | None = None
@@ -75,6 +80,7 @@ class Feed(Dialer):
                     self._next = self._next or number
                     if number > self._next:
                         await self._fill(link, number)
+                        self._check_history(link)
                     if event:
                         await self._deliver(event)
             finally:
@@ -84,10 +90,10 @@ class Feed(Dialer):
     @contextlib.asynccontextmanager
     async def _subscribe(self, route: Route, follow: bool) -> AsyncIterator[Connection]:
         """Opens a connection, requests the next event, and waits for the admission."""
-        link, start = Connection(self, route), self._next
+        link = Connection(self, route)
         try:
             await link.open()
-            link.send(wire.FEED_REQUEST.encode(start, follow, data=self.name))
+            self._request(link, follow)
             message, _, _ = self._check(link, await link.receive())
             if message is not wire.FEED_MEMBERS:
                 raise Failure("sent events before the members")
@@ -96,10 +102,40 @@ class Feed(Dialer):
         finally:
             link.abort()
 
+    def _request(self, link: Connection, follow: bool) -> None:
+        link.feed_history_id = history_id = self.feed_history_id
+        link.send(wire.FEED_REQUEST.encode(self._next, follow, history_id, data=self.name))
+
+    def _on_history(self, link: Connection, fields: tuple[int, ...]) -> None:
+        """Continues in the node's history if that has all events so far, and stops otherwise."""
+        if not fields:  # A node of release 0.1 knows only the history of its welcome.
+            is_same = link.feed_history_id in (0, link.history_id)
+            fields = link.history_id, _ALL_SAFE if is_same else 0
+        history_id, last_safe = fields
+        if history_id < 0 or last_safe < 0:
+            raise Failure(f"sent the history {history_id} with the last safe event {last_safe}")
+        if link.feed_history_id == self.feed_history_id:
+            if self._next - 1 > last_safe:
+                raise HistoryChangedError(
+                    f"cannot continue at event {self._next}, because the cluster has lost or never"
+                    f" had earlier events: the last safe event is {last_safe}. Discard what was"
+                    f" derived from later ones, and continue at event {last_safe + 1} of history"
+                    f" {history_id}",
+                    last_safe,
+                    history_id,
+                )
+            self.feed_history_id = history_id
+        link.feed_history_id = history_id
+
+    def _check_history(self, link: Connection) -> None:
+        if link.feed_history_id != self.feed_history_id:
+            raise Failure("is in an earlier history")
+
     def _check(self, link: Connection, frame: wire.Frame) -> wire.Frame:
         message, fields, data = frame
         if message is wire.FEED_MEMBERS:
             self.learn(fields[0], data)
+            self._on_history(link, fields[1:])
         elif message is wire.FEED_REFUSAL:
             why = f"refuses the subscriber: {wire.text(data)}"
             if fields[0] == _MALFORMED:
@@ -112,6 +148,7 @@ class Feed(Dialer):
         while True:
             message, fields, data = self._check(link, await link.receive())
             if message is wire.FEED_EVENT or message is wire.FEED_POSITION:
+                self._check_history(link)
                 if fields[0] < 0:
                     raise Failure(f"sent the event number {fields[0]}")
                 event = Event(data, fields[1], fields[0]) if message is wire.FEED_EVENT else None
@@ -194,7 +231,7 @@ class Feed(Dialer):
                             break
                         else:
                             asked = self._next
-                            other.send(wire.FEED_REQUEST.encode(asked, 0))
+                            self._request(other, follow=False)
                     return end
         return None
 

@@ -15,6 +15,7 @@ MAX_BATCH_LENGTH = 16_384
 
 GREETING = Struct("<4sBBHqq")
 _HEADER = Struct("<iHHHH")
+_SCHEMA_VERSIONS = {7002: 0, 7005: 1}
 _LENGTH = Struct("<I")
 _REQUEST = Struct("<ii")
 _REPLY = Struct("<qi")
@@ -22,19 +23,27 @@ _PADDING = [bytes(-length % 8) for length in range(8)]
 
 
 class Message:
-    """A message type: its fixed fields, and whether a length precedes the data after them."""
+    """A message type: its fixed fields, and whether a length precedes the data after them.
 
-    def __init__(self, schema: int, template: int, fields: str, variable: bool = False) -> None:
+    A node of release 0.1 omits the `appended` fields.
+    """
+
+    def __init__(
+        self, schema: int, template: int, fields: str, variable: bool = False, appended: str = ""
+    ) -> None:
         self.schema = schema
         self.template = template
-        self.block = Struct("<" + fields)
+        self.first_block = Struct("<" + fields)
+        self.block = Struct("<" + fields + appended)
         self.variable = variable
 
     def encode(self, *fields: int, data: bytes = b"") -> bytes:
         """Returns a whole frame."""
         body = self.block.pack(*fields) + (_LENGTH.pack(len(data)) if self.variable else b"")
         length = 8 + len(body) + len(data)
-        return _HEADER.pack(length, self.block.size, self.template, self.schema, 0) + body + data
+        version = _SCHEMA_VERSIONS[self.schema]
+        header = _HEADER.pack(length, self.block.size, self.template, self.schema, version)
+        return header + body + data
 
 
 AUTHENTICATE = Message(7002, 1, "", variable=True)
@@ -51,10 +60,10 @@ PUSH = Message(7002, 17, "qq", variable=True)
 KEEP_ALIVE_ACK = Message(7002, 18, "q")
 REJECTED = Message(7002, 19, "qB", variable=True)
 
-FEED_REQUEST = Message(7005, 1, "qB", variable=True)
+FEED_REQUEST = Message(7005, 1, "qB", variable=True, appended="q")
 FEED_KEEP_ALIVE = Message(7005, 2, "")
 FEED_REFUSAL = Message(7005, 4, "B", variable=True)
-FEED_MEMBERS = Message(7005, 5, "i", variable=True)
+FEED_MEMBERS = Message(7005, 5, "i", variable=True, appended="qq")
 FEED_EVENT = Message(7005, 6, "qq", variable=True)
 FEED_POSITION = Message(7005, 7, "q")
 
@@ -86,9 +95,10 @@ def take_frame(buffer: bytearray, service: int) -> Frame | None:
         start, stop = _HEADER.size + block_length + 4 * message.variable, end
         if message.variable and start <= end:
             stop = start + _LENGTH.unpack_from(buffer, start - 4)[0]
-        if block_length < message.block.size or not start <= stop <= end:
+        block = message.block if block_length >= message.block.size else message.first_block
+        if block_length < block.size or not start <= stop <= end:
             raise _malformed(f"a truncated message of template {template}")
-        frame = message, message.block.unpack_from(buffer, _HEADER.size), bytes(buffer[start:stop])
+        frame = message, block.unpack_from(buffer, _HEADER.size), bytes(buffer[start:stop])
         del buffer[:end]
         return frame
     return None

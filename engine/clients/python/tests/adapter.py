@@ -137,7 +137,8 @@ class Adapter:
     async def subscribe(self, directory: str, start: int, words: list[str]) -> None:
         try:
             config, options = configure(directory, words)
-            subscriber = synod.AsyncSubscriber(config, start)
+            history_id = int(options.get("history", 0))
+            subscriber = synod.AsyncSubscriber(config, start, history_id=history_id)
             while True:
                 try:
                     async for event in subscriber:
@@ -146,6 +147,8 @@ class Adapter:
                 except synod.EventsLostError as lost:
                     emit("lost", lost.first, lost.count)
         except synod.SynodError as error:
+            if isinstance(error, synod.HistoryChangedError):
+                emit("unsafe", error.last_safe_event, error.history_id)
             emit("error", error)
 
 

@@ -107,7 +107,7 @@ class ScriptedNode:
         members = self.members.encode()
         if service == wire.FEED_SERVICE:
             peer.expect(wire.FEED_REQUEST)
-            peer.send(wire.FEED_MEMBERS.encode(1, data=members))
+            peer.send(wire.FEED_MEMBERS.encode(1, 5, 2**63 - 1, data=members))
             return peer
         peer.expect(wire.AUTHENTICATE)
         leader = wire.LEADER.encode(self.ballot, 1 if self.ballot else 2)

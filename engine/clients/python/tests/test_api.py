@@ -186,6 +186,18 @@ def test_the_iteration_continues_after_lost_events(node):
     assert not list(events)
 
 
+def test_the_iteration_ends_if_the_cluster_has_lost_its_events(node):
+    with synod.Subscriber(node.config, start=3, history_id=5) as events:
+        peer = node.peer()
+        peer.send(wire.FEED_EVENT.encode(3, 5, data=b"c"), wire.FEED_MEMBERS.encode(1, 6, 2))
+        peer.send(wire.FEED_EVENT.encode(4, 6, data=b"d"))
+        assert next(events).number == 3
+        with pytest.raises(synod.HistoryChangedError) as raised:
+            next(events)
+        assert (raised.value.last_safe_event, raised.value.history_id) == (2, 6)
+        assert events.history_id == 5
+
+
 def test_leaves_a_node_that_provokes_frames_and_reads_none(node):
     client = synod.Client(node.config)
     peer = node.peer()

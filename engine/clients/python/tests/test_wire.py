@@ -29,7 +29,7 @@ SENT = {
     "requests/queries": wire.encode_requests(wire.QUERIES, 1, 1, [b"hi"]),
     "requests/keep-alive": wire.KEEP_ALIVE.encode(),
     "requests/disconnect": wire.DISCONNECT.encode(),
-    "feed/request": wire.FEED_REQUEST.encode(5, 1),
+    "feed/request": wire.FEED_REQUEST.encode(5, 1, 9),
     "feed/keep-alive": wire.FEED_KEEP_ALIVE.encode(),
 }
 RECEIVED = {
@@ -41,7 +41,7 @@ RECEIVED = {
     "responses/keep-alive-ack": (wire.KEEP_ALIVE_ACK, (1,), b""),
     "responses/rejected": (wire.REJECTED, (6, 5), b"no"),
     "feed/refusal": (wire.FEED_REFUSAL, (1,), b"no"),
-    "feed/members": (wire.FEED_MEMBERS, (2,), b"1=a:9"),
+    "feed/members": (wire.FEED_MEMBERS, (2, 11, 4), b"1=a:9"),
     "feed/event": (wire.FEED_EVENT, (5, 1000), b"hi"),
     "feed/position": (wire.FEED_POSITION, (6,), b""),
 }

@@ -6,7 +6,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.feed"
                    id="7005"
-                   version="0"
+                   version="1"
                    semanticVersion="0.1"
                    description="Messages of the event feed"
                    byteOrder="littleEndian">
@@ -35,6 +35,7 @@
   <sbe:message name="Request" id="1" description="Subscriber to node: asks for events">
     <field name="from" id="1" type="int64" description="Number of the first event, or 0 for the next one that the node stores"/>
     <field name="flags" id="2" type="RequestFlags"/>
+    <field name="historyId" id="4" type="int64" sinceVersion="1" description="History of the events before from, or 0 if the subscriber knows none"/>
     <data name="name" id="3" type="varDataEncoding" description="The principal of a subscriber without TLS, of at most 64 ASCII characters; may be empty"/>
   </sbe:message>
 
@@ -46,8 +47,10 @@
     <data name="reason" id="2" type="varDataEncoding" description="UTF-8 text for the user"/>
   </sbe:message>
 
-  <sbe:message name="Members" id="5" description="Node to subscriber: the members that have a state machine">
+  <sbe:message name="Members" id="5" description="Node to subscriber: the members that have a state machine, and the history of the events that follow">
     <field name="configuration" id="1" type="int32" description="Number of the configuration; the highest one is current"/>
+    <field name="historyId" id="3" type="int64" sinceVersion="1" description="History of the events that follow"/>
+    <field name="lastSafeEvent" id="4" type="int64" sinceVersion="1" description="Last event of the connection's previous history for which the cluster can vouch; 2^63 - 1 for all"/>
     <data name="members" id="2" type="varDataEncoding" description="ID=HOST:PORT for each, separated by commas"/>
   </sbe:message>
 

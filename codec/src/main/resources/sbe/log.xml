@@ -39,7 +39,7 @@
       <validValue name="SESSION_CLOSE" description="The client closes its session, with a SessionEvent">4</validValue>
       <validValue name="TIME" description="Advances cluster time to the batch's time, so that a due timer fires">5</validValue>
       <validValue name="SESSION_KEEP_ALIVE" description="The client is alive or has reconnected, with a SessionEvent">7</validValue>
-      <validValue name="SESSION_EXPIRE" description="Ends a session if it has been silent for its timeout, with a SessionEvent">8</validValue>
+      <validValue name="SESSION_EXPIRE" description="Ends a session if it has been silent for its timeout, with a SessionEvent. With a negative id, which no session has, it ends the history of the event feed instead: the id is the negated salt of the next history, and the epoch is the last safe event">8</validValue>
       <validValue name="REJECTED_COMMAND" description="A command that is unauthorised or exceeds a lowered limit, with its Origin. It consumes its sequence number but is not applied. The payload is the reason as text">9</validValue>
       <validValue name="LEADER_MESSAGE" description="A message that the leader's state machine has appended. It is the payload">10</validValue>
       <validValue name="CHECKPOINT" description="Every learner hashes its state at the end of this batch">11</validValue>

@@ -6,7 +6,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.peer"
                    id="7001"
-                   version="1"
+                   version="2"
                    semanticVersion="0.1"
                    description="Messages between nodes"
                    byteOrder="littleEndian">
@@ -93,6 +93,7 @@
     <field name="attempt" id="4" type="int32" description="Number of the request that is answered"/>
     <field name="page" id="5" type="uint16" description="Number of this page, from 0"/>
     <field name="pages" id="6" type="uint16" description="Number of pages, from 1"/>
+    <field name="mayOmitVotes" id="12" type="Flag" sinceVersion="2" description="YES after an unsafe recovery, so that the leader must begin a new history"/>
     <group name="ranges" id="7" dimensionType="groupSizeEncoding" description="The sender's votes as ascending run-length ranges">
       <field name="first" id="8" type="int64" description="First instance of the range"/>
       <field name="last" id="9" type="int64" description="Last instance of the range"/>

@@ -34,6 +34,9 @@ public final class FeedFrame {
   /** A page ends with the event that reaches this many bytes. */
   public static final int PAGE_LENGTH = 256 << 10;
 
+  /** The last safe event of a history that has lost none. */
+  public static final long ALL_SAFE = Long.MAX_VALUE;
+
   static final int BLOCK_OFFSET = Integer.BYTES + MessageHeaderDecoder.ENCODED_LENGTH;
 
   private final ClientFrame message = new ClientFrame(EventDecoder.SCHEMA_ID);
@@ -45,11 +48,21 @@ public final class FeedFrame {
 
   public static ByteBuffer request(
       final long from, final boolean follows, final boolean isMember, final String name) {
+    return request(0, from, follows, isMember, name);
+  }
+
+  public static ByteBuffer request(
+      final long historyId,
+      final long from,
+      final boolean follows,
+      final boolean isMember,
+      final String name) {
     final ByteBuffer frame =
         begin(RequestEncoder.TEMPLATE_ID, RequestEncoder.BLOCK_LENGTH, name.getBytes(UTF_8));
     new RequestEncoder()
         .wrap(new UnsafeBuffer(frame), BLOCK_OFFSET)
         .from(from)
+        .historyId(historyId)
         .flags()
         .follow(follows)
         .member(isMember);
@@ -65,9 +78,12 @@ public final class FeedFrame {
         .put(BLOCK_OFFSET + RefusalEncoder.codeEncodingOffset(), (byte) code.value());
   }
 
-  public static ByteBuffer members(final int configuration, final String list) {
+  public static ByteBuffer members(
+      final int configuration, final long historyId, final long lastSafeEvent, final String list) {
     return begin(MembersEncoder.TEMPLATE_ID, MembersEncoder.BLOCK_LENGTH, list.getBytes(UTF_8))
-        .putInt(BLOCK_OFFSET + MembersEncoder.configurationEncodingOffset(), configuration);
+        .putInt(BLOCK_OFFSET + MembersEncoder.configurationEncodingOffset(), configuration)
+        .putLong(BLOCK_OFFSET + MembersEncoder.historyIdEncodingOffset(), historyId)
+        .putLong(BLOCK_OFFSET + MembersEncoder.lastSafeEventEncodingOffset(), lastSafeEvent);
   }
 
   public static ByteBuffer position(final long next) {
@@ -149,6 +165,29 @@ public final class FeedFrame {
         offset + BLOCK_OFFSET + MembersDecoder.configurationEncodingOffset(), LITTLE_ENDIAN);
   }
 
+  /** Returns false for a Request or a Members message of release 0.1, which names no history. */
+  public boolean hasHistory() {
+    return message.hasBlock(
+        templateId() == RequestDecoder.TEMPLATE_ID
+            ? RequestDecoder.historyIdEncodingOffset() + Long.BYTES
+            : MembersDecoder.lastSafeEventEncodingOffset() + Long.BYTES);
+  }
+
+  /** Returns the history that a Request or a Members message names, or 0. */
+  public long historyId() {
+    final int field =
+        templateId() == RequestDecoder.TEMPLATE_ID
+            ? RequestDecoder.historyIdEncodingOffset()
+            : MembersDecoder.historyIdEncodingOffset();
+    return hasHistory() ? buffer.getLong(offset + BLOCK_OFFSET + field, LITTLE_ENDIAN) : 0;
+  }
+
+  /** Returns the last safe event in a Members message that {@linkplain #hasHistory has one}. */
+  public long lastSafeEvent() {
+    return buffer.getLong(
+        offset + BLOCK_OFFSET + MembersDecoder.lastSafeEventEncodingOffset(), LITTLE_ENDIAN);
+  }
+
   public boolean hasCode(final RefusalCode code) {
     return buffer.getByte(offset + BLOCK_OFFSET + RefusalDecoder.codeEncodingOffset())
         == code.value();
@@ -164,9 +203,9 @@ public final class FeedFrame {
 
   private boolean isComplete() {
     return switch (templateId()) {
-      case RequestDecoder.TEMPLATE_ID -> hasData(RequestDecoder.BLOCK_LENGTH);
+      case RequestDecoder.TEMPLATE_ID -> hasData(RequestDecoder.historyIdEncodingOffset());
       case RefusalDecoder.TEMPLATE_ID -> hasData(RefusalDecoder.BLOCK_LENGTH);
-      case MembersDecoder.TEMPLATE_ID -> hasData(MembersDecoder.BLOCK_LENGTH);
+      case MembersDecoder.TEMPLATE_ID -> hasData(MembersDecoder.historyIdEncodingOffset());
       case EventDecoder.TEMPLATE_ID -> hasData(EventDecoder.BLOCK_LENGTH);
       case PositionDecoder.TEMPLATE_ID -> message.hasBlock(PositionDecoder.BLOCK_LENGTH);
       default -> true;

@@ -59,6 +59,7 @@ final class Leader {
   private long sentThrough;
   private int inFlightBytes;
   private boolean isReproposing;
+  private boolean isProvisional;
   private boolean proposedOwn;
   private long wantedThrough;
 
@@ -117,6 +118,16 @@ final class Leader {
   /** Returns true if leader recovery is complete, so that new values can be proposed. */
   boolean isSteady() {
     return active && !isReproposing;
+  }
+
+  /** Returns true if this leader may give out a read index. */
+  boolean vouchesForLog() {
+    return isSteady() && !isProvisional;
+  }
+
+  /** See {@link Replica#isProvisional}. */
+  void isProvisional(final boolean value) {
+    isProvisional = value;
   }
 
   long ballot() {
@@ -685,7 +696,7 @@ final class Leader {
       return unannounced != 0 ? announce() : 0;
     }
     final long[] named =
-        isReproposing && !hasProposedChange()
+        (isReproposing || isProvisional) && !hasProposedChange()
             ? PeerSender.NO_INCARNATIONS
             : progress.incarnations();
     if (!peers.heartbeat(

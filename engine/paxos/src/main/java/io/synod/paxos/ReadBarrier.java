@@ -136,7 +136,7 @@ public final class ReadBarrier {
 
   private void confirm() {
     if (sequence == NOT_ASKED) {
-      if (leader.isSteady()) {
+      if (leader.vouchesForLog()) {
         noted = leader.readIndex();
         sequence = leader.requestConfirmation();
       }

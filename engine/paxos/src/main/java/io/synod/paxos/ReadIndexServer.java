@@ -33,7 +33,7 @@ final class ReadIndexServer {
   }
 
   void onAsked(final int index, final long incarnation, final long request) {
-    if (!leader.isSteady()) {
+    if (!leader.vouchesForLog()) {
       return;
     }
     if (ballot != leader.ballot()) {

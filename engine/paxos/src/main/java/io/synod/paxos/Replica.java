@@ -176,6 +176,15 @@ public final class Replica {
   }
 
   /**
+   * Sets whether this node's leadership is provisional, because a promise may have omitted votes. A
+   * provisional leader takes values, but confirms no read and ends no vote recovery. The setting
+   * lasts until the next configuration.
+   */
+  public void isProvisional(final boolean value) {
+    state.leader.isProvisional(value);
+  }
+
+  /**
    * Returns true if this node is a leader that may propose a change now: its configuration is
    * settled, and all its proposals are chosen and applied.
    */

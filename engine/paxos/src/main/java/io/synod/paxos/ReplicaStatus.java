@@ -228,6 +228,14 @@ public final class ReplicaStatus {
   }
 
   /**
+   * Returns the first instance that this node's election did not find to be chosen, or {@link
+   * Long#MAX_VALUE} if it has not been elected.
+   */
+  public long firstInstanceOfBallot() {
+    return state.leader.isActive() ? state.leader.firstInstanceOfBallot() : Long.MAX_VALUE;
+  }
+
+  /**
    * Returns the number of instances that are proposed but not yet chosen, or 0 if this node is not
    * the leader.
    */

@@ -1,7 +1,7 @@
 package io.synod.server;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -455,7 +455,7 @@ class FeedTest {
         directory,
         BASE_PORT,
         context -> {
-          context.feedMaxBytes(64 << 20).set("disk.reserve.bytes", 1 << 20);
+          context.feedMaxBytes(64 << 20).feedReaders("app").set("disk.reserve.bytes", 1 << 20);
           settings.accept(context);
         },
         roles);

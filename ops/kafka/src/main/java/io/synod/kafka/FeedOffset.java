@@ -27,6 +27,9 @@ public record FeedOffset(long clusterId, long historyId, long event) {
       throw invalid(offset);
     }
     final long historyId = offset.containsKey(HISTORY) ? number(offset, HISTORY) : 0;
+    if (historyId < 0) {
+      throw invalid(offset);
+    }
     return new FeedOffset(number(offset, CLUSTER), historyId, event);
   }
 
@@ -37,12 +40,14 @@ public record FeedOffset(long clusterId, long historyId, long event) {
   }
 
   /** Returns the requests to Connect's REST API that store an offset. */
-  static String howToStore(final String connector, final long clusterId, final String event) {
+  static String howToStore(
+      final String connector, final long clusterId, final long historyId, final String event) {
+    final String history = historyId == 0 ? "" : "\"history\":\"" + historyId + "\",";
     return """
         PUT /connectors/%1$s/stop, then PATCH /connectors/%1$s/offsets with \
-        {"offsets":[{"partition":{"synod":"feed"},"offset":{"cluster":"%2$s","event":%3$s}}]}, \
+        {"offsets":[{"partition":{"synod":"feed"},"offset":{"cluster":"%2$s",%4$s"event":%3$s}}]}, \
         then PUT /connectors/%1$s/resume"""
-        .formatted(connector, clusterId, event);
+        .formatted(connector, clusterId, event, history);
   }
 
   private static long number(final Map<String, ?> offset, final String key) {

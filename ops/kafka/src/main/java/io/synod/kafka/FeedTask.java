@@ -1,7 +1,9 @@
 package io.synod.kafka;
 
 import io.synod.client.FeedListener;
+import io.synod.client.FeedPosition;
 import io.synod.client.FeedSubscriber;
+import io.synod.client.HistoryChangedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +45,6 @@ public final class FeedTask extends SourceTask {
 
   private SourceSettings settings;
   private String connector;
-  private FeedOffset stored;
   private FeedSubscriber subscriber;
   private List<SourceRecord> batch;
   private int batchBytes;
@@ -59,9 +60,13 @@ public final class FeedTask extends SourceTask {
   public synchronized void start(final Map<String, String> taskSettings) {
     settings = new SourceSettings(taskSettings);
     connector = taskSettings.get("name");
-    stored = readOffset();
+    final FeedOffset stored = readOffset();
     committed.set(stored.event());
-    subscriber = FeedSubscriber.connect(settings.context(), committed.get() + 1, new Listener());
+    subscriber =
+        FeedSubscriber.connect(
+            settings.context(),
+            new FeedPosition(stored.historyId(), stored.event() + 1),
+            new Listener());
     warningDueNs = System.nanoTime() + WARNING_INTERVAL_NS;
     LOG.info("Copying cluster {} from event {}", settings.clusterId(), committed.get() + 1);
   }
@@ -110,7 +115,8 @@ public final class FeedTask extends SourceTask {
       return new FeedOffset(settings.clusterId(), 0, 0);
     }
     final FeedOffset offset = FeedOffset.parse(fields);
-    if (offset.clusterId() != settings.clusterId()) {
+    // A restored cluster has another id, but can vouch for a history of the former one.
+    if (offset.clusterId() != settings.clusterId() && offset.historyId() == 0) {
       throw new ConnectException(
           ("the stored offset is event %s of cluster %s, but %s is %s. Correct the setting if it"
                   + " is wrong. If the cluster was restored, the topic may have events that the"
@@ -120,23 +126,27 @@ public final class FeedTask extends SourceTask {
                   offset.clusterId(),
                   SourceSettings.CLUSTER_ID,
                   settings.clusterId(),
-                  FeedOffset.howToStore(connector, settings.clusterId(), "NUMBER")));
+                  FeedOffset.howToStore(connector, settings.clusterId(), 0, "NUMBER")));
     }
     return offset;
   }
 
-  private void checkHistory() {
-    final long historyId = subscriber.historyId();
-    if (historyId != 0 && stored.historyId() != 0 && historyId != stored.historyId()) {
-      throw new ConnectException(
-          ("the stored offset is event %s of another history of cluster %s, which was bootstrapped"
-                  + " or restored again with the same id. To continue after event NUMBER of the"
-                  + " running cluster: %s")
-              .formatted(
-                  stored.event(),
-                  stored.clusterId(),
-                  FeedOffset.howToStore(connector, settings.clusterId(), "NUMBER")));
-    }
+  private ConnectException refusalOf(final HistoryChangedException e) {
+    return new ConnectException(
+        ("cluster %s cannot vouch for the offset at event %s, because it has lost commands, or was"
+                + " restored or bootstrapped again: the last safe event is %s. Later records in the"
+                + " topic belong to another history, and new events reuse their numbers. To continue"
+                + " after the last safe event: %s")
+            .formatted(
+                settings.clusterId(),
+                subscriber.nextEventNumber() - 1,
+                e.lastSafeEvent(),
+                FeedOffset.howToStore(
+                    connector,
+                    settings.clusterId(),
+                    e.safePosition().historyId(),
+                    Long.toString(e.lastSafeEvent()))),
+        e);
   }
 
   private int pollSubscriber() {
@@ -144,17 +154,17 @@ public final class FeedTask extends SourceTask {
       return 0;
     }
     try {
-      // The other history may never reach the stored number, and then delivers no event.
-      checkHistory();
       return subscriber.poll();
     } catch (final ConnectException lost) {
       failure = lost;
+    } catch (final HistoryChangedException changed) {
+      failure = refusalOf(changed);
     } catch (final IllegalStateException refused) {
       failure =
           new ConnectException(
               refused.getMessage()
                   + ". Check the connector's synod.* settings, and restart the task. A restored"
-                  + " cluster has a new id, and needs a new offset too",
+                  + " cluster has a new id",
               refused);
     }
     return 0;
@@ -180,7 +190,6 @@ public final class FeedTask extends SourceTask {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      checkHistory();
       final byte[] payload = new byte[length];
       buffer.getBytes(offset, payload);
       batchBytes += length;
@@ -197,12 +206,12 @@ public final class FeedTask extends SourceTask {
               TimeUnit.NANOSECONDS.toMillis(clusterTimeNs),
               new ConnectHeaders()
                   .addLong("synod.cluster.id", settings.clusterId())
+                  .addLong("synod.history.id", subscriber.historyId())
                   .addLong("synod.time.ns", clusterTimeNs)));
     }
 
     @Override
     public void onLost(final long from, final long through) {
-      checkHistory();
       throw new ConnectException(
           ("no reachable node retains events %s to %s. If a node is down, start it and restart the"
                   + " task. Otherwise raise the nodes' feed.max.bytes for the future, and continue"
@@ -210,7 +219,11 @@ public final class FeedTask extends SourceTask {
               .formatted(
                   from,
                   through,
-                  FeedOffset.howToStore(connector, settings.clusterId(), Long.toString(through))));
+                  FeedOffset.howToStore(
+                      connector,
+                      settings.clusterId(),
+                      subscriber.historyId(),
+                      Long.toString(through))));
     }
   }
 }

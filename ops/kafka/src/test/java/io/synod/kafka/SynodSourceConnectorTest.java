@@ -118,7 +118,7 @@ class SynodSourceConnectorTest {
             LocalCluster.startWithTls(
                 1,
                 PublishingMachine::new,
-                node -> node.feedMaxBytes(16 << 20).authoriser(authoriser));
+                node -> node.feedReaders("eve", "kafka").authoriser(authoriser));
         AsyncClient client = AsyncClient.launch(cluster.clientContext())) {
       Publisher.publish(client, 1, 5);
       use(cluster);
@@ -141,8 +141,13 @@ class SynodSourceConnectorTest {
       assertNotEquals(0, FeedOffset.parse(third.sourceOffset()).historyId());
       for (final long event : new long[] {3, 100}) {
         start(Map.of("cluster", "" + cluster.clusterId(), "history", "5", "event", event));
-        assertContains("event " + event + " of another history", awaitFailure());
+        assertContains("the last safe event is 0", awaitFailure());
       }
+
+      start(offset(cluster.clusterId(), 6));
+      final String beyondTheEnd = awaitFailure();
+      assertContains("the last safe event is 5", beyondTheEnd);
+      assertContains(third.sourceOffset().get("history") + "\",\"event\":5}", beyondTheEnd);
     }
   }
 
@@ -162,7 +167,8 @@ class SynodSourceConnectorTest {
       start(offset(cluster.clusterId(), 3));
       final String message = awaitFailure();
       assertContains("retains events 4 to 6", message);
-      assertContains("\"cluster\":\"" + cluster.clusterId() + "\",\"event\":6}", message);
+      assertContains("\"cluster\":\"" + cluster.clusterId() + "\",\"history\":", message);
+      assertContains("\"event\":6}", message);
 
       start(offset(cluster.clusterId(), 6));
       take(7, 8);

@@ -1,6 +1,8 @@
 package io.synod.client;
 
 import io.synod.client.internal.feed.EventPages;
+import io.synod.client.internal.feed.FeedHistory;
+import org.agrona.DirectBuffer;
 
 /**
  * Reads stored events from any position of the feed, for example to serve retransmissions. It needs
@@ -13,8 +15,11 @@ public final class FeedReader implements AutoCloseable {
   private final EventPages pages;
   private boolean isClosed;
 
+  /** The number after the highest event that has been delivered. */
+  private long reached;
+
   private FeedReader(final ClientContext context) {
-    pages = new EventPages(FeedSubscriber.nodesOf(context, FeedSubscriber.connectorOf(context)));
+    pages = new EventPages(FeedSubscriber.nodesOf(context, new FeedHistory(0, () -> reached)));
   }
 
   /**
@@ -37,6 +42,8 @@ public final class FeedReader implements AutoCloseable {
    * @return the number of events delivered, which is 0 if the first does not exist yet.
    * @throws IllegalStateException if no reachable node serves the feed to this reader, or if none
    *     retains the first event and the listener does not override {@link FeedListener#onLost}.
+   * @throws HistoryChangedException if an unsafe recovery may have replaced events that this reader
+   *     has delivered. Every later read throws it too.
    * @throws InterruptedException if the thread is interrupted while it waits.
    */
   public int read(final long from, final FeedListener listener) throws InterruptedException {
@@ -46,7 +53,7 @@ public final class FeedReader implements AutoCloseable {
     if (isClosed) {
       throw new IllegalStateException("the reader is closed; create another one");
     }
-    return pages.read(from, new FeedSubscriber.Listener(listener));
+    return pages.read(from, new FeedSubscriber.Listener(new Tracker(listener)));
   }
 
   /** Closes the connections. Further calls do nothing. */
@@ -54,5 +61,29 @@ public final class FeedReader implements AutoCloseable {
   public void close() {
     isClosed = true;
     pages.close();
+  }
+
+  private final class Tracker implements FeedListener {
+    private final FeedListener listener;
+
+    Tracker(final FeedListener listener) {
+      this.listener = listener;
+    }
+
+    @Override
+    public void onEvent(
+        final long number,
+        final long clusterTimeNs,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      reached = Math.max(reached, number + 1);
+      listener.onEvent(number, clusterTimeNs, buffer, offset, length);
+    }
+
+    @Override
+    public void onLost(final long from, final long through) {
+      listener.onLost(from, through);
+    }
   }
 }

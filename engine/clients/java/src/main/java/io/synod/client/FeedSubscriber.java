@@ -5,6 +5,7 @@ import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
 import io.synod.client.internal.feed.FeedAccess;
 import io.synod.client.internal.feed.FeedConnection;
+import io.synod.client.internal.feed.FeedHistory;
 import io.synod.client.internal.feed.FeedNodes;
 import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
@@ -39,7 +40,7 @@ public final class FeedSubscriber implements AutoCloseable {
   /** The interval of these requests while no node is followed, unless all have failed. */
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final ClusterConnector cluster;
+  private final FeedHistory history;
   private final FeedNodes nodes;
   private final EventRequests requests;
   private final EventRequests probes;
@@ -62,30 +63,28 @@ public final class FeedSubscriber implements AutoCloseable {
   private long polledNs;
 
   private FeedSubscriber(
-      final ClientContext context, final long from, final FeedListener listener) {
-    cluster = connectorOf(context);
-    nodes = nodesOf(context, cluster);
+      final ClientContext context, final FeedPosition from, final FeedListener listener) {
+    history = new FeedHistory(from.historyId(), this::nextEventNumber);
+    nodes = nodesOf(context, history);
     requests = new EventRequests(nodes);
     probes = new EventRequests(nodes);
-    order = new EventOrder(from, requests, TIMEOUT_NS, new Listener(listener));
+    order = new EventOrder(from.nextEventNumber(), requests, TIMEOUT_NS, new Listener(listener));
     heardNs = System.nanoTime();
     requestedNs = heardNs;
     order.ask(true);
   }
 
-  static ClusterConnector connectorOf(final ClientContext context) {
-    return new ClusterConnector(
-        Service.FEED, context.validate(true).clusterId(), context.tlsContext());
-  }
-
-  static FeedNodes nodesOf(final ClientContext context, final ClusterConnector cluster) {
+  static FeedNodes nodesOf(final ClientContext context, final FeedHistory history) {
     final ClientConfig config = context.validate(true);
+    final ClusterConnector cluster =
+        new ClusterConnector(Service.FEED, config.clusterId(), context.tlsContext());
     return new FeedNodes(
-        config.endpoints(), new FeedAccess(cluster::connect, config.name(), false));
+        config.endpoints(), new FeedAccess(cluster::connect, config.name(), false, history));
   }
 
   /**
-   * Creates a subscriber, which connects while it is polled.
+   * Creates a subscriber in the cluster's current history, which connects while it is polled. To
+   * continue after events that you have processed, pass a {@link FeedPosition} instead.
    *
    * @param context supplies the cluster's id and the nodes' endpoints. Its certificate and name are
    *     used as for a session.
@@ -94,9 +93,17 @@ public final class FeedSubscriber implements AutoCloseable {
    */
   public static FeedSubscriber connect(
       final ClientContext context, final long from, final FeedListener listener) {
-    if (from < NOW) {
-      throw new IllegalArgumentException("from=" + from + ": events are numbered from 1");
-    }
+    return connect(context, new FeedPosition(0, from), listener);
+  }
+
+  /**
+   * Creates a subscriber that continues at a saved {@link #position}, and connects while it is
+   * polled. It delivers no event unless the cluster still has the history before that position.
+   *
+   * @throws IllegalArgumentException if settings are invalid; the message lists all of them.
+   */
+  public static FeedSubscriber connect(
+      final ClientContext context, final FeedPosition from, final FeedListener listener) {
     return new FeedSubscriber(context, from, listener);
   }
 
@@ -105,15 +112,20 @@ public final class FeedSubscriber implements AutoCloseable {
    * the remaining events wait for the next poll.
    *
    * @return the amount of work done; 0 means that the caller may idle.
+   * @throws HistoryChangedException if the cluster cannot vouch for the events before the next one.
+   *     Every later poll throws it too.
    * @throws IllegalStateException if all nodes refuse this subscriber before any has served it, or
    *     if events are lost and the listener does not override {@link FeedListener#onLost}.
    */
   public int poll() {
+    history.check();
     final long nowNs = System.nanoTime();
     int work = live == null ? 0 : pollLive(nowNs);
     probes.probe(nowNs);
+    history.check();
     final long before = order.next();
     final EventRequests.Answer answer = order.doWork(nowNs);
+    history.check();
     if (answer != null) {
       onAnswer(answer, order.next() > before, nowNs);
       work++;
@@ -125,18 +137,23 @@ public final class FeedSubscriber implements AutoCloseable {
     return work;
   }
 
-  /** Returns the number of the next event, or 0 while it is unknown. Save it to resume later. */
+  /** Returns the position after the events that have been delivered. Save it to resume later. */
+  public FeedPosition position() {
+    return new FeedPosition(historyId(), nextEventNumber());
+  }
+
+  /** Returns the number of the next event, or 0 while it is unknown. */
   public long nextEventNumber() {
     return order.next();
   }
 
   /**
-   * Returns the positive id of the history to which the events belong, or 0 until a node has
-   * answered. Every bootstrap and every restore begins another history. Save the id with the event
-   * number, and compare it before you process the first event after a restart.
+   * Returns the positive id of the history to which the events belong, or 0 while it is unknown.
+   * Every bootstrap, restore and unsafe recovery begins another history. The id changes if the
+   * subscriber continues there, which it does only if all its earlier events have survived.
    */
   public long historyId() {
-    return cluster.historyId();
+    return history.id();
   }
 
   /**

@@ -29,11 +29,6 @@ public final class ClusterConnector implements SocketStream.Owner {
     return SocketStream.connect(endpoint, hello, tls, this);
   }
 
-  /** Returns the id of the history, or {@link Greeting#ANY_HISTORY} until a node has answered. */
-  public long historyId() {
-    return historyId.get();
-  }
-
   @Override
   public boolean accepts(final Greeting welcome) {
     historyId.compareAndSet(Greeting.ANY_HISTORY, welcome.historyId());

@@ -270,7 +270,7 @@ final class Samples {
             "FEED_REQUEST", FeedFrame.request(2, true, false, "ann"),
             "FEED_KEEP_ALIVE", FeedFrame.keepAlive(),
             "FEED_REFUSAL", FeedFrame.refusal(RefusalCode.DENIED, "no"),
-            "FEED_MEMBERS", FeedFrame.members(4, "1=a:9000"),
+            "FEED_MEMBERS", FeedFrame.members(4, 6, 7, "1=a:9000"),
             "FEED_EVENT", event,
             "FEED_POSITION", FeedFrame.position(5))
         .forEach(

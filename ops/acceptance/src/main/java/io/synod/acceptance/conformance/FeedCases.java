@@ -20,6 +20,10 @@ final class FeedCases {
     cases.put("feed-lost-events", FeedCases::lost);
     cases.put("feed-failover", FeedCases::failover);
     cases.put("feed-partitioned-node", FeedCases::partitioned);
+    cases.put("feed-new-history", FeedCases::newHistory);
+    cases.put("feed-lost-history", FeedCases::lostHistory);
+    cases.put("feed-saved-position", FeedCases::savedPosition);
+    cases.put("feed-earlier-release", FeedCases::earlierRelease);
     cases.put("feed-corrupt", FeedCases::corrupt);
     cases.put("feed-longest", FeedCases::longest);
     cases.put(
@@ -132,6 +136,67 @@ final class FeedCases {
     follower(cluster).node.lastEvent = 3;
     cluster.publish(10);
     expect(cluster, client, 1, number -> false);
+  }
+
+  private static void newHistory(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
+    cluster.publish(5);
+    final TestedClient client = cluster.subscribe("1");
+    client.awaitStream(5);
+    recover(cluster, 5);
+    cluster.publish(5);
+    expect(cluster, client, 1, number -> false);
+    // A subscriber that still stated its first history would now be refused.
+    cluster.crash(follower(cluster).node);
+    cluster.publish(5);
+    expect(cluster, client, 1, number -> false);
+  }
+
+  private static void lostHistory(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
+    cluster.publish(5);
+    final TestedClient client = cluster.subscribe("1");
+    client.awaitStream(5);
+    recover(cluster, 4);
+    cluster.publish(5);
+    expectUnsafe(cluster, client, 4, 5);
+  }
+
+  private static void savedPosition(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
+    recover(cluster, 4);
+    cluster.publish(10);
+    expect(cluster, cluster.subscribe("5 history=" + ScriptedCluster.HISTORY), 5, number -> false);
+    expectUnsafe(cluster, cluster.subscribe("6 history=" + ScriptedCluster.HISTORY), 4, 0);
+  }
+
+  private static void earlierRelease(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
+    cluster.node(1).isOld = true;
+    cluster.publish(10);
+    expect(cluster, cluster.subscribe("3"), 3, number -> false);
+    expect(cluster, cluster.subscribe("5 history=" + ScriptedCluster.HISTORY), 5, number -> false);
+    expectUnsafe(cluster, cluster.subscribe("5 history=7"), 0, 0);
+  }
+
+  private static void recover(final ScriptedCluster cluster, final long lastSafe) {
+    for (final ScriptedCluster.Node node : cluster.nodes) {
+      node.feedHistory++;
+      node.lastSafeEvent = lastSafe;
+    }
+  }
+
+  private static void expectUnsafe(
+      final ScriptedCluster cluster,
+      final TestedClient client,
+      final long lastSafe,
+      final int events) {
+    cluster.trial.require(
+        client.await("unsafe").equals(lastSafe + " " + cluster.node(1).feedHistory),
+        "The subscriber must report the last safe event and the node's history.");
+    client.await("error");
+    cluster.trial.require(
+        client.stream.size() == events, "No event of another history may be delivered.");
   }
 
   private static void corrupt(final CaseRun trial) throws IOException {

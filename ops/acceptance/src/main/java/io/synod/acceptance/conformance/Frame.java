@@ -27,7 +27,7 @@ record Frame(int schema, int template, int version, String block, String rest) {
   }
 
   static Frame feed(final int template, final String rest, final Object... fixed) {
-    return new Frame(FEED, template, 0, pack(fixed), rest);
+    return new Frame(FEED, template, 1, pack(fixed), rest);
   }
 
   /** Returns replies with consecutive numbers. Their instance is 100 more than the last number. */

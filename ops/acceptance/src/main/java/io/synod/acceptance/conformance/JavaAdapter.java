@@ -4,7 +4,9 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.FeedListener;
+import io.synod.client.FeedPosition;
 import io.synod.client.FeedSubscriber;
+import io.synod.client.HistoryChangedException;
 import io.synod.client.PushListener;
 import io.synod.client.QueryListener;
 import io.synod.client.ReplyListener;
@@ -59,6 +61,7 @@ public final class JavaAdapter implements Callable<Integer> {
   /** The first sequence that is known not to have been sent, after the session has ended. */
   private long firstUnsent = Long.MAX_VALUE;
 
+  private long historyId;
   private long pushes;
   private long slowNs;
 
@@ -133,7 +136,9 @@ public final class JavaAdapter implements Callable<Integer> {
         configure(context, words[i], listener);
       }
       if (isFeed) {
-        subscriber = FeedSubscriber.connect(context, Long.parseLong(words[2]), listener);
+        subscriber =
+            FeedSubscriber.connect(
+                context, new FeedPosition(historyId, Long.parseLong(words[2])), listener);
       } else {
         context.replyListener(listener).queryListener(new Results()).connectionListener(listener);
         client = SynodClient.connect(context);
@@ -156,6 +161,7 @@ public final class JavaAdapter implements Callable<Integer> {
       case "resume" -> context.resume(value);
       case "resume-from" -> context.resumeFrom(Long.parseLong(value));
       case "slow" -> slowNs = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(value));
+      case "history" -> historyId = Long.parseLong(value);
       case "name" -> context.name(value);
       default -> throw new IllegalArgumentException("unknown option: " + option);
     }
@@ -170,6 +176,9 @@ public final class JavaAdapter implements Callable<Integer> {
       return client != null ? pollClient() : subscriber != null ? subscriber.poll() : 0;
     } catch (final SessionEndedException e) {
       firstUnsent = e.firstUnsent();
+      stop(e.getMessage());
+    } catch (final HistoryChangedException e) {
+      out.println("unsafe " + e.lastSafeEvent() + " " + e.safePosition().historyId());
       stop(e.getMessage());
     } catch (final IllegalStateException e) {
       stop(e.getMessage());

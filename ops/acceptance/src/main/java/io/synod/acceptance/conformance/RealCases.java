@@ -175,10 +175,7 @@ final class RealCases implements AutoCloseable {
           LocalCluster.startWithTls(
               3,
               Counter::new,
-              node ->
-                  node.feedReaders("*")
-                      .set("session.timeout.ms", 60_000)
-                      .set("lease.ms", 100));
+              node -> node.feedReaders("*").set("session.timeout.ms", 60_000).set("lease.ms", 100));
     }
     return directory(
         cluster.nodeIds().stream().map(cluster::endpoint).collect(Collectors.joining(",")));

@@ -46,6 +46,15 @@ final class ScriptedCluster {
 
     LongPredicate lacksEvent = number -> false;
     long lastEvent = Long.MAX_VALUE;
+
+    /** The history of the node's events. */
+    long feedHistory = HISTORY;
+
+    /** The last event that the node's history shares with any other. */
+    long lastSafeEvent;
+
+    /** If true, the node is of release 0.1, and ignores histories. */
+    boolean isOld;
   }
 
   final CaseRun trial;

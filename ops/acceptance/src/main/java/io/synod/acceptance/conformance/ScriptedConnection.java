@@ -30,6 +30,7 @@ final class ScriptedConnection {
   private final List<Frame> replies = new ArrayList<>();
   private String name = "a new connection";
   private boolean isFeed;
+  private long feedHistory;
   private boolean knowsSession;
   private boolean isOfOtherHistory;
   private boolean hasLed;
@@ -138,6 +139,9 @@ final class ScriptedConnection {
   }
 
   void sendEvents() {
+    if (!node.isOld && feedHistory != node.feedHistory) {
+      sendMembers();
+    }
     final long last = Math.min(cluster.lastEvent, node.lastEvent);
     for (int count = 0; next <= last && (isFollowing || count < PAGE_EVENTS); next++) {
       if (!node.lacksEvent.test(next)) {
@@ -145,6 +149,22 @@ final class ScriptedConnection {
         count++;
       }
     }
+  }
+
+  /** Unlike a real node, this one leaves it to the subscriber to refuse an unsafe position. */
+  private void sendMembers() {
+    final String members = variable(cluster.members(""));
+    final boolean isSame = feedHistory == 0 || feedHistory == node.feedHistory;
+    feedHistory = node.feedHistory;
+    send(
+        node.isOld
+            ? new Frame(Frame.FEED, 5, 0, Frame.pack(cluster.configuration), members)
+            : Frame.feed(
+                5,
+                members,
+                cluster.configuration,
+                feedHistory,
+                isSame ? Long.MAX_VALUE : node.lastSafeEvent));
   }
 
   private void sendPosition() {
@@ -228,9 +248,9 @@ final class ScriptedConnection {
       final int template = frame.getShort();
       final boolean isKnown = template >= 1 && template <= (isFeed ? 2 : 6);
       trial.require(
-          frame.getInt() == (isFeed ? Frame.FEED : Frame.SESSION)
+          frame.getInt() == (isFeed ? Frame.FEED | 1 << Short.SIZE : Frame.SESSION)
               && isKnown
-              && block == (isFeed ? (template == 1 ? 9 : 0) : SESSION_BLOCKS[template]),
+              && block == (isFeed ? (template == 1 ? 17 : 0) : SESSION_BLOCKS[template]),
           "A frame must have the message header of one of the client's messages.");
       try {
         if (isFeed) {
@@ -252,12 +272,13 @@ final class ScriptedConnection {
     }
     final long from = frame.getLong();
     final int flags = frame.get();
+    feedHistory = frame.getLong();
     final String statedName = Frame.take(frame, frame.getInt());
     trial.require(!isFollowing, "A subscriber that follows must send no further request.");
     trial.require(from >= 0 && (flags & ~1) == 0, "A request must have a legal number and flags.");
     if (!isAuthenticated) {
       authenticate(statedName);
-      send(Frame.feed(5, variable(cluster.members("")), cluster.configuration));
+      sendMembers();
     }
     next = from == 0 ? Math.min(cluster.lastEvent, node.lastEvent) + 1 : from;
     isFollowing = flags == 1;

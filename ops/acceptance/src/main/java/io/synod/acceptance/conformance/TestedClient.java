@@ -24,7 +24,7 @@ final class TestedClient implements AutoCloseable {
       Pattern.compile(
           "connected (-|synod1-[0-9a-f]{72}) \\d+|detached synod1-[0-9a-f]{72}|probes \\d+|error .+"
               + "|failed \\d+ (not-sent|unknown|rejected|threw|evicted|too-long|timeout)( .*)?"
-              + "|(missed|lost) \\d+ [1-9]\\d*|(push|(reply|event) \\d+) \\d+ "
+              + "|unsafe \\d+ \\d+|(missed|lost) \\d+ [1-9]\\d*|(push|(reply|event) \\d+) \\d+ "
               + BYTES);
 
   /** The pushes or the events by their numbers. One that was reported as lost has null. */

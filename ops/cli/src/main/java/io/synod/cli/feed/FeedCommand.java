@@ -13,6 +13,7 @@ import io.synod.cli.UserException;
 import io.synod.cli.status.NodeStatus;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
+import io.synod.client.FeedPosition;
 import io.synod.client.FeedSubscriber;
 import io.synod.net.protocol.Endpoint;
 import io.synod.server.internal.config.NodeSettings;
@@ -58,6 +59,14 @@ public final class FeedCommand implements Callable<Integer> {
   private Long from;
 
   @Option(
+      names = "--history",
+      paramLabel = "ID",
+      description =
+          "The history of the events before --from, as an earlier run has printed it. The command"
+              + " fails if the cluster has lost any of them (default: the current history).")
+  private Long historyId;
+
+  @Option(
       names = "--limit",
       paramLabel = "N",
       description = "The maximum number of events (default: all).")
@@ -70,6 +79,8 @@ public final class FeedCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Arguments.checkPositive(spec, "--limit", limit);
     Arguments.checkPositive(spec, "--from", from);
+    Arguments.checkPositive(spec, "--history", historyId);
+    Arguments.check(spec, historyId == null || from != null, "--history needs --from");
     final ClientContext context = cluster.client(clusterId, admin.identity());
     try (ApplicationLoader loader = applications.open()) {
       return Termination.guard(() -> follow(context, loader));
@@ -104,8 +115,11 @@ public final class FeedCommand implements Callable<Integer> {
     final long startNs = System.nanoTime();
     boolean isWaitReported = false;
     boolean isStarted = from != null;
-    try (FeedSubscriber feed =
-        FeedSubscriber.connect(context, from == null ? FeedSubscriber.NOW : from, printer)) {
+    final FeedPosition start =
+        new FeedPosition(
+            historyId == null ? 0 : historyId, from == null ? FeedSubscriber.NOW : from);
+    final FeedSubscriber feed = FeedSubscriber.connect(context, start, printer);
+    try (feed) {
       while (printer.printed < limit && !Thread.interrupted()) {
         if (!isStarted && feed.nextEventNumber() > 0) {
           isStarted = true;
@@ -134,6 +148,9 @@ public final class FeedCommand implements Callable<Integer> {
       // Ctrl-C: the summary follows.
     } catch (final IllegalStateException e) {
       throw new UserException(e.getMessage(), e);
+    }
+    if (printer.printed > 0) {
+      err.println("to continue: --history " + feed.historyId() + " --from " + (printer.last + 1));
     }
     err.printf(
         "%d events in %.1f s%s%n",

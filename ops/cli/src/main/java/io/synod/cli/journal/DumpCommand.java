@@ -306,6 +306,16 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
     }
 
     @Override
+    public void onHistory(final long salt, final long lastSafeEvent) {
+      if (!filter.isOfSession()) {
+        final Map<String, Object> entry = new LinkedHashMap<>();
+        entry.put("entry", "new_history");
+        entry.put("lastSafeEvent", lastSafeEvent);
+        commands.add(entry);
+      }
+    }
+
+    @Override
     public void onTime(final long batchTimeNs) {
       addOfCluster(batchTimeNs, Map.of("entry", "time"));
     }

@@ -7,6 +7,7 @@ import io.synod.cli.SnapshotVerifier;
 import io.synod.cli.UserException;
 import io.synod.paxos.StateOrigin;
 import io.synod.server.internal.node.host.ServiceBuild;
+import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.statemachine.BatchReader;
 import io.synod.server.internal.statemachine.Checkpoints;
 import io.synod.server.internal.statemachine.CommandApplier;
@@ -102,8 +103,12 @@ public final class LogReplay implements ValueVisitor {
             });
     applier.checkpoints().mismatchListener(this::onMismatch);
     applier.warnings(warnings::add);
+    if (history != null && history.origin() != null) {
+      applier.foundingId(Founding.historyId(history.origin()));
+    }
     final SnapshotMetadata head = start.head();
     if (head != null) {
+      applier.restore(head.histories());
       SnapshotVerifier.load(start.file(), head, application, machine, applier.systemState());
       applier.restore(head.instance(), head.clusterTimeNs(), head.logBytes());
       applier.restore(head.configuration(applier.configuration()));

@@ -104,6 +104,8 @@ public final class UnsafeRecoverCommand implements Callable<Integer> {
     EventFeed.doubt(directory);
     lost.accept();
     out.println(node + " votes again when it is started");
+    out.println("If it helps to elect a leader, the event feed begins a new history. A subscriber");
+    out.println("that has read lost events then stops, and is told the last safe event.");
     return 0;
   }
 

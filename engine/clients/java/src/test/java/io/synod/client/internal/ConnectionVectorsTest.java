@@ -68,10 +68,10 @@ class ConnectionVectorsTest {
     assertEquals(
         vectors("feed"),
         Map.of(
-            "request", FeedFrame.request(5, true, false, ""),
+            "request", FeedFrame.request(9, 5, true, false, ""),
             "keep-alive", FeedFrame.keepAlive(),
             "refusal", FeedFrame.refusal(RefusalCode.DENIED, "no"),
-            "members", FeedFrame.members(2, FeedNodes.format(Map.of("a:9", 1))),
+            "members", FeedFrame.members(2, 11, 4, FeedNodes.format(Map.of("a:9", 1))),
             "event", event,
             "position", FeedFrame.position(6)));
   }

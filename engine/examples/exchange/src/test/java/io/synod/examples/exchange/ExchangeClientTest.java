@@ -22,8 +22,11 @@ import io.synod.examples.exchange.codec.ResultDecoder;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.AccountLimits;
 import io.synod.examples.exchange.protocol.Messages;
+import io.synod.server.internal.storage.datadir.UnsafeMark;
+import io.synod.test.DiskImage;
 import io.synod.testkit.LocalCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +54,7 @@ class ExchangeClientTest {
   private final List<Account> polled = new ArrayList<>();
   private LocalCluster cluster;
   private int sessionsPerPrincipal;
+  private Path data;
   private long feedBytes = 64 << 20;
 
   @AfterEach
@@ -122,6 +126,43 @@ class ExchangeClientTest {
     await(() -> maker.reports.size() == 2 && !latest.reports.isEmpty());
     assertConsecutive(maker.reports, 2, "m");
     assertEquals(maker.reports.subList(1, 2), latest.reports);
+  }
+
+  /** The maker's own commands survive, so its session does not notice the loss. */
+  @Test
+  void shouldRefuseAPositionAfterReportsThatWereLost() throws Exception {
+    start(1);
+    final Account maker = connect("maker");
+    send(maker, c -> c.newOrder(id("m1"), ACME, Side.SELL, 100, 5));
+    await(() -> maker.reports.size() == 1);
+    final ReportPosition safe = maker.client.position();
+    cluster.stop(1);
+    final DiskImage image = DiskImage.take(data);
+    cluster.restart(1);
+    trade("lost");
+    await(() -> maker.reports.size() == 2);
+    final ReportPosition lost = maker.client.position();
+
+    cluster.stop(1);
+    image.rollBack();
+    UnsafeMark.write(data);
+    cluster.restart(1);
+    trade("new1");
+    trade("new2");
+
+    assertThrows(IllegalStateException.class, () -> await(() -> maker.reports.size() > 2));
+    polled.remove(maker);
+    maker.client.close();
+    assertFails("maker", lost, "the last safe event is");
+    final Account resumed = connect("maker", safe);
+    await(() -> resumed.reports.size() == 2);
+    assertEquals(List.of(2L, 3L), resumed.reports.stream().map(Report::sequence).toList());
+  }
+
+  private void trade(final String orderId) {
+    try (SynodClient taker = SynodClient.connect(context("taker"))) {
+      call(taker, c -> c.newOrder(id(orderId), ACME, Side.BUY, 100, 1));
+    }
   }
 
   @Test
@@ -220,12 +261,14 @@ class ExchangeClientTest {
             nodes,
             exchanges::newMachine,
             node ->
-                exchanges
-                    .configure(node)
-                    .set("session.timeout.ms", 600_000)
-                    .set("session.limit.per.principal", sessionsPerPrincipal)
-                    .set("reply.buffer.length", 256 * 1024)
-                    .feedMaxBytes(feedBytes));
+                data =
+                    exchanges
+                        .configure(node)
+                        .set("session.timeout.ms", 600_000)
+                        .set("session.limit.per.principal", sessionsPerPrincipal)
+                        .set("reply.buffer.length", 256 * 1024)
+                        .feedMaxBytes(feedBytes)
+                        .dataDirectory());
     try (SynodClient operator = SynodClient.connect(context("operator"))) {
       call(operator, c -> c.defineInstrument(Venue.SPEC));
       call(operator, c -> c.defineAccount("maker", AccountLimits.ofOpenOrders(ORDERS)));

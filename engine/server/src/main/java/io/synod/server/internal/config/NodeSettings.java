@@ -1,6 +1,5 @@
 package io.synod.server.internal.config;
 
-import io.synod.net.protocol.ClientName;
 import static io.synod.server.internal.config.Setting.choice;
 import static io.synod.server.internal.config.Setting.flag;
 import static io.synod.server.internal.config.Setting.number;
@@ -10,6 +9,7 @@ import static io.synod.server.internal.config.Setting.text;
 
 import io.synod.api.Durability;
 import io.synod.codec.frame.ClientFrame;
+import io.synod.net.protocol.ClientName;
 import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.server.common.DriverMode;
@@ -457,7 +457,11 @@ public final class NodeSettings {
 
   public static final Setting<String> FEED_MAX_BYTES =
       add(
-          text("feed.max.bytes", "bytes, 0 or at least " + FeedBudget.MIN_BYTES + ", or auto", FeedBudget.AUTO, FeedBudget::check),
+          text(
+              "feed.max.bytes",
+              "bytes, 0 or at least " + FeedBudget.MIN_BYTES + ", or auto",
+              FeedBudget.AUTO,
+              FeedBudget::check),
           "The maximum total length of the published events that this node keeps in"
               + " data.dir/feed, for subscribers and for processes that tail its Chronicle Queue. The"
               + " oldest events yield to new ones. With auto, they take up to a sixteenth of the file"
@@ -525,7 +529,8 @@ public final class NodeSettings {
   }
 
   private static String checkPrincipals(final String value) {
-    return value.matches("\\s*(|\\*|%1$s(\\s*,\\s*%1$s)*)\\s*".formatted(ClientName.REGEX))
+    final String name = ClientName.REGEX;
+    return value.matches("\\s*(|\\*|" + name + "(\\s*,\\s*" + name + ")*)\\s*")
         ? null
         : "must be * or the names of clients, separated by commas, such as audit,kafka";
   }

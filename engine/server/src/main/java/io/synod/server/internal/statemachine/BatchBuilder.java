@@ -131,6 +131,19 @@ public final class BatchBuilder {
     return padded;
   }
 
+  /**
+   * Returns a batch that only starts a history, and does not advance cluster time. Release 0.1
+   * reads it as the expiry of a session that does not exist, so it needs no new format version.
+   *
+   * @param salt a positive number. {@link Histories#next} describes both parameters.
+   */
+  public static DirectBuffer startOfHistory(final long salt, final long lastSafeEvent) {
+    final BatchBuilder start = new BatchBuilder(0, 0);
+    start.appendSessionEvent(EntryKind.SESSION_EXPIRE, -salt, lastSafeEvent);
+    start.finish(0);
+    return new UnsafeBuffer(start.buffer, 0, start.length);
+  }
+
   /** Returns the length in bytes of the longest batch that the given limits allow. */
   public static int maxLength(final int batchLength, final int maxCommandLength) {
     return Math.max(Math.max(batchLength, lengthOf(maxCommandLength)), MAX_LENGTH_WITH_TEXT);

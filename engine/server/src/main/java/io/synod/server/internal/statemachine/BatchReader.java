@@ -207,7 +207,12 @@ public final class BatchReader {
       default -> {
         sessionEvent.wrap(
             buffer, block, SessionEventDecoder.BLOCK_LENGTH, SessionEventDecoder.SCHEMA_VERSION);
-        handler.onSessionEvent(clusterTimeNs, kind, sessionEvent.sessionId(), sessionEvent.epoch());
+        if (kind == EntryKind.SESSION_EXPIRE && sessionEvent.sessionId() < 0) {
+          handler.onHistory(-sessionEvent.sessionId(), sessionEvent.epoch());
+        } else {
+          handler.onSessionEvent(
+              clusterTimeNs, kind, sessionEvent.sessionId(), sessionEvent.epoch());
+        }
       }
     }
   }

@@ -65,6 +65,7 @@ public final class CommandApplier {
   private final Checkpoints checkpoints;
   private SessionListener sessionListener = SessionListener.NONE;
   private Configuration configuration;
+  private Histories histories = Histories.NONE;
 
   /** Whether the state machine supports the active version. */
   private boolean isSupported;
@@ -181,6 +182,23 @@ public final class CommandApplier {
     configuration = applied;
     isSupported = versions.contains(applicationVersion());
     invoker.applicationVersion(applicationVersion());
+  }
+
+  /** Continues with the histories of a snapshot, which may not know the cluster's founding id. */
+  public void restore(final Histories restored) {
+    histories =
+        histories.foundingId() == 0 ? restored : restored.withFoundingId(histories.foundingId());
+    events.onHistories(histories, 0);
+  }
+
+  /** Sets the id of the cluster's first history, before any value is applied. */
+  public void foundingId(final long id) {
+    histories = histories.withFoundingId(id);
+    events.onHistories(histories, 0);
+  }
+
+  public Histories histories() {
+    return histories;
   }
 
   /** Returns the last change that was applied or restored, or else the first configuration. */
@@ -537,6 +555,15 @@ public final class CommandApplier {
       timeCommandsOf(null);
       advance(batchTimeNs);
       invoker.onLeaderMessage(buffer, offset, length);
+    }
+
+    @Override
+    public void onHistory(final long salt, final long lastSafeEvent) {
+      // A leader that is elected again repeats the entry if it has not seen it chosen.
+      if (salt != histories.salt()) {
+        histories = histories.next(salt, lastSafeEvent);
+        events.onHistories(histories, systemState.published());
+      }
     }
 
     @Override

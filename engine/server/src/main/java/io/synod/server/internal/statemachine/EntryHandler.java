@@ -80,6 +80,9 @@ public interface EntryHandler {
   default void onSessionEvent(
       final long clusterTimeNs, final EntryKind kind, final long sessionId, final long epoch) {}
 
+  /** Handles the start of a history. {@link Histories#next} describes the parameters. */
+  default void onHistory(final long salt, final long lastSafeEvent) {}
+
   /** Handles a message that the leader's state machine has appended. */
   default void onLeaderMessage(
       final long instance,

@@ -20,6 +20,14 @@ public interface EventSink {
   void onEvent(long number, long clusterTimeNs, DirectBuffer buffer, int offset, int length);
 
   /**
+   * Receives the state's histories, before any event of the current one.
+   *
+   * @param continuesAfter the last event before the current history if the node has just applied
+   *     its start, and otherwise 0.
+   */
+  default void onHistories(final Histories histories, final long continuesAfter) {}
+
+  /**
    * Returns false if the node should apply no further instance for now, because the sink is far
    * behind. Only the node's thread may call this method.
    */

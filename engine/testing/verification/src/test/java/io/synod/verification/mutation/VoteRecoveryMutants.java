@@ -7,6 +7,8 @@ import java.util.List;
 
 /** Breaks the rules of acceptors that may have lost votes. */
 final class VoteRecoveryMutants {
+  private static final String HISTORY_TEST = "simulator.internal.run.NewHistoryTest";
+
   static final List<Mutant> ALL =
       List.of(
           mutant(
@@ -46,8 +48,8 @@ final class VoteRecoveryMutants {
               .failsTest("paxos.VoteRecoveryTest", "shouldListIncarnationsOnlyAfterReproposing")
               .edit(
                   "Leader",
-                  "isReproposing && !hasProposedChange() ? PeerSender.NO_INCARNATIONS"
-                      + " : progress.incarnations()",
+                  "(isReproposing || isProvisional) && !hasProposedChange()"
+                      + " ? PeerSender.NO_INCARNATIONS : progress.incarnations()",
                   "progress.incarnations()"),
           mutant(
                   "recovery ends before the in-flight instances are voted",
@@ -69,6 +71,12 @@ final class VoteRecoveryMutants {
                   "promises again before its recovery is durable",
                   "recovered votes are durable before recovery ends")
               .edit("VoteRecovery", "log.durablePosition() < position", "false"),
+          mutant("unsafe promise not flagged", "an unsafe election begins a history")
+              .failsTest(HISTORY_TEST, "shouldBeginOneHistoryWhicheverNodeLeads")
+              .edit("HistoryStarter", "encoder.hasUnsafePromises(value);", ""),
+          mutant("unsafe mark dropped before the history begins", "a provisional leader confirms no read")
+              .failsTest(HISTORY_TEST, "shouldBeginOneHistoryWhicheverNodeLeads")
+              .edit("Leader", "isSteady() && !isProvisional", "isSteady()"),
           mutant("recovery never ends", "a node that has caught up promises again")
               .edit(
                   "VoteRecovery", "log.votesRecovered(); active = false; return 1;", "return 1;"));

@@ -36,6 +36,7 @@ public final class EventPages implements AutoCloseable {
     long available = EventOrder.NONE;
     while (from < EventOrder.NONE) {
       final EventRequests.Answer answer = fetch(from);
+      requests.nodes().access().history().check();
       final DirectBuffer page = answer.events();
       final boolean hasEvents = message.wrap(page, 0, page.capacity()) > 0;
       if (hasEvents && message.number() == from) {

@@ -10,4 +10,7 @@ import java.util.function.BiFunction;
  * @param connector takes an endpoint, and the id of the node that is wanted there or 0.
  */
 public record FeedAccess(
-    BiFunction<Endpoint, Integer, SocketStream> connector, String name, boolean isMember) {}
+    BiFunction<Endpoint, Integer, SocketStream> connector,
+    String name,
+    boolean isMember,
+    FeedHistory history) {}

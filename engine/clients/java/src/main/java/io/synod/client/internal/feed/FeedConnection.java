@@ -23,6 +23,7 @@ import org.agrona.DirectBuffer;
  * only events and positions. It never blocks.
  */
 public final class FeedConnection implements AutoCloseable {
+  private static final String OTHER_HISTORY = "another node has announced a later history";
   private static final int READ_LENGTH = 64 << 10;
   private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long KEEP_ALIVE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -43,6 +44,9 @@ public final class FeedConnection implements AutoCloseable {
   private SocketStream stream;
   private boolean isForwarded;
   private boolean hasTriedBothRoutes;
+
+  /** The history that the last request has stated, or that the node has announced since. */
+  private long historyId;
 
   private long from;
   private boolean follows;
@@ -157,6 +161,10 @@ public final class FeedConnection implements AutoCloseable {
       failure = "it sent a malformed frame";
     } else if (frame.templateId() == EventDecoder.TEMPLATE_ID
         || frame.templateId() == PositionDecoder.TEMPLATE_ID) {
+      if (historyId != nodes.access().history().id()) {
+        failure = OTHER_HISTORY;
+        return false;
+      }
       onAdmitted();
       try {
         return receiver.test(frame);
@@ -202,8 +210,10 @@ public final class FeedConnection implements AutoCloseable {
 
   private void onControl() {
     switch (frame.templateId()) {
-      case MembersDecoder.TEMPLATE_ID ->
-          nodes.onAnnounced(frame.configuration(), new String(frame.data(), UTF_8));
+      case MembersDecoder.TEMPLATE_ID -> {
+        nodes.onAnnounced(frame.configuration(), new String(frame.data(), UTF_8));
+        onHistory();
+      }
       case RefusalDecoder.TEMPLATE_ID -> {
         isRefused = frame.hasCode(RefusalCode.DENIED);
         failure = new String(frame.data(), UTF_8).replaceAll("\\p{Cntrl}", "?");
@@ -214,8 +224,25 @@ public final class FeedConnection implements AutoCloseable {
     }
   }
 
+  /** A node of release 0.1 knows only the history of its welcome. */
+  private void onHistory() {
+    final FeedHistory history = nodes.access().history();
+    final long announced = frame.hasHistory() ? frame.historyId() : stream.welcome().historyId();
+    final boolean isSame = historyId == 0 || historyId == announced;
+    final long lastSafeEvent =
+        frame.hasHistory() ? frame.lastSafeEvent() : isSame ? FeedFrame.ALL_SAFE : 0;
+    if (announced < 0 || lastSafeEvent < 0) {
+      failure = "it sent a malformed frame";
+    } else if (historyId == history.id()) {
+      failure = history.enter(announced, lastSafeEvent);
+    }
+    historyId = announced;
+  }
+
   private void sendRequest() {
     final FeedAccess access = nodes.access();
-    channel.send(FeedFrame.request(from, follows, access.isMember(), access.name()).array());
+    historyId = access.history().id();
+    channel.send(
+        FeedFrame.request(historyId, from, follows, access.isMember(), access.name()).array());
   }
 }

@@ -157,7 +157,8 @@ class EventOrderTest {
                         null,
                         SocketStream.Owner.NONE),
                 "",
-                false)));
+                false,
+                new FeedHistory(0, () -> 0))));
   }
 
   private EventOrder order(final long next) {

@@ -59,7 +59,7 @@ public final class FeedFuzzTarget implements FuzzTarget {
         FeedFrame.request(1, true, false, "ann").array(),
         FeedFrame.keepAlive().array(),
         FeedFrame.refusal(RefusalCode.DENIED, "no").array(),
-        FeedFrame.members(2, "1=a:1,2=[::1]:2").array(),
+        FeedFrame.members(2, 5, 7, "1=a:1,2=[::1]:2").array(),
         FeedFrame.position(5).array());
   }
 
@@ -107,6 +107,10 @@ public final class FeedFuzzTarget implements FuzzTarget {
       case MembersDecoder.TEMPLATE_ID -> {
         final FeedNodes nodes = new FeedNodes(List.of("seed:1"), null);
         nodes.onAnnounced(frame.configuration(), new String(frame.data(), UTF_8));
+        frame.historyId();
+        if (frame.hasHistory()) {
+          frame.lastSafeEvent();
+        }
         nodes.all().forEach(node -> assertTrue(Endpoint.parse(node.endpoint).port() > 0));
       }
       default -> frame.next();

@@ -59,7 +59,8 @@ public final class ExchangeClient implements AutoCloseable {
   private ExchangeClient(
       final ClientContext context, final ReportPosition after, final ExchangeListener listener) {
     this.listener = listener;
-    reports = new ReportStream(() -> withCurrentNodes(context), after, listener);
+    reports =
+        new ReportStream(() -> withCurrentNodes(context), this::connectionCount, after, listener);
     client =
         SynodClient.connect(
             context
@@ -142,6 +143,8 @@ public final class ExchangeClient implements AutoCloseable {
    * Runs one duty cycle without blocking.
    *
    * @return the amount of work done; 0 means that the caller may idle.
+   * @throws io.synod.client.HistoryChangedException if the cluster has lost events before the
+   *     position, so that reports which were delivered may be void.
    * @throws IllegalStateException if the principal has no account, if the nodes have no event feed,
    *     or if the position is not one of this cluster. See also {@link SynodClient#poll}.
    */
@@ -176,6 +179,10 @@ public final class ExchangeClient implements AutoCloseable {
   public void close() {
     isClosed = true;
     CloseHelper.closeAll(client, reports);
+  }
+
+  private long connectionCount() {
+    return client.connectionCount();
   }
 
   private ClientContext withCurrentNodes(final ClientContext context) {

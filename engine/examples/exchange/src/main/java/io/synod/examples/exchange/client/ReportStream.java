@@ -2,11 +2,13 @@ package io.synod.examples.exchange.client;
 
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
+import io.synod.client.FeedPosition;
 import io.synod.client.FeedSubscriber;
 import io.synod.examples.exchange.codec.AccountStateDecoder;
 import io.synod.examples.exchange.codec.ExecutionReportDecoder;
 import io.synod.examples.exchange.codec.MessageHeaderDecoder;
 import io.synod.examples.exchange.protocol.Messages;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -15,11 +17,15 @@ import org.agrona.DirectBuffer;
  * Delivers each execution report of an account exactly once and in order. Reports normally arrive
  * as pushes. If their sequences or the account's state reveal a gap, this class follows the event
  * feed until it has caught up.
+ *
+ * <p>Only a new leader can begin a new history. On each connection, pushes and states therefore
+ * count only after the feed has vouched for the position.
  */
 final class ReportStream implements FeedListener, AutoCloseable {
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
   private final ExecutionReportDecoder report = new ExecutionReportDecoder();
   private final Supplier<ClientContext> cluster;
+  private final LongSupplier connection;
   private final ExchangeListener listener;
   private final boolean startsAtOldest;
 
@@ -30,6 +36,7 @@ final class ReportStream implements FeedListener, AutoCloseable {
   private long delivered;
 
   private long event;
+  private long historyId;
 
   /** The highest sequence that is known to exist. */
   private long latest;
@@ -39,28 +46,43 @@ final class ReportStream implements FeedListener, AutoCloseable {
 
   private long stateEvent;
 
+  /** The connections in which the state has arrived, and in which the feed was last opened. */
+  private long stateConnection;
+
+  private long feedConnection;
+
+  /** The last connection in which the feed has vouched for the position. */
+  private long confirmedConnection;
+
+  /** Why the first state contradicts the position, or null. The feed may know a better reason. */
+  private String contradiction;
+
   private FeedSubscriber feed;
   private boolean isPolling;
   private boolean isPaused;
   private boolean isClosed;
 
+  /** Creates the stream. {@code connection} counts the connections of the session, from 1. */
   ReportStream(
       final Supplier<ClientContext> cluster,
+      final LongSupplier connection,
       final ReportPosition after,
       final ExchangeListener listener) {
     this.cluster = cluster;
     this.listener = listener;
-    startsAtOldest = after.equals(ReportPosition.OLDEST);
+    this.connection = connection;
+    startsAtOldest = after.sequence() == 0 && after.event() == 0;
+    historyId = after.historyId();
     delivered = after.sequence();
     event = after.event();
   }
 
   boolean hasStarted() {
-    return account != null;
+    return account != null && contradiction == null;
   }
 
   ReportPosition position() {
-    return new ReportPosition(delivered, event);
+    return new ReportPosition(delivered, event, historyId);
   }
 
   /** Pushes are dropped during a pause, and their reports are fetched from the feed afterwards. */
@@ -75,28 +97,31 @@ final class ReportStream implements FeedListener, AutoCloseable {
   void onState(final AccountStateDecoder state) {
     stateSequence = state.lastSequence();
     stateEvent = state.lastEvent();
+    if (stateConnection != connection.getAsLong()) {
+      stateConnection = connection.getAsLong();
+      latest = 0;
+    }
     onLatest(stateSequence);
     if (account == null && (delivered > stateSequence || event > stateEvent)) {
-      throw new IllegalStateException(
+      contradiction =
           "cannot continue after %s, because the account's latest report is %s: check that this is the right cluster"
-              .formatted(position(), stateSequence));
+              .formatted(position(), stateSequence);
     }
     if (delivered < 0) {
       delivered = stateSequence;
     }
-    if (delivered >= stateSequence) {
+    if (delivered >= stateSequence
+        && (isConfirmed() || (historyId == 0 && contradiction == null))) {
       event = Math.max(event, stateEvent);
     }
     if (account == null) {
       account = state.name();
-      // This reveals a cluster without a feed now, and not only after a push has been lost.
-      feed = FeedSubscriber.connect(cluster.get(), event + 1, this);
     }
   }
 
   void onPush(final long instance, final DirectBuffer buffer, final int offset, final int length) {
     onLatest(report.wrapAndApplyHeader(buffer, offset, header).sequence());
-    if (!isPaused) {
+    if (!isPaused && isConfirmed()) {
       deliver();
     }
   }
@@ -106,23 +131,29 @@ final class ReportStream implements FeedListener, AutoCloseable {
     if (isPaused) {
       return 0;
     }
-    if (feed == null) {
+    if (feed == null || feedConnection != connection.getAsLong()) {
+      CloseHelper.close(feed);
+      feedConnection = connection.getAsLong();
       feed =
-          hasStarted() && delivered < latest
-              ? FeedSubscriber.connect(cluster.get(), event + 1, this)
+          account != null && (delivered < latest || !isConfirmed())
+              ? FeedSubscriber.connect(cluster.get(), new FeedPosition(historyId, event + 1), this)
               : null;
       return 0;
     }
     isPolling = true;
     try {
       final int work = feed.poll();
-      if (event >= stateEvent) {
+      if (feed.connectionProblem().isEmpty()) {
+        onConfirmed();
+      }
+      if (isConfirmed() && stateConnection == confirmedConnection && event >= stateEvent) {
         skipThrough(stateSequence);
       }
       return work;
     } finally {
       isPolling = false;
-      if (isClosed || (delivered >= latest && feed.connectionProblem().isEmpty())) {
+      if (isClosed
+          || (delivered >= latest && isConfirmed() && feed.connectionProblem().isEmpty())) {
         feed.close();
         feed = null;
       }
@@ -136,6 +167,7 @@ final class ReportStream implements FeedListener, AutoCloseable {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
+    onConfirmed();
     if (Messages.isReportOf(account, buffer, offset, length)) {
       skipThrough(report.wrapAndApplyHeader(buffer, offset, header).sequence() - 1);
       deliver();
@@ -146,6 +178,7 @@ final class ReportStream implements FeedListener, AutoCloseable {
   /** The sequences will show whether the lost events included reports of this account. */
   @Override
   public void onLost(final long from, final long through) {
+    onConfirmed();
     event = Math.max(event, through);
   }
 
@@ -154,6 +187,18 @@ final class ReportStream implements FeedListener, AutoCloseable {
     isClosed = true;
     // The listener may call this method, and the subscriber cannot be closed during its poll.
     CloseHelper.close(isPolling ? null : feed);
+  }
+
+  private boolean isConfirmed() {
+    return confirmedConnection == connection.getAsLong();
+  }
+
+  private void onConfirmed() {
+    if (contradiction != null) {
+      throw new IllegalStateException(contradiction);
+    }
+    historyId = feed.historyId();
+    confirmedConnection = feedConnection;
   }
 
   private void deliver() {

@@ -2,6 +2,7 @@ package io.synod.examples.exchange.fix;
 
 import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
+import io.synod.client.HistoryChangedException;
 import io.synod.examples.exchange.client.ExchangeClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
 import io.synod.examples.exchange.client.ExchangeListener;
@@ -206,7 +207,12 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     while (offerNext()) {
       work++;
     }
-    work += client.poll();
+    try {
+      work += client.poll();
+    } catch (final HistoryChangedException e) {
+      throw onReportsVoid(
+          "the exchange may have lost reports that were sent, after event " + e.lastSafeEvent());
+    }
     final ReportPosition position = client.position();
     if (!position.equals(store.reports())) {
       advance(position);
@@ -225,7 +231,8 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
       message.getHeader().setBoolean(PossResend.FIELD, true);
     }
     session.send(message);
-    advance(new ReportPosition(report.sequence(), report.eventNumber()));
+    advance(
+        new ReportPosition(report.sequence(), report.eventNumber(), client.position().historyId()));
   }
 
   private void advance(final ReportPosition position) {
@@ -239,7 +246,8 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
   /** The client must notice the loss, so it can continue only after a reset. */
   @Override
   public void onLost(final long from, final long through) {
-    store.reported(new ReportPosition(through, client.position().event()));
+    store.reported(
+        new ReportPosition(through, client.position().event(), client.position().historyId()));
     store.begin(SessionStore.NO_EPOCH);
     throw new IllegalStateException(
         String.format(
@@ -384,6 +392,13 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     return (long) store.epoch() << Integer.SIZE | request.sequence;
   }
 
+  /** The client must notice the loss, and after its reset it gets all reports again. */
+  private IllegalStateException onReportsVoid(final String cause) {
+    store.reported(ReportPosition.OLDEST);
+    store.begin(SessionStore.NO_EPOCH);
+    return new IllegalStateException(cause + RECONCILE);
+  }
+
   private void checkStore(final boolean isFirstMessage) {
     queries.accountQuery("");
     final DirectBuffer reply =
@@ -400,9 +415,7 @@ final class ExchangeLink implements ExchangeListener, AutoCloseable {
     final int usedEpoch = (int) (usedRequestId >>> Integer.SIZE);
     if (store.reports().sequence() > account.lastSequence()
         || store.reports().event() > account.lastEvent()) {
-      store.reported(ReportPosition.OLDEST);
-      store.begin(SessionStore.NO_EPOCH);
-      throw new IllegalStateException("the exchange has lost reports that were sent" + RECONCILE);
+      throw onReportsVoid("the exchange has lost reports that were sent");
     } else if (store.epoch() == SessionStore.NO_EPOCH && (isFirstMessage || usedEpoch == 0)) {
       store.begin(Math.addExact(usedEpoch, 1));
       mayRepeat = usedEpoch > 0;

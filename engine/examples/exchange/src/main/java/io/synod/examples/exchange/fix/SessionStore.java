@@ -3,6 +3,7 @@ package io.synod.examples.exchange.fix;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -31,6 +32,10 @@ import quickfix.MessageStore;
  * QuickFIX/J's {@code FileStore} spreads them over four files. After a failed write, all further
  * writes fail.
  *
+ * <p>The history of the position in the reports is in a second file, because release 0.1 would
+ * discard a longer record as corrupt. It is written after the position, so a crash between the two
+ * leaves an earlier history, for which the cluster vouches at most as far.
+ *
  * <p>Only the session's thread uses the file. QuickFIX/J's timer thread, which serves all sessions,
  * adds heartbeats under a lock that is never held during I/O.
  */
@@ -45,6 +50,8 @@ final class SessionStore implements MessageStore {
 
   /** A longer record is corrupt, because the input of one duty cycle is bounded. */
   private static final int MAX_BATCH_BYTES = 64 << 20;
+
+  private static final String HISTORY_PREFIX = "version=1\nhistory=";
 
   private static final int INDEX_INTERVAL_BYTES = 256 * 1024;
 
@@ -70,6 +77,7 @@ final class SessionStore implements MessageStore {
 
   private int epoch = NO_EPOCH;
   private ReportPosition reports = ReportPosition.OLDEST;
+  private long storedHistoryId;
   private boolean isChanged;
   private boolean isNewEpoch;
 
@@ -79,6 +87,7 @@ final class SessionStore implements MessageStore {
     this.path = path;
     this.isSynced = isSynced;
     this.resender = resender;
+    storedHistoryId = readHistoryId();
     file = FileChannel.open(path, CREATE, READ, WRITE);
     syncDirectory();
     final long size = file.size();
@@ -86,7 +95,7 @@ final class SessionStore implements MessageStore {
       nextSender = record.position(2 * Integer.BYTES).getInt();
       nextTarget = received = record.getInt();
       epoch = record.getInt();
-      reports = new ReportPosition(record.getLong(), record.getLong());
+      reports = new ReportPosition(record.getLong(), record.getLong(), storedHistoryId);
       advance(record.limit(), nextSender);
     }
     if (end < size) {
@@ -145,9 +154,10 @@ final class SessionStore implements MessageStore {
       uncommitted.setLength(0);
       next = nextSender;
     }
+    final boolean isNewHistory = reports.historyId() != storedHistoryId;
     if (!file.isOpen()) {
       throw new IOException("cannot write " + path + ": check its disk, and restart the gateway");
-    } else if (messages.isEmpty() && !isChanged) {
+    } else if (messages.isEmpty() && !isChanged && !isNewHistory) {
       return;
     }
     final ByteBuffer record = ByteBuffer.allocate(HEADER_LENGTH + messages.length());
@@ -158,8 +168,11 @@ final class SessionStore implements MessageStore {
       while (record.hasRemaining()) {
         file.write(record, end + record.position());
       }
-      if (isNewEpoch || (isSynced && !messages.isEmpty())) {
+      if (isNewEpoch || isNewHistory || (isSynced && !messages.isEmpty())) {
         file.force(false);
+      }
+      if (isNewHistory) {
+        writeHistoryId();
       }
     } catch (final IOException e) {
       file.close();
@@ -298,6 +311,39 @@ final class SessionStore implements MessageStore {
       }
     }
     return true;
+  }
+
+  private Path historyFile(final String suffix) {
+    return path.resolveSibling(path.getFileName() + ".history" + suffix);
+  }
+
+  /** Returns 0 for a store of release 0.1. */
+  private long readHistoryId() throws IOException {
+    final Path source = historyFile("");
+    if (Files.notExists(source)) {
+      return 0;
+    }
+    final String text = Files.readString(source, ISO_8859_1).strip();
+    try {
+      if (text.startsWith(HISTORY_PREFIX)) {
+        return Long.parseUnsignedLong(text.substring(HISTORY_PREFIX.length())) & Long.MAX_VALUE;
+      }
+    } catch (final NumberFormatException ignored) {
+      // The error below covers this too.
+    }
+    throw new IOException(
+        source
+            + " is corrupt or of a later release: run that release, or delete the file if the cluster"
+            + " has lost no commands since the session's last Logon");
+  }
+
+  private void writeHistoryId() throws IOException {
+    final Path next = historyFile(".new");
+    Files.writeString(
+        next, HISTORY_PREFIX + reports.historyId() + "\n", CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
+    Files.move(next, historyFile(""), StandardCopyOption.ATOMIC_MOVE);
+    syncDirectory();
+    storedHistoryId = reports.historyId();
   }
 
   private void syncDirectory() throws IOException {

@@ -4,6 +4,7 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
 import io.synod.client.FeedSubscriber;
+import io.synod.client.HistoryChangedException;
 import io.synod.client.QueryTimeoutException;
 import io.synod.client.SynodClient;
 import io.synod.examples.exchange.client.ExchangeCommands;
@@ -65,14 +66,25 @@ public final class Publisher implements AutoCloseable {
    * each call blocks for some seconds.
    *
    * @return the amount of work done; 0 means that the caller may idle.
-   * @throws IllegalStateException if the nodes have no event feed.
+   * @throws IllegalStateException if the nodes have no event feed, or if the cluster has lost
+   *     messages that may have been sent.
    */
   public int poll() {
     if (feed == null) {
       start();
       return 0;
     }
-    final int work = feed.poll();
+    final int work;
+    try {
+      work = feed.poll();
+    } catch (final HistoryChangedException e) {
+      throw new IllegalStateException(
+          "the cluster has lost commands, and the last safe event is "
+              + e.lastSafeEvent()
+              + ". It reuses the sequence numbers of later messages, so restart all publishers with a"
+              + " new session",
+          e);
+    }
     flush();
     if (System.nanoTime() - sentNs >= HEARTBEAT_NS) {
       if (feed.connectionProblem().isEmpty()) {

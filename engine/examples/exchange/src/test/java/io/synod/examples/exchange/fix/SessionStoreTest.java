@@ -74,6 +74,20 @@ class SessionStoreTest {
   }
 
   @Test
+  void shouldKeepTheHistoryBesideRecordsThatRelease01Reads() throws IOException {
+    final SessionStore original = open();
+    original.reported(new ReportPosition(7, 70, 9));
+    original.commit();
+    assertEquals(new ReportPosition(7, 70, 9), reopen(original).reports());
+
+    final Path history = directory.resolve("store.history");
+    Files.writeString(history, "version=2\n");
+    assertThrows(IOException.class, this::open);
+    Files.delete(history);
+    assertEquals(new ReportPosition(7, 70), reopen(original).reports());
+  }
+
+  @Test
   void shouldFailEveryCommitAfterAFailedWrite() throws IOException {
     final SessionStore store = open();
     store.closeFile();

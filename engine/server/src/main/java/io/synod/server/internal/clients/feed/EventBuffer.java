@@ -2,6 +2,7 @@ package io.synod.server.internal.clients.feed;
 
 import io.synod.codec.frame.EventMessage;
 import io.synod.server.internal.statemachine.EventSink;
+import io.synod.server.internal.statemachine.Histories;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -29,6 +30,9 @@ final class EventBuffer implements EventSink {
   /** The message type that carries the number of the last published event, buffered or not. */
   static final int MARK = 2;
 
+  /** The arguments of a call of {@link #onHistories}. */
+  record Lineage(Histories histories, long continuesAfter) {}
+
   private static final int CAPACITY = 16 << 20;
 
   /** The rest of the buffer is left for the events of the instance that is being applied. */
@@ -43,6 +47,7 @@ final class EventBuffer implements EventSink {
   private volatile OneToOneRingBuffer ring;
 
   private Runnable onAllocated = () -> {};
+  private volatile Lineage lineage;
   private volatile boolean hasReader;
   private Runnable backPressure = YieldingIdleStrategy.INSTANCE::idle;
   private long reportedThrough;
@@ -103,6 +108,18 @@ final class EventBuffer implements EventSink {
         reportedThrough = through;
       }
     }
+  }
+
+  @Override
+  public void onHistories(final Histories histories, final long continuesAfter) {
+    if (histories.foundingId() != 0) {
+      lineage = new Lineage(histories, continuesAfter);
+    }
+  }
+
+  /** Returns the state's latest histories, which cover every buffered event, or null. */
+  Lineage lineage() {
+    return lineage;
   }
 
   @Override

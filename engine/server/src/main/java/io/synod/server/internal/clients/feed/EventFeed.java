@@ -1,15 +1,14 @@
 package io.synod.server.internal.clients.feed;
 
-import io.synod.net.socket.SocketStream;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Supplier;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
 import io.synod.client.internal.feed.FeedAccess;
+import io.synod.client.internal.feed.FeedHistory;
 import io.synod.client.internal.feed.FeedNodes;
 import io.synod.codec.frame.EventMessage;
+import io.synod.codec.frame.FeedFrame;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.clients.feed.EventQueue.OutOfSpaceException;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.runtime.ErrorLogger;
@@ -19,16 +18,20 @@ import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.runtime.metrics.Metrics;
 import io.synod.server.internal.statemachine.EventSink;
+import io.synod.server.internal.statemachine.Histories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -70,6 +73,9 @@ public final class EventFeed implements AutoCloseable {
   private final EventSpill spill;
   private final Listener listener;
   private final FeedAdmission admission;
+  private final Path directory;
+  private final FeedBarrier barrier = new FeedBarrier();
+  private final FeedHistory sourceHistory = new FeedHistory(0, this::nextEvent);
   private final FeedNodes sources;
   private final EventRequests requests;
   private final Queue<SocketStream> arrivals = new ConcurrentLinkedQueue<>();
@@ -89,6 +95,8 @@ public final class EventFeed implements AutoCloseable {
   private volatile boolean isWanted;
   private volatile Throwable fault;
   private EventQueue queue;
+  private StoredHistories histories;
+  private EventBuffer.Lineage followed;
   private volatile EventOrder order;
   private volatile FeedServer server;
   private volatile FeedMembers members;
@@ -133,16 +141,19 @@ public final class EventFeed implements AutoCloseable {
     this.logger = logger;
     this.listener = listener;
     this.admission = admission;
+    directory = settings.directory();
     sources =
         new FeedNodes(
             List.of(),
-            new FeedAccess((node, id) -> listener.connect(node, Service.FEED), "", true));
+            new FeedAccess(
+                (node, id) -> listener.connect(node, Service.FEED), "", true, sourceHistory));
     requests = new EventRequests(sources);
     spill = new EventSpill(settings, freeSpace, () -> queue.deleteOldest());
     buffer = new EventBuffer(this::lacks, this::sync, spill);
     members = settings.members();
     final Supplier<SideFunction> attempt =
-        () -> new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
+        () ->
+            new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
     if (settings.opensOnDemand()) {
       // The first events must not be dropped while the queue is being opened.
       buffer.hasReader(true);
@@ -193,6 +204,7 @@ public final class EventFeed implements AutoCloseable {
   /** Until this succeeds, the buffer keeps the first events, and later ones must be fetched. */
   private void open(final FeedSettings settings, final FreeSpaceProbe freeSpace) {
     try {
+      histories = new StoredHistories(directory, listener::historyId);
       queue = new EventQueue(settings, freeSpace, logger::onWarning);
     } catch (final Exception | AssertionError | InternalError e) {
       throw new IllegalStateException(
@@ -207,6 +219,8 @@ public final class EventFeed implements AutoCloseable {
               listener,
               arrivals,
               admission,
+              barrier,
+              histories::get,
               settings.connectionLimit(),
               queue,
               opened,
@@ -244,6 +258,11 @@ public final class EventFeed implements AutoCloseable {
    */
   public void onPublished(final long through) {
     buffer.onPublished(through);
+  }
+
+  /** Returns the reads that subscribers wait for. The node's thread must carry them out. */
+  public FeedBarrier barrier() {
+    return barrier;
   }
 
   /** Follows a later configuration. Any thread may call this method. */
@@ -363,6 +382,9 @@ public final class EventFeed implements AutoCloseable {
   }
 
   private int storeEvents(final long nowNs) {
+    if (!queue.isInDoubt()) {
+      followHistories();
+    }
     int work = buffer.read(handler, READ_LIMIT, order.isMissing());
     if (order.next() > 0) {
       final FeedMembers latest = members;
@@ -383,6 +405,7 @@ public final class EventFeed implements AutoCloseable {
     if (queue.isInDoubt()) {
       begin(type, source, index, length);
     }
+    followHistories();
     if (type == EventBuffer.MARK) {
       return order.reach(source.getLong(index)) ? Action.CONTINUE : Action.ABORT;
     }
@@ -392,6 +415,46 @@ public final class EventFeed implements AutoCloseable {
       onOutOfSpace(e);
       return Action.ABORT;
     }
+  }
+
+  /** Records the state's histories before any event of a new one is stored. */
+  private void followHistories() {
+    final EventBuffer.Lineage latest = buffer.lineage();
+    if (latest == followed) {
+      return;
+    }
+    if (!queue.isEmpty() && queue.next() - 1 > lastSafeStored(latest)) {
+      try {
+        EventQueue.doubt(directory);
+      } catch (final IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      throw new IllegalStateException(
+          "it holds events that an unsafe recovery may have lost, which a restart discards");
+    }
+    // While the node replays its log, the queue may already belong to a later history.
+    if (queue.isEmpty() || !isBehindQueue(latest.histories())) {
+      histories.set(latest.histories());
+    }
+    sourceHistory.set(histories.get().currentId());
+    followed = latest;
+  }
+
+  private boolean isBehindQueue(final Histories state) {
+    return histories.get().contains(state.currentId())
+        && !state.contains(histories.get().currentId());
+  }
+
+  /** Returns the last event in the queue that can also be the state's. */
+  private long lastSafeStored(final EventBuffer.Lineage state) {
+    return isBehindQueue(state.histories())
+        ? FeedFrame.ALL_SAFE
+        : Math.max(
+            state.continuesAfter(), state.histories().lastSafeEvent(histories.get().currentId()));
+  }
+
+  private long nextEvent() {
+    return order.next();
   }
 
   private void onOutOfSpace(final OutOfSpaceException e) {
@@ -416,10 +479,14 @@ public final class EventFeed implements AutoCloseable {
       message.wrap(source, index, length);
       first = message.number();
     }
+    final EventBuffer.Lineage state = buffer.lineage();
     try {
-      queue.open(first);
+      queue.open(state == null ? first : Math.min(first - 1, lastSafeStored(state)) + 1);
     } catch (final OutOfMemoryError e) {
       throw tornWrite;
+    }
+    if (state != null) {
+      histories.set(state.histories());
     }
     order.begin(queue.next());
   }

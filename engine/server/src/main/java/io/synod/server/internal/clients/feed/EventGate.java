@@ -70,7 +70,11 @@ final class EventGate {
    *
    * @param hasGap whether the handler refuses messages until it has fetched earlier events.
    */
-  int read(final OneToOneRingBuffer ring, final ControlledMessageHandler handler, final int limit, final boolean hasGap) {
+  int read(
+      final OneToOneRingBuffer ring,
+      final ControlledMessageHandler handler,
+      final int limit,
+      final boolean hasGap) {
     target = handler;
     final int passed =
         spill.isEmpty() ? readRing(ring, limit) : spill.read(passer, SPILL_READ_FACTOR * limit);

@@ -264,6 +264,10 @@ final class EventQueue implements AutoCloseable {
     return new EventDocument(settings.clusterId(), salt);
   }
 
+  boolean isEmpty() {
+    return cycles.isEmpty();
+  }
+
   /** Returns the number of the next event to append, which is 1 for a new queue. */
   long next() {
     return next;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.clients.feed;
 
+import io.synod.client.HistoryChangedException;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.FeedNodes;
 import io.synod.codec.feed.RefusalCode;
@@ -14,6 +15,7 @@ import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.clients.listener.SelectorLoop;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.FairShare;
+import io.synod.server.internal.statemachine.Histories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -35,10 +37,16 @@ import org.agrona.DirectBuffer;
 final class FeedServer extends SelectorLoop {
   private static final long HEARTBEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long SILENCE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A node without a leader serves its events after this time, and checks the position later. */
+  private static final long CONFIRMATION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private static final int MAX_REASON_LENGTH = 256;
 
   private final Listener listener;
   private final FeedAdmission admission;
+  private final FeedBarrier barrier;
+  private final Supplier<Histories> stored;
   private final EventOrder order;
   private final Supplier<FeedMembers> members;
   private final ErrorLogger logger;
@@ -63,6 +71,10 @@ final class FeedServer extends SelectorLoop {
 
   private boolean hasBacklog;
   private long servedEnd;
+
+  /** The histories of the events below {@link #servedEnd}. */
+  private Histories histories = Histories.NONE;
+
   private volatile int count;
   private volatile long tickNs = System.nanoTime();
 
@@ -73,6 +85,8 @@ final class FeedServer extends SelectorLoop {
       final Listener listener,
       final Queue<SocketStream> arrivals,
       final FeedAdmission admission,
+      final FeedBarrier barrier,
+      final Supplier<Histories> stored,
       final int limit,
       final EventQueue queue,
       final EventOrder order,
@@ -83,6 +97,8 @@ final class FeedServer extends SelectorLoop {
     this.listener = listener;
     this.arrivals = arrivals;
     this.admission = admission;
+    this.barrier = barrier;
+    this.stored = stored;
     this.limit = limit;
     this.order = order;
     this.members = members;
@@ -207,14 +223,19 @@ final class FeedServer extends SelectorLoop {
     if (subscriber.state != State.IDLE
         || !subscriber.isBetweenFrames()
         || request.from() < 0
+        || frame.historyId() < 0
         || request.nameLength() > ClientName.MAX_LENGTH) {
       refuse(subscriber, RefusalCode.MALFORMED, "a request is out of turn or out of range");
       return;
     }
     subscriber.next = request.from();
     subscriber.follows = request.flags().follow();
+    subscriber.knowsHistories = frame.hasHistory();
+    if (frame.historyId() != 0) {
+      subscriber.historyId = frame.historyId();
+    }
     if (subscriber.isAdmitted) {
-      begin(subscriber);
+      confirm(subscriber, subscriber.follows && subscriber.next > order.next());
     } else {
       subscriber.state = State.DECIDING;
       subscriber.claimsMembership = request.flags().member();
@@ -244,14 +265,77 @@ final class FeedServer extends SelectorLoop {
       subscriber.visibility =
           admission.visibility(
               subscriber.stream.peer(), subscriber.claimsMembership, subscriber.statedName);
+      confirm(subscriber, subscriber.next > 1);
+    }
+  }
+
+  /**
+   * Has the cluster vouch for a position that is in doubt, or whose history this node does not
+   * know. Members need no such check, because they fetch only events that their own state has
+   * published.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // Waking the selector cannot fail.
+  private void confirm(final Subscriber subscriber, final boolean isInDoubt) {
+    subscriber.requestedFrom = subscriber.next;
+    if (subscriber.claimsMembership || (!isInDoubt && isKnown(subscriber.historyId))) {
+      begin(subscriber);
+    } else if (subscriber.state != State.CLOSED) {
+      subscriber.state = State.CONFIRMING;
+      subscriber.confirmingSinceNs = System.nanoTime();
+      subscriber.confirmation = barrier.read();
+      subscriber.confirmation.thenRun(selector::wakeup);
+    }
+  }
+
+  private boolean isKnown(final long historyId) {
+    return historyId == 0 || stored.get().contains(historyId);
+  }
+
+  private void awaitConfirmation(final Subscriber subscriber, final long nowNs) {
+    if (subscriber.confirmation != null && subscriber.confirmation.isDone()) {
+      onConfirmed(subscriber, subscriber.confirmation.join());
+      subscriber.confirmation = null;
+    }
+    if (subscriber.state == State.CONFIRMING
+        && (subscriber.confirmation == null
+            || nowNs - subscriber.confirmingSinceNs >= CONFIRMATION_TIMEOUT_NS)) {
       begin(subscriber);
     }
+  }
+
+  /**
+   * A page may be requested beyond the last event, but only a lost event can precede a follower.
+   */
+  private void onConfirmed(final Subscriber subscriber, final FeedBarrier.End end) {
+    final long shared = end.histories().lastSafeEvent(subscriber.historyId);
+    if (subscriber.next - 1 > shared
+        || (subscriber.follows && subscriber.requestedFrom - 1 > end.published())) {
+      refusePosition(subscriber, end.histories().currentId(), Math.min(shared, end.published()));
+    } else if (subscriber.next <= 1 && !end.histories().contains(subscriber.historyId)) {
+      // The subscriber has no event of that history.
+      subscriber.historyId = 0;
+    }
+  }
+
+  private void refusePosition(
+      final Subscriber subscriber, final long historyId, final long lastSafeEvent) {
+    if (subscriber.state != State.CLOSED
+        && subscriber.knowsHistories
+        && subscriber.isBetweenFrames()) {
+      sendMembers(subscriber, historyId, lastSafeEvent);
+    }
+    refuse(
+        subscriber,
+        RefusalCode.DENIED,
+        new HistoryChangedException(subscriber.next, historyId, lastSafeEvent).getMessage());
   }
 
   private void begin(final Subscriber subscriber) {
     final long end = order.next();
     if (end == 0) {
       refuse(subscriber, RefusalCode.UNAVAILABLE, "the node has not opened its events yet");
+    } else if (!isKnown(subscriber.historyId)) {
+      refuse(subscriber, RefusalCode.UNAVAILABLE, "the node has not reached that history yet");
     } else if (subscriber.state != State.CLOSED) {
       subscriber.state = subscriber.follows ? State.FOLLOWING : State.PAGING;
       if (subscriber.next == 0) {
@@ -285,6 +369,7 @@ final class FeedServer extends SelectorLoop {
 
   private void serveAll(final long nowNs) {
     servedEnd = order.next();
+    histories = stored.get();
     hasBacklog = false;
     boolean mayReadHistory = true;
     final int start = turn;
@@ -301,6 +386,7 @@ final class FeedServer extends SelectorLoop {
           && subscriber.state != State.CLOSED) {
         onVerdict(subscriber);
       }
+      awaitConfirmation(subscriber, nowNs);
       if (subscriber.state != State.CLOSED
           && !subscriber.isBlocked
           && subscriber.flush()
@@ -369,14 +455,39 @@ final class FeedServer extends SelectorLoop {
     }
   }
 
+  /** Announces new members or a new history. Returns false if no event may follow now. */
   private boolean announceMembers(final Subscriber subscriber) {
-    final FeedMembers latest = members.get();
-    if (subscriber.configuration == latest.configuration() || !subscriber.isBetweenFrames()) {
-      return true;
+    final long historyId = histories.currentId();
+    if (subscriber.historyId == historyId) {
+      return subscriber.configuration == members.get().configuration()
+          || !subscriber.isBetweenFrames()
+          || sendMembers(subscriber, historyId, FeedFrame.ALL_SAFE);
     }
+    if (!histories.equals(stored.get())) {
+      // The subscriber may have been admitted to a history that began during this cycle.
+      hasBacklog = true;
+      return false;
+    }
+    final long lastSafeEvent = histories.lastSafeEvent(subscriber.historyId);
+    if (subscriber.next - 1 > lastSafeEvent) {
+      refusePosition(subscriber, historyId, lastSafeEvent);
+      return false;
+    }
+    if (!subscriber.isBetweenFrames()) {
+      close(subscriber);
+      return false;
+    }
+    return sendMembers(subscriber, historyId, lastSafeEvent);
+  }
+
+  private boolean sendMembers(
+      final Subscriber subscriber, final long historyId, final long lastSafeEvent) {
+    final FeedMembers latest = members.get();
     subscriber.configuration = latest.configuration();
+    subscriber.historyId = historyId;
     return subscriber.send(
-        FeedFrame.members(latest.configuration(), FeedNodes.format(latest.members())));
+        FeedFrame.members(
+            latest.configuration(), historyId, lastSafeEvent, FeedNodes.format(latest.members())));
   }
 
   /** A node that lacks events itself names the first one that it has after them. */

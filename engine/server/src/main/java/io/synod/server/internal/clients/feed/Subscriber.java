@@ -18,6 +18,8 @@ final class Subscriber {
     IDLE,
     /** Waits for its admission. */
     DECIDING,
+    /** Waits until the cluster has vouched for its position. */
+    CONFIRMING,
     /** Has asked for one page. */
     PAGING,
     FOLLOWING,
@@ -47,6 +49,20 @@ final class Subscriber {
 
   /** The number at which the requested page ends, or 0 until its events have been read. */
   long pageEnd;
+
+  /** The history of the events before {@link #next}, or 0 if the subscriber has stated none. */
+  long historyId;
+
+  /** False for a subscriber of release 0.1. */
+  boolean knowsHistories;
+
+  /** The number at which the last request has started. */
+  long requestedFrom;
+
+  /** The read that checks the position of the last request, or null if none is pending. */
+  CompletableFuture<FeedBarrier.End> confirmation;
+
+  long confirmingSinceNs;
 
   /** The configuration whose members were last sent. */
   int configuration;

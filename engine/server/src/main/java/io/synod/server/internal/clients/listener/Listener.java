@@ -74,6 +74,10 @@ public final class Listener implements AutoCloseable {
     port.historyId = historyId;
   }
 
+  public long historyId() {
+    return port.historyId;
+  }
+
   /** Sets the members to which connections may be forwarded, by id. */
   public void forwardTo(final Map<Integer, Endpoint> members) {
     forwarder.members = Map.copyOf(members);

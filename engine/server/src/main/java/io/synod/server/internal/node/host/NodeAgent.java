@@ -469,8 +469,7 @@ public final class NodeAgent implements Agent {
       journal.markRemoved();
     }
     feed.reconfigure(group.replica().status().confirmedConfiguration());
-    feed.doWork(
-        group.publishedEvents(), group.replica().status().configuration(), group.applier().code());
+    feed.doWork(group);
     followConfigurations();
     latency.doSlowWork(nowNs);
   }

@@ -4,6 +4,7 @@ import io.synod.net.protocol.Service;
 import io.synod.net.tls.Identity;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
+import io.synod.paxos.ReadBarrier;
 import io.synod.server.internal.clients.feed.EventFeed;
 import io.synod.server.internal.clients.feed.FeedAdmission;
 import io.synod.server.internal.clients.feed.FeedMembers;
@@ -11,10 +12,10 @@ import io.synod.server.internal.clients.feed.FeedSettings;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.startup.MemberService;
+import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.metrics.Metrics;
 import io.synod.server.internal.statemachine.EventSink;
-import io.synod.server.internal.statemachine.UserCode;
 import io.synod.server.internal.storage.journal.HistoryDirectory;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,9 @@ public final class NodeFeed implements AutoCloseable {
       final NodeLogger logger) {
     this.config = config;
     newest = config.latestConfiguration();
-    admission = new FeedAdmission(config.authoriser(), config.eventFilter(), config::isFeedReader, this::isAccepted);
+    admission =
+        new FeedAdmission(
+            config.authoriser(), config.eventFilter(), config::isFeedReader, this::isAccepted);
     feed =
         config.hasFeed()
             ? new EventFeed(
@@ -64,13 +67,22 @@ public final class NodeFeed implements AutoCloseable {
     }
   }
 
-  /** Passes on the number of the last published event, and decides about a new subscriber. */
-  void doWork(final long published, final Configuration current, final UserCode code) {
+  /** Passes on the number of the last published event, and decides about new subscribers. */
+  void doWork(final ReplicaGroup group) {
     // Sessions need the configuration even if there is no feed.
-    newest = current;
+    newest = group.replica().status().configuration();
     if (feed != null) {
-      feed.onPublished(published);
-      admission.doWork(code);
+      feed.onPublished(group.publishedEvents());
+      admission.doWork(group.applier().code());
+      if (feed.barrier().isWanted() && !group.isSnapshotInProgress()) {
+        final ReadBarrier reads = group.replica().reads();
+        feed.barrier()
+            .doWork(
+                reads::join,
+                reads.readable(),
+                group.applier().histories(),
+                group.publishedEvents());
+      }
     }
   }
 

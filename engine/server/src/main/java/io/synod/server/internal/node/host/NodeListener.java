@@ -63,14 +63,16 @@ final class NodeListener {
   }
 
   /**
-   * Returns the feed's limit on connections. If descriptors are scarce, it gets at most half. A feed
-   * that nobody has sized gets only what the clients leave.
+   * Returns the feed's limit on connections. If descriptors are scarce, it gets at most half. A
+   * feed that nobody has sized gets only what the clients leave.
    */
   static int feedRoom(final NodeConfig config, final ListenerLimits limits) {
     final long wanted = subscribers(config);
     final long clients = ConnectionLimits.maxConnections(config.sessionLimit());
     final long share =
-        config.isFeedAutomatic() ? room(limits) - clients : wanted * room(limits) / (wanted + clients);
+        config.isFeedAutomatic()
+            ? room(limits) - clients
+            : wanted * room(limits) / (wanted + clients);
     return (int)
         Math.min(wanted, Math.max(MIN_SUBSCRIBERS, Math.min(share, limits.connections() / 2)));
   }
@@ -86,9 +88,7 @@ final class NodeListener {
   }
 
   private static int subscribers(final NodeConfig config) {
-    return config.isFeedEnabled()
-        ? config.get(NodeSettings.FEED_CONNECTION_LIMIT).intValue()
-        : 0;
+    return config.isFeedEnabled() ? config.get(NodeSettings.FEED_CONNECTION_LIMIT).intValue() : 0;
   }
 
   /**

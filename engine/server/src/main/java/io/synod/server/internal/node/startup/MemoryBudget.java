@@ -1,8 +1,8 @@
 package io.synod.server.internal.node.startup;
 
-import io.synod.server.internal.clients.feed.EventFeed;
 import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
+import io.synod.server.internal.clients.feed.EventFeed;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;

@@ -147,6 +147,11 @@ public enum MessageKind {
     return blockLength;
   }
 
+  /** Returns the length of the block in the first release. */
+  int minBlockLength() {
+    return this == PROMISE ? PromiseDecoder.mayOmitVotesEncodingOffset() : blockLength;
+  }
+
   Tail tail() {
     return tail;
   }

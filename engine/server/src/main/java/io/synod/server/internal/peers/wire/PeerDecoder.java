@@ -100,6 +100,7 @@ public final class PeerDecoder {
   private final PreVoteReplyDecoder preVoteReply = new PreVoteReplyDecoder();
   private final PrepareDecoder prepare = new PrepareDecoder();
   private final PromiseDecoder promise = new PromiseDecoder();
+  private Runnable unsafePromises = () -> {};
   private final RejectDecoder reject = new RejectDecoder();
   private final AcceptDecoder accept = new AcceptDecoder();
   private final AcceptedDecoder accepted = new AcceptedDecoder();
@@ -183,6 +184,11 @@ public final class PeerDecoder {
     portHandler = value;
   }
 
+  /** Sets what precedes the handling of an unsafe promise. By default it is nothing. */
+  public void unsafePromiseHandler(final Runnable value) {
+    unsafePromises = value;
+  }
+
   /** Sets the handler for a slow query and its node's id. They are ignored by default. */
   public void slowQueryHandler(final ObjIntConsumer<SlowQuery> value) {
     slowQueries = value;
@@ -261,7 +267,7 @@ public final class PeerDecoder {
       final MessageKind kind, final DirectBuffer buffer, final int offset, final int length) {
     final int extension = blockLength - kind.blockLength();
     final int tailLength = length - kind.headLength() - extension;
-    if (extension < 0 || tailLength < 0) {
+    if (blockLength < kind.minBlockLength() || tailLength < 0) {
       return false;
     }
     final int tailHeader = offset + HEADER_LENGTH + blockLength;
@@ -408,6 +414,10 @@ public final class PeerDecoder {
         || page >= pages
         || !readRanges(promise.ranges())) {
       return false;
+    }
+    if (blockLength > PromiseDecoder.mayOmitVotesEncodingOffset()
+        && promise.mayOmitVotesRaw() == Flag.YES.value()) {
+      unsafePromises.run();
     }
     handler.onPromise(from, incarnation, ballot, attempt, chosenThrough, page, pages, ranges);
     return true;

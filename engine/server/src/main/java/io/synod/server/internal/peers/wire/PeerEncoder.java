@@ -98,6 +98,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   // The message that is being encoded.
   private MutableDirectBuffer buffer;
   private int offset;
+  private boolean hasUnsafePromises;
   private int headLength;
   private MessageKind kind;
 
@@ -117,6 +118,11 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         .groupId((short) 0)
         .fingerprint(config.fingerprint());
     reconfigure(config.configuration());
+  }
+
+  /** Sets whether further promises say that they may omit votes. */
+  public void hasUnsafePromises(final boolean value) {
+    hasUnsafePromises = value;
   }
 
   /** Replaces the fingerprint of all further messages. */
@@ -196,6 +202,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
             .attempt(attempt)
             .page(page)
             .pages(pages)
+            .mayOmitVotes(hasUnsafePromises ? Flag.YES : Flag.NO)
             .rangesCount(rangeCount);
     for (int i = firstRange; i < firstRange + rangeCount; i++) {
       group

@@ -112,6 +112,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final ReplayGuard replay;
   private final DivergenceDetector divergence;
   private final HashRecorder hashes;
+  private final HistoryStarter history;
   private final TransferRule transferRule;
   private final TransferCoordinator transfer;
   private final ChangeCoordinator changes;
@@ -179,6 +180,7 @@ public final class ReplicaGroup implements AutoCloseable {
     clusterClock =
         new ClusterClock(
             peerClocks, config.maxClockSkewNs(), applier::clusterTimeNs, logger::onWarning);
+    history = new HistoryStarter(replica, store, encoder, applier, env.wallClock(), logger);
     proposer = createProposer();
     timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
     lifecycle = createLifecycle();
@@ -196,9 +198,6 @@ public final class ReplicaGroup implements AutoCloseable {
         new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), logger);
     decoder = createDecoder();
     port = createPortCheck(env.clients());
-    decoder.slowQueryHandler(quarantine::onAnnounced);
-    decoder.permitHandler(permit);
-    decoder.changeHandler(reserve::expectChange);
     survey = createSurvey(config.replica());
     final Introductions introductions = new Introductions(env.signer(), config.locator());
     changes = createChangeCoordinator(introductions);
@@ -224,6 +223,7 @@ public final class ReplicaGroup implements AutoCloseable {
    */
   public void enterHistory(final long id) {
     isIsolated = id == 0;
+    applier.foundingId(id);
     encoder.fingerprint(config.wire().fingerprint() ^ Long.hashCode(id));
     decoder.fingerprint(config.wire().fingerprint() ^ Long.hashCode(id));
   }
@@ -237,6 +237,7 @@ public final class ReplicaGroup implements AutoCloseable {
     onReconfigured();
     selectPeers(nowNs);
     queries.start();
+    history.start();
     frontend.isCatchingUp(membership.isCatchingUp());
     final int version = replica.status().confirmedConfiguration().agreed().applicationVersion();
     if (isLearner && version > applier.supportedVersions().max()) {
@@ -314,6 +315,9 @@ public final class ReplicaGroup implements AutoCloseable {
     health.onFeedWait(slowness.heldUpNs());
     health.update(nowNs);
     hashes.doSlowWork(nowNs);
+    if (!snapshots.isSnapshotInProgress()) {
+      history.doWork();
+    }
     compareStates(nowNs);
     answerStateHashes();
     archive.doSlowWork(replica.status().chosenThrough());
@@ -683,7 +687,8 @@ public final class ReplicaGroup implements AutoCloseable {
     final int maxLength = config.replica().configuration().agreed().maxValueLength();
     return new CommandProposer(
         replica,
-        clusterClock,
+        // Without a time, every batch waits.
+        () -> history.isOwed() ? ClusterClock.UNKNOWN : clusterClock.nanoTime(),
         config.batchLength(),
         maxLength,
         config.frontend().maxCommandLength());
@@ -810,13 +815,18 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private PeerDecoder createDecoder() {
-    return new PeerDecoder(
+    final PeerDecoder created = new PeerDecoder(
         config.wire(),
         replica.inbox(),
         snapshots,
         hashes,
         this::onClockProbe,
         peers.decoderListener());
+    created.slowQueryHandler(quarantine::onAnnounced);
+    created.permitHandler(permit);
+    created.unsafePromiseHandler(history::onUnsafePromise);
+    created.changeHandler(reserve::expectChange);
+    return created;
   }
 
   private HashRecorder createHashRecorder() {
@@ -868,6 +878,7 @@ public final class ReplicaGroup implements AutoCloseable {
       peers.flush();
       tracer.onApplying(instance);
       lifecycle.update(instance - 1);
+      history.onApplying(instance);
       applier.apply(instance, value.buffer(), value.offset(), value.length());
       tracer.onApplied();
       replay.onApplied();
@@ -909,6 +920,7 @@ public final class ReplicaGroup implements AutoCloseable {
 
     @Override
     public void onCampaign(final long ballot, final TransitionCause cause) {
+      history.onCampaign();
       roles.onCampaign(ballot, cause);
     }
 

@@ -114,7 +114,8 @@ public final class Directories {
    *
    * @throws IOException if that fails. The file then holds either the old or the new text.
    */
-  static void replace(final Disk disk, final Path file, final String text) throws IOException {
+  public static void replace(final Disk disk, final Path file, final String text)
+      throws IOException {
     final Path fresh = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel channel =
         UninterruptibleFiles.protect(

@@ -29,6 +29,7 @@ import io.synod.server.internal.storage.datadir.NodeManifest;
 import io.synod.server.internal.storage.datadir.SealFile;
 import io.synod.server.internal.storage.datadir.TimedDisk;
 import io.synod.server.internal.storage.datadir.TruncationMark;
+import io.synod.server.internal.storage.datadir.UnsafeMark;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -202,6 +203,16 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public boolean isBootstrapped() {
     return membership().enrollment().isBootstrapped();
+  }
+
+  @Override
+  public boolean isUnsafelyRecovered() {
+    return UnsafeMark.exists(settings.directory());
+  }
+
+  @Override
+  public void onLossSettled() {
+    UnsafeMark.delete(settings.directory());
   }
 
   @Override

@@ -12,6 +12,14 @@ public interface LogStore extends VoteStore, LogSpace {
    */
   int doWork();
 
+  /** Returns true if the store may lack votes although it no longer reports their loss. */
+  default boolean isUnsafelyRecovered() {
+    return false;
+  }
+
+  /** Records that the cluster has dealt with the loss that {@link #isUnsafelyRecovered} reports. */
+  default void onLossSettled() {}
+
   /** Does periodic maintenance. Called about once a millisecond. */
   void doSlowWork(long nowNs);
 }

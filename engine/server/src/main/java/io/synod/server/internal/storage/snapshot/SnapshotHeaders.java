@@ -6,6 +6,8 @@ import io.synod.codec.snapshot.SnapshotHeaderDecoder;
 import io.synod.codec.snapshot.SnapshotHeaderEncoder;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
+import io.synod.server.internal.statemachine.Histories;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -39,6 +41,7 @@ final class SnapshotHeaders {
     final byte[] name = head.application().getBytes(StandardCharsets.US_ASCII);
     final byte[] change =
         head.change() == null ? new byte[0] : ConfigurationCodec.encode(head.change());
+    final byte[] histories = encodeHistories(head);
     final SnapshotHeaderEncoder encoder =
         new SnapshotHeaderEncoder()
             .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -51,9 +54,22 @@ final class SnapshotHeaders {
             .applicationVersion(head.applicationVersion())
             .formatVersion(head.formatVersion())
             .putApplication(name, 0, name.length)
-            .putConfiguration(change, 0, change.length);
+            .putConfiguration(change, 0, change.length)
+            .putHistories(histories, 0, histories.length);
     encoder.length(encoder.limit());
     return withChecksum(Arrays.copyOf(buffer.byteArray(), encoder.limit()));
+  }
+
+  private static byte[] encodeHistories(final SnapshotMetadata head) {
+    if (head.histories().equals(Histories.NONE) && head.published() == 0) {
+      return new byte[0];
+    }
+    final byte[] list = head.histories().encode();
+    return ByteBuffer.allocate(Long.BYTES + list.length)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putLong(head.published())
+        .put(list)
+        .array();
   }
 
   /** Stores the checksum in an otherwise complete header, and returns the header. */
@@ -87,6 +103,12 @@ final class SnapshotHeaders {
     final String name = new String(nextData(decoder, header), StandardCharsets.US_ASCII);
     final byte[] encoded = nextData(decoder, header);
     final Configuration change = encoded.length == 0 ? null : ConfigurationCodec.decode(encoded);
+    final boolean hasHistories =
+        decoder.actingVersion() >= SnapshotHeaderDecoder.historiesSinceVersion();
+    final ByteBuffer histories =
+        ByteBuffer.wrap(hasHistories ? nextData(decoder, header) : new byte[0]);
+    final boolean isKnown = histories.remaining() >= Long.BYTES;
+    final long published = isKnown ? histories.order(ByteOrder.LITTLE_ENDIAN).getLong() : 0;
     final int version = decoder.applicationVersion();
     require(
         version >= 1 && decoder.formatVersion() >= 1 && decoder.hashVersion() >= version,
@@ -106,7 +128,9 @@ final class SnapshotHeaders {
         decoder.hashVersion(),
         name,
         version,
-        decoder.formatVersion());
+        decoder.formatVersion(),
+        isKnown ? Histories.decode(histories) : Histories.NONE,
+        published);
   }
 
   /** Reads a data field with explicit checks, because Agrona's bounds checks can be disabled. */

@@ -416,6 +416,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
   private void resumeAfter(final SnapshotMetadata head) {
     applier.restore(head.instance(), head.clusterTimeNs(), head.logBytes());
     applier.restore(head.configuration(settings.configuration()));
+    applier.restore(head.histories());
     saver.reschedule(head.logBytes());
   }
 

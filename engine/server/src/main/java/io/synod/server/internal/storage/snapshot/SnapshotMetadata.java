@@ -3,6 +3,7 @@ package io.synod.server.internal.storage.snapshot;
 import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.statemachine.CommandApplier;
+import io.synod.server.internal.statemachine.Histories;
 import io.synod.server.internal.statemachine.UserCode;
 
 /**
@@ -20,6 +21,8 @@ import io.synod.server.internal.statemachine.UserCode;
  * @param application the application's name, or empty if none was recorded.
  * @param applicationVersion the version that is active at the instance.
  * @param formatVersion the version of the engine's formats that is active at the instance.
+ * @param histories the histories of the state's events. Release 0.1 has recorded none.
+ * @param published the number of the last event of those histories.
  */
 public record SnapshotMetadata(
     long clusterId,
@@ -31,7 +34,36 @@ public record SnapshotMetadata(
     int hashVersion,
     String application,
     int applicationVersion,
-    int formatVersion) {
+    int formatVersion,
+    Histories histories,
+    long published) {
+
+  /** Describes a state whose histories are not known. */
+  public SnapshotMetadata(
+      final long clusterId,
+      final Configuration change,
+      final long instance,
+      final long clusterTimeNs,
+      final long logBytes,
+      final long stateHash,
+      final int hashVersion,
+      final String application,
+      final int applicationVersion,
+      final int formatVersion) {
+    this(
+        clusterId,
+        change,
+        instance,
+        clusterTimeNs,
+        logBytes,
+        stateHash,
+        hashVersion,
+        application,
+        applicationVersion,
+        formatVersion,
+        Histories.NONE,
+        0);
+  }
 
   /** Describes the state after an instance. The calling thread must own the state machine. */
   public static SnapshotMetadata of(
@@ -51,7 +83,9 @@ public record SnapshotMetadata(
         applier.supportedVersions().max(),
         application,
         applier.applicationVersion(),
-        applied.agreed().formatVersion());
+        applied.agreed().formatVersion(),
+        applier.histories(),
+        applier.systemState().published());
   }
 
   /** Whether the named application may load the snapshot. Any may, if it records no name. */
@@ -70,7 +104,10 @@ public record SnapshotMetadata(
                 .withFormatVersion(formatVersion));
   }
 
-  /** Returns this metadata for the first snapshot of a new cluster, which has its own members. */
+  /**
+   * Returns this metadata for the first snapshot of a new cluster, which has its own members and
+   * its own history.
+   */
   public SnapshotMetadata inNewCluster(final long newClusterId, final String name) {
     return new SnapshotMetadata(
         newClusterId,
@@ -82,6 +119,8 @@ public record SnapshotMetadata(
         hashVersion,
         name,
         applicationVersion,
-        formatVersion);
+        formatVersion,
+        histories.next(0, published).withFoundingId(0),
+        published);
   }
 }

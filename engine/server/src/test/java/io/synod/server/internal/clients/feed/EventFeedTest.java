@@ -11,6 +11,7 @@ import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.NodeThread;
 import io.synod.server.internal.runtime.ThreadSupervisor;
 import io.synod.server.internal.statemachine.EventSink;
+import io.synod.server.internal.statemachine.Histories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
@@ -122,6 +123,28 @@ class EventFeedTest {
       feed.events().sync();
       assertTrue(feed.problem().contains("runs without its event feed"), feed::problem);
     }
+  }
+
+  /** The node has missed an unsafe recovery, and then installs a snapshot of the new history. */
+  @Test
+  void shouldNeverJoinTheEventsOfTwoHistories() {
+    final Histories first = Histories.NONE.withFoundingId(TestPort.HISTORY);
+    final Histories second = first.next(1, 2);
+    try (EventFeed feed = feed(settings(), FreeSpaceProbe.SYSTEM)) {
+      feed.events().onHistories(first, 0);
+      publish(feed.events(), 1, 5);
+      feed.events().sync();
+      feed.events().onHistories(second, 0);
+      publish(feed.events(), 6, 6);
+      await(() -> feed.problem().contains("which a restart discards"));
+    }
+
+    try (EventFeed feed = feed(settings(), FreeSpaceProbe.SYSTEM)) {
+      feed.events().onHistories(second, 0);
+      publish(feed.events(), 7, 7);
+      feed.events().sync();
+    }
+    assertEquals(List.of(1L, 2L, 7L), tail());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.synod.server.internal.clients.feed;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.synod.server.internal.clients.listener.TestPort.CLUSTER;
 import static io.synod.server.internal.clients.listener.TestPort.TIMEOUT_MS;
 import static io.synod.test.Await.await;
@@ -51,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the feed on real sockets. The test's thread plays the thread of every node. */
@@ -486,7 +486,11 @@ class FeedServerTest {
         new TestPort(
             id, hasTls ? authority.context(Role.MEMBER, "node:" + id) : null, TestPort.ROOMY);
     final FeedAdmission admission =
-        new FeedAdmission(authoriser, filter, name -> !name.equals("bob"), peer -> !revoked.contains(peer.name()));
+        new FeedAdmission(
+            authoriser,
+            filter,
+            name -> !name.equals("bob"),
+            peer -> !revoked.contains(peer.name()));
     final FeedSettings settings =
         new FeedSettings(
             CLUSTER,

@@ -113,6 +113,7 @@ public class SimulatedStore implements SimulatedDisk {
   private long incarnation = 1;
   private boolean wasOpened;
   private boolean mayHaveLostVotes;
+  private boolean isUnsafelyRecovered;
 
   /**
    * Creates an empty disk.
@@ -519,6 +520,21 @@ public class SimulatedStore implements SimulatedDisk {
   @Override
   public long incarnation() {
     return incarnation;
+  }
+
+  /** Leaves the mark of an unsafe recovery. No vote is lost, so every check still holds. */
+  public void markUnsafe() {
+    isUnsafelyRecovered = true;
+  }
+
+  @Override
+  public boolean isUnsafelyRecovered() {
+    return isUnsafelyRecovered;
+  }
+
+  @Override
+  public void onLossSettled() {
+    isUnsafelyRecovered = false;
   }
 
   @Override

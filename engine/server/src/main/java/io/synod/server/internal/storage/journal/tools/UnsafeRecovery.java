@@ -8,6 +8,7 @@ import io.synod.paxos.VoteStore;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import io.synod.server.internal.storage.datadir.StoredMembership;
+import io.synod.server.internal.storage.datadir.UnsafeMark;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.Journal;
 import io.synod.server.internal.storage.journal.JournalSettings;
@@ -173,13 +174,15 @@ public final class UnsafeRecovery implements AutoCloseable {
 
   /**
    * Accepts the loss, so that the node votes again at its next start. For each faulty instance it
-   * appends the newest intact record of that instance, or a no-op if there is none. The changes are
-   * durable after {@link #close()}.
+   * appends the newest intact record of that instance, or a no-op if there is none. A leader that
+   * is elected with the node's help begins a new history of the event feed. The changes are durable
+   * after {@link #close()}.
    *
    * @throws JournalException if the disk is full or the node has lost its state.
    */
   public void accept() {
     checkHasState();
+    UnsafeMark.write(directory);
     final long first = firstLost();
     if (first <= chosenThrough) {
       // No leader could be elected while this node reports a chosen prefix that it cannot supply.
