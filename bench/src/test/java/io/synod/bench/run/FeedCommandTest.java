@@ -70,6 +70,10 @@ class FeedCommandTest {
       final CommandRun text = CommandRun.of("feed", nodes, "--from=3", "--limit=2");
       assertEquals(0, text.exitCode(), text.err());
       assertTrue(text.out().matches("3 2\\S+Z \\w+ .*=.*\n4 2\\S+Z \\w+ .*=.*\n"), text.out());
+      assertTrue(text.err().matches("(?s)to continue: --history \\d+ --from 5\n.*"), text.err());
+      final CommandRun foreign = CommandRun.of("feed", nodes, "--from=5", "--history=77");
+      assertTrue(foreign.err().contains("the last safe event is 0"), foreign.err());
+      assertEquals("", foreign.out());
     }
   }
 

@@ -74,7 +74,9 @@ final class VoteRecoveryMutants {
           mutant("unsafe promise not flagged", "an unsafe election begins a history")
               .failsTest(HISTORY_TEST, "shouldBeginOneHistoryWhicheverNodeLeads")
               .edit("HistoryStarter", "encoder.hasUnsafePromises(value);", ""),
-          mutant("unsafe mark dropped before the history begins", "a provisional leader confirms no read")
+          mutant(
+                  "unsafe mark dropped before the history begins",
+                  "a provisional leader confirms no read")
               .failsTest(HISTORY_TEST, "shouldBeginOneHistoryWhicheverNodeLeads")
               .edit("Leader", "isSteady() && !isProvisional", "isSteady()"),
           mutant("recovery never ends", "a node that has caught up promises again")

@@ -291,6 +291,33 @@ class FixRecoveryTest {
     }
   }
 
+  /** The numbers in the store fit the exchange, so only their history shows that they are void. */
+  @Test
+  void shouldLogOutAClientWhoseReportsBelongToAnotherHistory() throws Exception {
+    final String name = venue.open();
+    try (FixGateway gateway = start(name, Map.of());
+        RawClient client = new RawClient(gateway, name, 1).logOn("")) {
+      client.expect("35=A");
+      client.send("D", "11=a 60=NOW" + BUY);
+      client.expect("11=a 150=0");
+      logOut(client);
+    }
+    final Path history = directory.resolve("store-" + name).resolve(name + ".fix.history");
+    Files.writeString(history, Files.readString(history).replaceAll("history=\\d+", "history=77"));
+
+    try (FixGateway gateway = start(name, Map.of())) {
+      try (RawClient client = new RawClient(gateway, name, 4).logOn("")) {
+        client.expect("35=A");
+        client.expect("35=5");
+        client.expectClosed();
+      }
+      try (RawClient client = new RawClient(gateway, name, 1).logOn("141=Y")) {
+        client.expect("35=A");
+        client.expect("11=a 150=0 97=Y");
+      }
+    }
+  }
+
   private static void logOut(final RawClient client) throws Exception {
     client.send("5", "");
     client.expect("35=5");

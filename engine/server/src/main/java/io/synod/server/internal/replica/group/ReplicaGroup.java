@@ -815,13 +815,14 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private PeerDecoder createDecoder() {
-    final PeerDecoder created = new PeerDecoder(
-        config.wire(),
-        replica.inbox(),
-        snapshots,
-        hashes,
-        this::onClockProbe,
-        peers.decoderListener());
+    final PeerDecoder created =
+        new PeerDecoder(
+            config.wire(),
+            replica.inbox(),
+            snapshots,
+            hashes,
+            this::onClockProbe,
+            peers.decoderListener());
     created.slowQueryHandler(quarantine::onAnnounced);
     created.permitHandler(permit);
     created.unsafePromiseHandler(history::onUnsafePromise);
