@@ -153,6 +153,7 @@ class FeedHistoryTest {
     assertEquals(2, awaitRefusal(subscribe(new FeedPosition(0, 6))).lastSafeEvent());
     publish(100, 200, 300, 400, 500);
     assertEquals(2, awaitRefusal(subscribe(lost)).lastSafeEvent());
+    assertEquals(2, awaitRefusal(subscribe(new FeedPosition(0, 9))).lastSafeEvent());
     assertEquals(0, awaitRefusal(subscribe(new FeedPosition(77, 3))).lastSafeEvent());
     final Reader resumed = read(new FeedPosition(lost.historyId(), 3), 5);
     assertEquals(List.of(100, 200, 300, 400, 500), resumed.payloads);

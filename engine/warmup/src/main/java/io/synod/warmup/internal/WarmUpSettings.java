@@ -95,6 +95,7 @@ final class WarmUpSettings {
         .set(NodeSettings.SEGMENT_LENGTH, Math.max(4 * MIB, termLength))
         .set(NodeSettings.SNAPSHOT_INTERVAL_BYTES, 8 * MIB)
         .set(NodeSettings.HISTORY_MAX_BYTES, "0")
+        .set(NodeSettings.FEED_MAX_BYTES, "0")
         .set(NodeSettings.STATE_HASH_INTERVAL_MS, 50)
         .set(NodeSettings.SESSION_TIMEOUT_MS, model.warmUpTimeoutMs() + 60_000);
   }

@@ -56,6 +56,11 @@ public record Histories(long foundingId, long salt, List<Ended> ended) {
         .orElse(0);
   }
 
+  /** Returns the last event that all these histories share, or {@link FeedFrame#ALL_SAFE}. */
+  public long lastEventOfAll() {
+    return ended.isEmpty() ? FeedFrame.ALL_SAFE : ended.get(0).lastSafeEvent;
+  }
+
   /** Ends the current history after an event, and returns the histories with the next one. */
   public Histories next(final long nextSalt, final long lastSafeEvent) {
     final List<Ended> all = new ArrayList<>();

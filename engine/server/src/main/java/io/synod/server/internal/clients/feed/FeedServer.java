@@ -308,9 +308,12 @@ final class FeedServer extends SelectorLoop {
    */
   private void onConfirmed(final Subscriber subscriber, final FeedBarrier.End end) {
     final long shared = end.histories().lastSafeEvent(subscriber.historyId);
-    if (subscriber.next - 1 > shared
-        || (subscriber.follows && subscriber.requestedFrom - 1 > end.published())) {
-      refusePosition(subscriber, end.histories().currentId(), Math.min(shared, end.published()));
+    if (subscriber.next - 1 > shared) {
+      refusePosition(subscriber, end.histories().currentId(), shared);
+    } else if (subscriber.follows && subscriber.requestedFrom - 1 > end.published()) {
+      // Whatever history the subscriber has stated, the position may come from any earlier one.
+      final long inAll = end.histories().lastEventOfAll();
+      refusePosition(subscriber, end.histories().currentId(), Math.min(inAll, end.published()));
     } else if (subscriber.next <= 1 && !end.histories().contains(subscriber.historyId)) {
       // The subscriber has no event of that history.
       subscriber.historyId = 0;
