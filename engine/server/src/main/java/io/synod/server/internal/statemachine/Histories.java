@@ -33,7 +33,7 @@ public record Histories(long foundingId, long salt, List<Ended> ended) {
   public long currentId() {
     return salt == 0 || foundingId == 0
         ? foundingId
-        : Hash.mix(Hash.add(foundingId, salt)) >>> 1 | 1;
+        : (Hash.mix(Hash.add(foundingId, salt)) >>> 1) | 1;
   }
 
   /** Returns true for the current history and for those from which it descends. */

@@ -112,7 +112,7 @@ final class HistoryStarter {
     onApplying(status.firstInstanceOfBallot());
     if (salt == 0) {
       // The ballot alone could repeat if the same copy of a disk were recovered twice.
-      salt = (31 * status.ballot() + wallClock.nanoTime()) & Long.MAX_VALUE | 1;
+      salt = ((31 * status.ballot() + wallClock.nanoTime()) & Long.MAX_VALUE) | 1;
     }
     final DirectBuffer batch = BatchBuilder.startOfHistory(salt, lastSafeEvent);
     if (replica.propose(batch, 0, batch.capacity()) > 0) {
