@@ -418,6 +418,7 @@ public final class EventFeed implements AutoCloseable {
   }
 
   /** Records the state's histories before any event of a new one is stored. */
+  @SuppressWarnings("ReferenceEquality") // This runs for every event.
   private void followHistories() {
     final EventBuffer.Lineage latest = buffer.lineage();
     if (latest == followed) {
