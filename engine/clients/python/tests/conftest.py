@@ -39,7 +39,7 @@ def free_port():
 def venue(tmp_path_factory):
     """The directory of a running exchange with one node, the instrument ACME and two accounts."""
     directory = tmp_path_factory.mktemp("cluster") / "venue"
-    settings = "--set profile=small --set feed.max.bytes=256MiB --clients operator,ann,bob"
+    settings = "--set profile=small --clients operator,ann,bob"
     run_synod(
         "init", directory, "--example", "--hosts", f"127.0.0.1:{free_port()}", *settings.split()
     )
@@ -107,7 +107,7 @@ class ScriptedNode:
         members = self.members.encode()
         if service == wire.FEED_SERVICE:
             peer.expect(wire.FEED_REQUEST)
-            peer.send(wire.FEED_MEMBERS.encode(1, data=members))
+            peer.send(wire.FEED_MEMBERS.encode(1, 5, 2**63 - 1, data=members))
             return peer
         peer.expect(wire.AUTHENTICATE)
         leader = wire.LEADER.encode(self.ballot, 1 if self.ballot else 2)

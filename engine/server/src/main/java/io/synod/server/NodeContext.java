@@ -228,10 +228,18 @@ public final class NodeContext {
 
   /**
    * Sets {@code feed.max.bytes}, the disk space for published events: at least 16 MiB, or 0 for no
-   * event feed.
+   * event feed. The default is a share of the file system, of at most 1 GiB.
    */
   public NodeContext feedMaxBytes(final long value) {
     return with(NodeSettings.FEED_MAX_BYTES, value);
+  }
+
+  /**
+   * Sets {@code feed.readers}, the clients that may read the event feed if there is no {@linkplain
+   * #eventFilter filter}. By default only operators may. The name {@code *} stands for all clients.
+   */
+  public NodeContext feedReaders(final String... principals) {
+    return with(NodeSettings.FEED_READERS, String.join(",", principals));
   }
 
   /** Sets {@code idle.strategy}, which determines how the node's thread waits for work. */
@@ -286,7 +294,10 @@ public final class NodeContext {
     return this;
   }
 
-  /** Sets the filter for the event feed. By default every subscriber reads every event. */
+  /**
+   * Sets the filter for the event feed, which every client may then subscribe to. Without a filter,
+   * only operators and the {@linkplain #feedReaders readers} may, and they read every event.
+   */
   public NodeContext eventFilter(final EventFilter value) {
     builder().eventFilter(value);
     return this;

@@ -1,6 +1,7 @@
 package io.synod.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -410,6 +411,24 @@ class FeedTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldStoreEventsWithoutASetting(final boolean subscribesFirst) {
+    try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server")) {
+      cluster.start(1, true, new Publisher());
+      final SynodClient client = connect(cluster, 1);
+      assertFalse(Files.exists(directory.resolve("node-1").resolve("feed")));
+      final Follower follower = new Follower();
+      try (FeedSubscriber feed = FeedSubscriber.connect(cluster.clientContext(1), 1, follower)) {
+        if (subscribesFirst) {
+          cluster.await("admission", () -> feed.poll() >= 0 && feed.connectionProblem().isEmpty());
+        }
+        publish(cluster, client, 5, 8);
+        cluster.await("the events", () -> feed.poll() >= 0 && follower.last == 5);
+      }
+    }
+  }
+
   @Test
   void shouldSaySoWhenThereIsNothingToFollow() {
     try (TestCluster cluster = start(1, context -> context.feedMaxBytes(0));
@@ -436,7 +455,7 @@ class FeedTest {
         directory,
         BASE_PORT,
         context -> {
-          context.feedMaxBytes(64 << 20).set("disk.reserve.bytes", 1 << 20);
+          context.feedMaxBytes(64 << 20).feedReaders("app").set("disk.reserve.bytes", 1 << 20);
           settings.accept(context);
         },
         roles);

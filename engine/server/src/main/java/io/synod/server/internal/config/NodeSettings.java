@@ -3,13 +3,13 @@ package io.synod.server.internal.config;
 import static io.synod.server.internal.config.Setting.choice;
 import static io.synod.server.internal.config.Setting.flag;
 import static io.synod.server.internal.config.Setting.number;
-import static io.synod.server.internal.config.Setting.optionalNumber;
 import static io.synod.server.internal.config.Setting.optionalPath;
 import static io.synod.server.internal.config.Setting.powerOfTwo;
 import static io.synod.server.internal.config.Setting.text;
 
 import io.synod.api.Durability;
 import io.synod.codec.frame.ClientFrame;
+import io.synod.net.protocol.ClientName;
 import io.synod.paxos.LeaseSettings;
 import io.synod.paxos.ReplicaSettings;
 import io.synod.server.common.DriverMode;
@@ -49,7 +49,6 @@ public final class NodeSettings {
   private static final long MIB = 1024 * KIB;
   private static final long HOUR_MS = 3_600_000;
   private static final int MAX_MTU = 65_504;
-  private static final long MIN_FEED_BYTES = 16 * MIB;
 
   private static final List<Setting<?>> TABLE = new ArrayList<>();
 
@@ -463,12 +462,29 @@ public final class NodeSettings {
           "The private file with a token that allows only reading the status and the metrics, for"
               + " Prometheus and the console. Without TLS and this token, anybody may read.");
 
-  public static final Setting<Long> FEED_MAX_BYTES =
+  public static final Setting<String> FEED_MAX_BYTES =
       add(
-          optionalNumber("feed.max.bytes", "bytes", MIN_FEED_BYTES),
+          text(
+              "feed.max.bytes",
+              "bytes, 0 or at least " + FeedBudget.MIN_BYTES + ", or auto",
+              FeedBudget.AUTO,
+              FeedBudget::check),
           "The maximum total length of the published events that this node keeps in"
-              + " data.dir/feed, for subscribers and for processes that tail its Chronicle Queue. If"
-              + " 0, the node has no event feed.");
+              + " data.dir/feed, for subscribers and for processes that tail its Chronicle Queue. The"
+              + " oldest events yield to new ones. With auto, they take up to a sixteenth of the file"
+              + " system, but at most 1 GiB, or 64 MiB on tmpfs, and the feed opens at its first use."
+              + " If 0, the node has no event feed and discards the events.");
+
+  public static final Setting<String> FEED_READERS =
+      add(
+          text(
+              "feed.readers",
+              "comma-separated list of principals, or *",
+              "",
+              NodeSettings::checkPrincipals),
+          "The clients that may read every event of the feed, or * for all clients. Operators"
+              + " need not be listed. If the application has an event filter, every client may"
+              + " subscribe, and the filter decides what it reads. Use the same value on every node.");
 
   public static final Setting<Long> FEED_CONNECTION_LIMIT =
       add(
@@ -517,6 +533,13 @@ public final class NodeSettings {
     return value.matches("|\\s*\\d{1,5}\\s*(,\\s*\\d{1,5}\\s*)*")
         ? null
         : "must be a comma-separated list of node ids";
+  }
+
+  private static String checkPrincipals(final String value) {
+    final String name = ClientName.REGEX;
+    return value.matches("\\s*(|\\*|" + name + "(\\s*,\\s*" + name + ")*)\\s*")
+        ? null
+        : "must be * or the names of clients, separated by commas, such as audit,kafka";
   }
 
   private static String checkAdminBindAddress(final String value) {

@@ -2,6 +2,7 @@ package io.synod.server.internal.clients.feed;
 
 import io.synod.codec.frame.EventMessage;
 import io.synod.server.internal.statemachine.EventSink;
+import io.synod.server.internal.statemachine.Histories;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -29,20 +30,24 @@ final class EventBuffer implements EventSink {
   /** The message type that carries the number of the last published event, buffered or not. */
   static final int MARK = 2;
 
+  /** The arguments of a call of {@link #onHistories}. */
+  record Lineage(Histories histories, long continuesAfter) {}
+
   private static final int CAPACITY = 16 << 20;
 
   /** The rest of the buffer is left for the events of the instance that is being applied. */
   private static final int HIGH_WATER_MARK = CAPACITY / 4 * 3;
 
-  private final OneToOneRingBuffer ring =
-      new OneToOneRingBuffer(
-          new UnsafeBuffer(
-              ByteBuffer.allocateDirect(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH)));
   private final EventMessage message = new EventMessage();
   private final EventGate gate;
   private final LongPredicate lacks;
   private final Consumer<BooleanSupplier> syncer;
 
+  /** Null until it is allocated, so that a service without events does not pay for it. */
+  private volatile OneToOneRingBuffer ring;
+
+  private Runnable onAllocated = () -> {};
+  private volatile Lineage lineage;
   private volatile boolean hasReader;
   private Runnable backPressure = YieldingIdleStrategy.INSTANCE::idle;
   private long reportedThrough;
@@ -60,7 +65,7 @@ final class EventBuffer implements EventSink {
    */
   EventBuffer(
       final LongPredicate lacks, final Consumer<BooleanSupplier> syncer, final EventSpill spill) {
-    gate = new EventGate(ring, spill, lacks);
+    gate = new EventGate(spill, lacks);
     this.lacks = lacks;
     this.syncer = syncer;
   }
@@ -72,6 +77,7 @@ final class EventBuffer implements EventSink {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
+    allocate();
     final int index = claim(EventMessage.lengthOf(length));
     if (index < 0) {
       skipped++;
@@ -92,6 +98,7 @@ final class EventBuffer implements EventSink {
    */
   void onPublished(final long through) {
     if (through > reportedThrough) {
+      allocate();
       final int index = ring.tryClaim(MARK, Long.BYTES);
       if (index > 0) {
         ring.buffer().putLong(index, through);
@@ -104,8 +111,20 @@ final class EventBuffer implements EventSink {
   }
 
   @Override
+  public void onHistories(final Histories histories, final long continuesAfter) {
+    if (histories.foundingId() != 0) {
+      lineage = new Lineage(histories, continuesAfter);
+    }
+  }
+
+  /** Returns the state's latest histories, which cover every buffered event, or null. */
+  Lineage lineage() {
+    return lineage;
+  }
+
+  @Override
   public boolean hasRoom() {
-    return ring.size() <= HIGH_WATER_MARK || !hasReader;
+    return ring == null || ring.size() <= HIGH_WATER_MARK || !hasReader;
   }
 
   @Override
@@ -128,8 +147,8 @@ final class EventBuffer implements EventSink {
 
   @Override
   public void sync() {
-    final long end = ring.producerPosition();
-    syncer.accept(() -> gate.hasPassed(end));
+    final long end = ring == null ? 0 : ring.producerPosition();
+    syncer.accept(() -> end == 0 || gate.hasPassed(ring, end));
   }
 
   @Override
@@ -144,12 +163,28 @@ final class EventBuffer implements EventSink {
 
   /** Passes buffered messages to a handler, as {@link EventGate#read} does. */
   int read(final ControlledMessageHandler handler, final int limit, final boolean hasGap) {
-    return gate.read(handler, limit, hasGap);
+    return ring == null ? 0 : gate.read(ring, handler, limit, hasGap);
   }
 
   /** Sets whether the feed's thread is running. Only then does the node wait for room. */
   void hasReader(final boolean value) {
     hasReader = value;
+  }
+
+  /** Sets what the node's thread does when the first message is about to be buffered. */
+  void onAllocated(final Runnable listener) {
+    onAllocated = listener;
+  }
+
+  /** Allocates the memory unless that has happened. Only the node's thread may call this method. */
+  void allocate() {
+    if (ring == null) {
+      ring =
+          new OneToOneRingBuffer(
+              new UnsafeBuffer(
+                  ByteBuffer.allocateDirect(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH)));
+      onAllocated.run();
+    }
   }
 
   private int claim(final int length) {

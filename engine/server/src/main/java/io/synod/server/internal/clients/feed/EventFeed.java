@@ -3,9 +3,12 @@ package io.synod.server.internal.clients.feed;
 import io.synod.client.internal.feed.EventOrder;
 import io.synod.client.internal.feed.EventRequests;
 import io.synod.client.internal.feed.FeedAccess;
+import io.synod.client.internal.feed.FeedHistory;
 import io.synod.client.internal.feed.FeedNodes;
 import io.synod.codec.frame.EventMessage;
+import io.synod.codec.frame.FeedFrame;
 import io.synod.net.protocol.Service;
+import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.clients.feed.EventQueue.OutOfSpaceException;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.runtime.ErrorLogger;
@@ -15,16 +18,20 @@ import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.runtime.metrics.Metrics;
 import io.synod.server.internal.statemachine.EventSink;
+import io.synod.server.internal.statemachine.Histories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -37,6 +44,9 @@ import org.agrona.concurrent.IdleStrategy;
  * the node's {@link EventQueue}, from which the {@link FeedServer} serves subscribers. If this node
  * has missed events, for example because it installed a snapshot, the thread first fetches them
  * from the other nodes.
+ *
+ * <p>A feed can wait for its first event or subscriber. Until then it has no files and no buffer,
+ * and its only thread is parked.
  */
 public final class EventFeed implements AutoCloseable {
   /** The name of the feed's directory within the data directory. */
@@ -63,9 +73,13 @@ public final class EventFeed implements AutoCloseable {
   private final EventSpill spill;
   private final Listener listener;
   private final FeedAdmission admission;
+  private final Path directory;
+  private final FeedBarrier barrier = new FeedBarrier();
+  private final FeedHistory sourceHistory = new FeedHistory(0, this::nextEvent);
   private final FeedNodes sources;
   private final EventRequests requests;
-  private final SideFunction storage;
+  private final Queue<SocketStream> arrivals = new ConcurrentLinkedQueue<>();
+  private final ThreadWorker opener = new ThreadWorker("synod-open-events");
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
   private final Runnable faultReporter = NodeThread.repeatable(this::reportFault);
@@ -75,8 +89,14 @@ public final class EventFeed implements AutoCloseable {
   private final RuntimeException tornWrite =
       new IllegalStateException("the heap was full while a file was being written");
 
+  /** Null until the first attempt to open the feed has ended. */
+  private volatile SideFunction storage;
+
+  private volatile boolean isWanted;
   private volatile Throwable fault;
   private EventQueue queue;
+  private StoredHistories histories;
+  private EventBuffer.Lineage followed;
   private volatile EventOrder order;
   private volatile FeedServer server;
   private volatile FeedMembers members;
@@ -121,21 +141,70 @@ public final class EventFeed implements AutoCloseable {
     this.logger = logger;
     this.listener = listener;
     this.admission = admission;
+    directory = settings.directory();
     sources =
         new FeedNodes(
             List.of(),
-            new FeedAccess((node, id) -> listener.connect(node, Service.FEED), "", true));
+            new FeedAccess(
+                (node, id) -> listener.connect(node, Service.FEED), "", true, sourceHistory));
     requests = new EventRequests(sources);
     spill = new EventSpill(settings, freeSpace, () -> queue.deleteOldest());
     buffer = new EventBuffer(this::lacks, this::sync, spill);
     members = settings.members();
-    storage =
-        new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
+    final Supplier<SideFunction> attempt =
+        () ->
+            new SideFunction("its event feed", () -> open(settings, freeSpace), logger::onWarning);
+    if (settings.opensOnDemand()) {
+      // The first events must not be dropped while the queue is being opened.
+      buffer.hasReader(true);
+      buffer.onAllocated(this::onDemand);
+      // A thread that the node's thread started later would inherit its pinned core.
+      opener.start(() -> openOnDemand(attempt));
+      listener.serve(Service.FEED, this::onFirstSubscriber);
+    } else {
+      buffer.allocate();
+      storage = attempt.get();
+    }
+  }
+
+  /** Returns true if a data directory may hold stored events. */
+  public static boolean hasEvents(final Path dataDirectory) {
+    return EventQueue.hasEvents(dataDirectory.resolve(DIRECTORY));
+  }
+
+  private void onFirstSubscriber(final SocketStream stream) {
+    arrivals.add(stream);
+    onDemand();
+  }
+
+  private void onDemand() {
+    isWanted = true;
+    opener.wake();
+  }
+
+  private void openOnDemand(final Supplier<SideFunction> attempt) {
+    while (!isWanted && isRunning) {
+      opener.idle();
+    }
+    try {
+      if (isWanted) {
+        storage = attempt.get();
+      }
+    } finally {
+      if (order == null) {
+        buffer.hasReader(false);
+        listener.serve(Service.FEED, null);
+        while (!arrivals.isEmpty()) {
+          arrivals.remove().close();
+        }
+      }
+    }
   }
 
   /** Until this succeeds, the buffer keeps the first events, and later ones must be fetched. */
   private void open(final FeedSettings settings, final FreeSpaceProbe freeSpace) {
     try {
+      histories = new StoredHistories(directory, listener::historyId);
       queue = new EventQueue(settings, freeSpace, logger::onWarning);
     } catch (final Exception | AssertionError | InternalError e) {
       throw new IllegalStateException(
@@ -148,7 +217,10 @@ public final class EventFeed implements AutoCloseable {
       server =
           new FeedServer(
               listener,
+              arrivals,
               admission,
+              barrier,
+              histories::get,
               settings.connectionLimit(),
               queue,
               opened,
@@ -188,6 +260,11 @@ public final class EventFeed implements AutoCloseable {
     buffer.onPublished(through);
   }
 
+  /** Returns the reads that subscribers wait for. The node's thread must carry them out. */
+  public FeedBarrier barrier() {
+    return barrier;
+  }
+
   /** Follows a later configuration. Any thread may call this method. */
   public void reconfigure(final FeedMembers latest) {
     members = latest;
@@ -202,7 +279,7 @@ public final class EventFeed implements AutoCloseable {
       return "serves no subscribers of its event feed: take a thread dump to see where synod-feed-server is blocked";
     }
     if (order == null) {
-      return storage.problem();
+      return storage == null ? "" : storage.problem();
     }
     return problem.isEmpty() ? spill.problem() : problem;
   }
@@ -217,8 +294,10 @@ public final class EventFeed implements AutoCloseable {
   /** Stores the events that are still buffered, and then stops the feed's thread. */
   @Override
   public void close() {
-    storage.close();
     isRunning = false;
+    opener.wake();
+    opener.join();
+    CloseHelper.close(storage);
     if (order != null) {
       worker.join();
     }
@@ -227,7 +306,10 @@ public final class EventFeed implements AutoCloseable {
 
   /** A feed that has failed or has no disk space cannot take the place of another, either. */
   private boolean lacks(final long through) {
-    return order == null || !problem.isEmpty() || (through > 0 && through >= order.next());
+    if (order == null) {
+      return storage != null || through > 0;
+    }
+    return !problem.isEmpty() || (through > 0 && through >= order.next());
   }
 
   /**
@@ -235,6 +317,9 @@ public final class EventFeed implements AutoCloseable {
    * of space fails the snapshot instead, because the disks of all nodes tend to fill up together.
    */
   private void sync(final BooleanSupplier isStored) {
+    if (isWanted) {
+      opener.join();
+    }
     if (order == null) {
       return;
     }
@@ -297,6 +382,9 @@ public final class EventFeed implements AutoCloseable {
   }
 
   private int storeEvents(final long nowNs) {
+    if (!queue.isInDoubt()) {
+      followHistories();
+    }
     int work = buffer.read(handler, READ_LIMIT, order.isMissing());
     if (order.next() > 0) {
       final FeedMembers latest = members;
@@ -317,6 +405,7 @@ public final class EventFeed implements AutoCloseable {
     if (queue.isInDoubt()) {
       begin(type, source, index, length);
     }
+    followHistories();
     if (type == EventBuffer.MARK) {
       return order.reach(source.getLong(index)) ? Action.CONTINUE : Action.ABORT;
     }
@@ -326,6 +415,47 @@ public final class EventFeed implements AutoCloseable {
       onOutOfSpace(e);
       return Action.ABORT;
     }
+  }
+
+  /** Records the state's histories before any event of a new one is stored. */
+  @SuppressWarnings("ReferenceEquality") // This runs for every event.
+  private void followHistories() {
+    final EventBuffer.Lineage latest = buffer.lineage();
+    if (latest == followed) {
+      return;
+    }
+    if (!queue.isEmpty() && queue.next() - 1 > lastSafeStored(latest)) {
+      try {
+        EventQueue.doubt(directory);
+      } catch (final IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      throw new IllegalStateException(
+          "it holds events that an unsafe recovery may have lost, which a restart discards");
+    }
+    // While the node replays its log, the queue may already belong to a later history.
+    if (queue.isEmpty() || !isBehindQueue(latest.histories())) {
+      histories.set(latest.histories());
+    }
+    sourceHistory.set(histories.get().currentId());
+    followed = latest;
+  }
+
+  private boolean isBehindQueue(final Histories state) {
+    return histories.get().contains(state.currentId())
+        && !state.contains(histories.get().currentId());
+  }
+
+  /** Returns the last event in the queue that can also be the state's. */
+  private long lastSafeStored(final EventBuffer.Lineage state) {
+    return isBehindQueue(state.histories())
+        ? FeedFrame.ALL_SAFE
+        : Math.max(
+            state.continuesAfter(), state.histories().lastSafeEvent(histories.get().currentId()));
+  }
+
+  private long nextEvent() {
+    return order.next();
   }
 
   private void onOutOfSpace(final OutOfSpaceException e) {
@@ -350,10 +480,14 @@ public final class EventFeed implements AutoCloseable {
       message.wrap(source, index, length);
       first = message.number();
     }
+    final EventBuffer.Lineage state = buffer.lineage();
     try {
-      queue.open(first);
+      queue.open(state == null ? first : Math.min(first - 1, lastSafeStored(state)) + 1);
     } catch (final OutOfMemoryError e) {
       throw tornWrite;
+    }
+    if (state != null) {
+      histories.set(state.histories());
     }
     order.begin(queue.next());
   }

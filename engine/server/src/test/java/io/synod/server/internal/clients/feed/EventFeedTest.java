@@ -11,6 +11,7 @@ import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.NodeThread;
 import io.synod.server.internal.runtime.ThreadSupervisor;
 import io.synod.server.internal.statemachine.EventSink;
+import io.synod.server.internal.statemachine.Histories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import java.io.IOException;
@@ -51,7 +52,7 @@ class EventFeedTest {
   @TempDir private Path directory;
 
   private final List<String> logged = new CopyOnWriteArrayList<>();
-  private final FeedAdmission admission = new FeedAdmission(null, null, peer -> true);
+  private final FeedAdmission admission = new FeedAdmission(null, null, name -> true, peer -> true);
   private TestPort port;
 
   @BeforeEach
@@ -86,6 +87,64 @@ class EventFeedTest {
       publish(feed.events(), 6, MANY);
     }
     assertEquals(LongStream.rangeClosed(6, MANY).boxed().toList(), tail());
+  }
+
+  @Test
+  void shouldCreateNothingUntilTheFirstEventAndThenLoseNone() {
+    directory = directory.resolve("on-demand");
+    final FeedSettings onDemand =
+        new FeedSettings(1, directory, 64 << 20, 0, 8, settings().members(), true);
+    try (EventFeed feed = feed(onDemand, FreeSpaceProbe.SYSTEM)) {
+      feed.onPublished(0);
+      feed.events().sync();
+      assertFalse(feed.events().isIncomplete(0));
+      assertEquals("", feed.problem());
+    }
+    assertFalse(Files.exists(directory));
+
+    try (EventFeed feed = feed(onDemand, FreeSpaceProbe.SYSTEM)) {
+      publish(feed.events(), 1, 1);
+      feed.events().sync();
+      assertFalse(feed.events().isIncomplete(1));
+    }
+    try (EventFeed feed = feed(onDemand, FreeSpaceProbe.SYSTEM)) {
+      publish(feed.events(), 1, MANY);
+    }
+    assertEquals(LongStream.rangeClosed(1, MANY).boxed().toList(), tail());
+  }
+
+  @Test
+  void shouldWarnAndNotHoldUpTheNodeIfItCannotOpenOnDemand() throws IOException {
+    final Path file = Files.createFile(directory.resolve("file"));
+    final FeedSettings onDemand =
+        new FeedSettings(1, file.resolve("feed"), 64 << 20, 0, 8, settings().members(), true);
+    try (EventFeed feed = feed(onDemand, FreeSpaceProbe.SYSTEM)) {
+      publish(feed.events(), 1, MANY);
+      feed.events().sync();
+      assertTrue(feed.problem().contains("runs without its event feed"), feed::problem);
+    }
+  }
+
+  /** The node has missed an unsafe recovery, and then installs a snapshot of the new history. */
+  @Test
+  void shouldNeverJoinTheEventsOfTwoHistories() {
+    final Histories first = Histories.NONE.withFoundingId(TestPort.HISTORY);
+    final Histories second = first.next(1, 2);
+    try (EventFeed feed = feed(settings(), FreeSpaceProbe.SYSTEM)) {
+      feed.events().onHistories(first, 0);
+      publish(feed.events(), 1, 5);
+      feed.events().sync();
+      feed.events().onHistories(second, 0);
+      publish(feed.events(), 6, 6);
+      await(() -> feed.problem().contains("which a restart discards"));
+    }
+
+    try (EventFeed feed = feed(settings(), FreeSpaceProbe.SYSTEM)) {
+      feed.events().onHistories(second, 0);
+      publish(feed.events(), 7, 7);
+      feed.events().sync();
+    }
+    assertEquals(List.of(1L, 2L, 7L), tail());
   }
 
   @Test
