@@ -16,12 +16,20 @@ public record FeedOffset(long clusterId, long historyId, long event) {
    */
   public static final Map<String, String> PARTITION = Map.of("synod", "feed");
 
+  /** An offset without this key has version 1, as those of release 0.1.0 and of operators do. */
+  private static final String VERSION = "version";
+
+  private static final long CURRENT_VERSION = 1;
   private static final String CLUSTER = "cluster";
   private static final String HISTORY = "history";
   static final String EVENT = "event";
 
   /** Reads an offset that the task or an operator has stored. */
   public static FeedOffset parse(final Map<String, ?> offset) {
+    if (offset.containsKey(VERSION) && number(offset, VERSION) != CURRENT_VERSION) {
+      throw new ConnectException(
+          "the offset " + offset + " has an unknown version: run the connector that has stored it");
+    }
     final long event = number(offset, EVENT);
     if (event < 0 || event == Long.MAX_VALUE) {
       throw invalid(offset);
@@ -36,7 +44,14 @@ public record FeedOffset(long clusterId, long historyId, long event) {
   /** The ids are strings, because many JSON tools round large numbers. */
   Map<String, ?> toMap() {
     return Map.of(
-        CLUSTER, Long.toString(clusterId), HISTORY, Long.toString(historyId), EVENT, event);
+        VERSION,
+        CURRENT_VERSION,
+        CLUSTER,
+        Long.toString(clusterId),
+        HISTORY,
+        Long.toString(historyId),
+        EVENT,
+        event);
   }
 
   /** Returns the requests to Connect's REST API that store an offset. */

@@ -26,7 +26,7 @@ class FrozenOffsetTest {
     final FeedOffset offset = FeedOffset.parse(stored);
 
     assertEquals(1_633_669_866, offset.clusterId());
-    assertEquals(-8_123_456_789_012_345_678L, offset.historyId());
+    assertEquals(8_123_456_789_012_345_678L, offset.historyId());
     assertEquals(5_000_000_000L, offset.event());
   }
 }

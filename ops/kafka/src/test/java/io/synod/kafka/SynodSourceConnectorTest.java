@@ -99,6 +99,8 @@ class SynodSourceConnectorTest {
     assertThrows(ConnectException.class, () -> alter(Map.of("a", "b"), offset(1, 5)));
     assertThrows(ConnectException.class, () -> alter(FeedOffset.PARTITION, offset(1, -1)));
     assertThrows(ConnectException.class, () -> alter(FeedOffset.PARTITION, Map.of("event", 5)));
+    final Map<String, ?> later = Map.of("version", 2, "cluster", "1", "event", 5);
+    assertThrows(ConnectException.class, () -> alter(FeedOffset.PARTITION, later));
   }
 
   @Test

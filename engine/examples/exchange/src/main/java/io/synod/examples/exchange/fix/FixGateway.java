@@ -129,6 +129,7 @@ public final class FixGateway implements AutoCloseable {
     if (lock.tryLock() == null) {
       throw new IOException("another gateway is using " + directory);
     }
+    SessionStore.checkVersion(directory);
     final Set<String> accounts = new HashSet<>();
     for (final Iterator<SessionID> ids = settings.sectionIterator(); ids.hasNext(); ) {
       final SessionID id = ids.next();

@@ -45,6 +45,8 @@ final class SessionStore implements MessageStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(SessionStore.class);
 
+  private static final String VERSION = "1";
+
   /** A checksum, the messages' length, both sequence numbers, the epoch and the position. */
   private static final int HEADER_LENGTH = 5 * Integer.BYTES + 2 * Long.BYTES;
 
@@ -104,6 +106,29 @@ final class SessionStore implements MessageStore {
     }
     // A killed gateway can have written a record without syncing it.
     file.force(false);
+  }
+
+  /**
+   * Checks the version of the stores in a directory, before a record of another layout could be
+   * discarded as corrupt. A directory without the file is new or of release 0.1, and gets one.
+   *
+   * @throws IOException if a later release has written the stores.
+   */
+  static void checkVersion(final Path directory) throws IOException {
+    final Path file = directory.resolve("version");
+    final String version = Files.exists(file) ? Files.readString(file, ISO_8859_1).strip() : "";
+    if (version.isEmpty()) {
+      Files.writeString(file, VERSION + "\n");
+    } else if (!version.equals(VERSION)) {
+      throw new IOException(
+          "the stores in "
+              + directory
+              + " have version "
+              + version
+              + ", but this gateway reads version "
+              + VERSION
+              + ": run the release that has written them");
+    }
   }
 
   /** Returns the upper half of the request ids, which grows with each reset. */

@@ -2,6 +2,7 @@ package io.synod.examples.exchange.fix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.examples.exchange.client.ReportPosition;
 import java.io.IOException;
@@ -13,6 +14,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SessionStoreTest {
   @TempDir private Path directory;
+
+  @Test
+  void shouldRefuseTheStoresOfALaterVersion(@TempDir final Path stores) throws IOException {
+    SessionStore.checkVersion(stores);
+    SessionStore.checkVersion(stores);
+    assertEquals("1\n", Files.readString(stores.resolve("version")));
+
+    Files.writeString(stores.resolve("version"), "2\n");
+
+    final IOException refusal =
+        assertThrows(IOException.class, () -> SessionStore.checkVersion(stores));
+    assertTrue(refusal.getMessage().contains("have version 2"), refusal::toString);
+  }
 
   @Test
   void shouldKeepABatchWithItsNumbersWhereverAWriteIsTorn() throws IOException {
