@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.examples.exchange.codec.Reason;
+import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.codec.TimeInForce;
 import io.synod.examples.exchange.engine.ExchangeMachine;
 import io.synod.examples.exchange.protocol.AccountLimits;
@@ -78,25 +79,30 @@ class SnapshotTest {
   }
 
   @Test
-  void shouldStopRatherThanKeepAnOrderThatNeverExpires() {
+  void shouldCancelAnOrderForWhichASmallerExchangeHasNoTimer() {
     final Venue original = new Venue();
-    original.define("alice", AccountLimits.ofOpenOrders(1_000));
+    original.define("alice", AccountLimits.ofOpenOrders(3_000));
     final Venue venue = new Venue(1 << 20, new NodeContext());
     venue.harness.loadSnapshot(1, original.harness.snapshotRoundTrip());
     final Trader alice = venue.connect("alice");
     final long expiryNs = venue.harness.clusterTimeNs() + Duration.ofHours(1).toNanos();
+    final int timers = venue.harness.stateMachine().declaration().maxTimers();
 
-    final RuntimeException stop =
-        assertThrows(
-            RuntimeException.class,
-            () -> {
-              for (int i = 0; i < 1_000; i++) {
-                alice.buy(
-                    "a" + i, 1, 100, o -> o.timeInForce(TimeInForce.GTD).expireTimeNs(expiryNs));
-              }
-            });
+    for (int i = 0; i <= timers; i++) {
+      alice.buy("a" + i, 1, 100, o -> o.timeInForce(TimeInForce.GTD).expireTimeNs(expiryNs));
+    }
+    alice.buy("b", 1, 100);
+    alice.send(
+        c ->
+            c.replace(id(""), id("b"), 100, 1).timeInForce(TimeInForce.GTD).expireTimeNs(expiryNs));
+    assertEquals("BUY " + timers + "@100", alice.depth(Venue.ACME));
 
-    assertTrue(stop.toString().contains("initialHeapBytes=314572800"), stop::toString);
+    // The mass cancel exceeds its budget, and gets no timer to continue later.
+    for (int i = 0; i < 1_500; i++) {
+      alice.sell("c" + i, 1, 200);
+    }
+    alice.send(c -> c.massCancel().side(Side.SELL));
+    assertEquals("BUY " + timers + "@100", alice.depth(Venue.ACME));
   }
 
   /** In the earlier layout, a count of orders stands where the current one has the heap. */

@@ -82,8 +82,8 @@ final class Canceller {
       while (turn-- > 0 && exchange.cancelBudget.take(context)) {
         matcher.closeMarked(context, marked.first());
       }
-      if (marked.size() > 0) {
-        continueLater(context);
+      while (marked.size() > 0 && !continueLater(context)) {
+        matcher.closeMarked(context, marked.first());
       }
     }
     for (int i = 0; i < exchange.instruments.size(); i++) {
@@ -110,18 +110,17 @@ final class Canceller {
   void cancel(final EventContext context, final Order order, final Reason reason) {
     if (!order.isMarked()) {
       order.owner.mark(order, reason);
-      if (exchange.cancelBudget.take(context)) {
+      if (exchange.cancelBudget.take(context) || !continueLater(context)) {
         matcher.closeMarked(context, order);
-      } else {
-        continueLater(context);
       }
     }
   }
 
-  private void continueLater(final EventContext context) {
+  /** Returns false if no timer is left, in which case the work cannot wait. */
+  private boolean continueLater(final EventContext context) {
     if (!exchange.isCancelling) {
-      exchange.isCancelling = true;
-      exchange.schedule(context, TIMER_ID, context.clusterTimeNs() + PAUSE_NS);
+      exchange.isCancelling = context.schedule(TIMER_ID, context.clusterTimeNs() + PAUSE_NS);
     }
+    return exchange.isCancelling;
   }
 }

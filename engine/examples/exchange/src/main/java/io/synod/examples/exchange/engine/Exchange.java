@@ -158,18 +158,6 @@ public final class Exchange {
     nextDayEndNs = Math.min(nextDayEndNs, account.dayEndNs);
   }
 
-  /**
-   * Sets a timer. The exchange declares one for every slot, unless it was constructed with less
-   * heap than its snapshot has. It then stops rather than leave an order that never expires.
-   */
-  void schedule(final EventContext context, final long timerId, final long deadlineNs) {
-    if (!context.schedule(timerId, deadlineNs)) {
-      throw new IllegalStateException(
-          "the exchange has run out of timers: construct it with initialHeapBytes="
-              + initialHeapBytes);
-    }
-  }
-
   /** Gives the day's history the heap that the definitions and the open orders leave. */
   void divideHeap() {
     // A full history leaves some room for further definitions.

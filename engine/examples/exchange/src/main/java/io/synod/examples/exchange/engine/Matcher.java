@@ -50,10 +50,12 @@ final class Matcher {
     order.position = position;
     order.owner.addOpenOrder(order);
     exchange.orders.add(order);
-    if (order.expires()) {
-      exchange.schedule(context, order.slot, order.expireTimeNs);
-    }
+    final boolean canExpire = schedule(context, order);
     reporter.report(context, order, ExecType.NEW, Reason.NONE);
+    if (!canExpire) {
+      cancel(context, order, Reason.NO_CAPACITY);
+      return;
+    }
     final Reason killReason =
         order.timeInForce == TimeInForce.FOK ? checkFillOrKill(context, order) : Reason.NONE;
     if (killReason == Reason.NONE) {
@@ -63,8 +65,11 @@ final class Matcher {
     }
   }
 
-  /** Changes when a resting order expires, which does not affect its priority. */
-  void reschedule(
+  /**
+   * Changes when a resting order expires, which does not affect its priority. If this returns
+   * false, the order has no timer, and the caller must cancel it.
+   */
+  boolean reschedule(
       final EventContext context,
       final Order order,
       final TimeInForce timeInForce,
@@ -74,9 +79,15 @@ final class Matcher {
     }
     order.timeInForce = timeInForce;
     order.expireTimeNs = expireTimeNs;
-    if (order.expires()) {
-      exchange.schedule(context, order.slot, expireTimeNs);
-    }
+    return schedule(context, order);
+  }
+
+  /**
+   * Sets an order's timer, if it needs one. The exchange declares a timer for every slot, so this
+   * fails only if it was constructed with less heap than its snapshot has.
+   */
+  private static boolean schedule(final EventContext context, final Order order) {
+    return !order.expires() || context.schedule(order.slot, order.expireTimeNs);
   }
 
   /** Changes the price and the total quantity of a resting order. */

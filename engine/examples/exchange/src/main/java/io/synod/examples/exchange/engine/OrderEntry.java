@@ -187,10 +187,13 @@ final class OrderEntry {
       order.hasSpareId = false;
     }
     rename(order, isBorrowed);
-    if (command.timeInForce() != TimeInForce.NULL_VAL) {
-      matcher.reschedule(context, order, command.timeInForce(), command.expireTimeNs());
-    }
+    final boolean canExpire =
+        command.timeInForce() == TimeInForce.NULL_VAL
+            || matcher.reschedule(context, order, command.timeInForce(), command.expireTimeNs());
     matcher.replace(context, order, command.price(), command.quantity(), origId);
+    if (!canExpire && order.isOpen()) {
+      canceller.cancel(context, order, Reason.NO_CAPACITY);
+    }
     return accepted(order);
   }
 
