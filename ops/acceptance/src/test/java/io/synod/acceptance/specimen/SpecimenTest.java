@@ -121,6 +121,7 @@ class SpecimenTest {
         new Market(each -> new ClientContext().clusterId(1).ingressEndpoints(address).name(each))) {
       assertContents(specimen, market);
     }
+    assertEquals(1, nodes.get(0).membership().join().formatVersion(), "that of the source");
   }
 
   private static void assertContents(final Specimen specimen, final Market market)

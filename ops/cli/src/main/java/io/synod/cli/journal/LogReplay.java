@@ -49,6 +49,7 @@ public final class LogReplay implements ValueVisitor {
   private final StateMachine machine;
   private final CommandApplier applier;
   private final int firstVersion;
+  private final int firstFormat;
   private long appliedThrough;
   private long failures;
   private String lastFailedCall;
@@ -120,6 +121,7 @@ public final class LogReplay implements ValueVisitor {
           "the manifest is unreadable, so the first application version is unknown: replay from a snapshot");
     }
     firstVersion = applier.applicationVersion();
+    firstFormat = applier.configuration().agreed().formatVersion();
   }
 
   @Override
@@ -251,7 +253,8 @@ public final class LogReplay implements ValueVisitor {
   public boolean isRepeatable() {
     return stateMismatch == null
         && outputMismatch == null
-        && applier.applicationVersion() == firstVersion;
+        && applier.applicationVersion() == firstVersion
+        && applier.configuration().agreed().formatVersion() == firstFormat;
   }
 
   public long appliedThrough() {

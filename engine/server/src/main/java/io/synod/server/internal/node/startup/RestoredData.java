@@ -8,6 +8,7 @@ import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.VoteStore;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeIdentity;
+import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.runtime.HostLimits;
 import io.synod.server.internal.statemachine.BatchBuilder;
 import io.synod.server.internal.storage.datadir.Directories;
@@ -188,7 +189,12 @@ public final class RestoredData {
       final SnapshotMetadata backup,
       final long fullHash,
       final List<Long> revoked) {
-    final AgreedSettings agreed = config.configuration().agreed().withRevoked(revoked);
+    final AgreedSettings agreed =
+        config
+            .configuration()
+            .agreed()
+            .withRevoked(revoked)
+            .withFormatVersion(backup.formatVersion());
     final ByteBuffer fields =
         ByteBuffer.allocate((4 + agreed.revoked().size()) * Long.BYTES)
             .putLong(backup.clusterId())
@@ -214,11 +220,13 @@ public final class RestoredData {
               origin.application(),
               config.applicationName()));
     }
-    if (config.configuration().agreed().formatVersion() < origin.formatVersion()) {
+    final long format = config.get(NodeSettings.FORMAT_VERSION);
+    if (format != 0 && format != origin.formatVersion()) {
       throw new IllegalArgumentException(
           "the backup has format version "
               + origin.formatVersion()
-              + ", so the new cluster cannot start at an older one: remove format.version");
+              + ", at which the new cluster must start: remove format.version, and activate later"
+              + " versions after the restore");
     }
     final int version = config.configuration().agreed().applicationVersion();
     if (version != origin.applicationVersion()) {
