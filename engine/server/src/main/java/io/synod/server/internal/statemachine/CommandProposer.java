@@ -188,9 +188,13 @@ public final class CommandProposer {
         || (propose() > 0 && batch.appendLeaderMessage(buffer, offset, length));
   }
 
-  /** Adds a new leader's limit on timers, if it differs from the cluster's. */
-  public void appendTimerLimit(final TimerLimit limit) {
-    limit.propose(batch);
+  /**
+   * Adds this leader's limit on timers, if it differs from the cluster's.
+   *
+   * @return false until the given instance is applied, and on back pressure.
+   */
+  boolean appendTimerLimit(final TimerLimit limit, final long afterInstance) {
+    return replica.status().appliedThrough() >= afterInstance && limit.propose(batch);
   }
 
   /** Adds a checkpoint. */

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 
 /**
  * Decides whether the state machine may set another timer, and reports each refusal. The answer
- * affects results, so the limit is replicated state: a leader writes its declared number to the log
- * before anything else. Format version 1 has no such entry, and uses each node's own declaration.
+ * affects results, so the limit is replicated state: each new leader writes its declared number to
+ * the log. Format version 1 has no such entry, and uses each node's own declaration.
  */
 public final class TimerLimit {
   private static final int FIRST_FORMAT_VERSION = 2;
@@ -50,11 +50,11 @@ public final class TimerLimit {
     onEntry(declaration.maxTimers());
   }
 
-  /** Adds a new leader's own limit to its first batch, if the cluster has another. */
-  void propose(final BatchBuilder batch) {
-    if (isReplicated && timers.limit() != declaration.maxTimers()) {
-      batch.appendTimerLimit(declaration.maxTimers());
-    }
+  /** Adds this node's limit to a batch, if the cluster has another. Returns false if it is full. */
+  boolean propose(final BatchBuilder batch) {
+    return !isReplicated
+        || timers.limit() == declaration.maxTimers()
+        || batch.appendTimerLimit(declaration.maxTimers());
   }
 
   void onFormatVersion(final int version) {

@@ -182,7 +182,9 @@ public final class ReplicaGroup implements AutoCloseable {
             peerClocks, config.maxClockSkewNs(), applier::clusterTimeNs, logger::onWarning);
     history = new HistoryStarter(replica, store, encoder, applier, env.wallClock(), logger);
     proposer = createProposer();
-    timers = new TimerService(applier.systemState().timers(), proposer, clusterClock);
+    timers =
+        new TimerService(
+            applier.systemState().timers(), applier.timerLimit(), proposer, clusterClock);
     lifecycle = createLifecycle();
     divergence = createDivergenceDetector(members, encoder, listener);
     replay = new ReplayGuard(replica, store, applier, divergence, env.code(), config);
@@ -541,7 +543,7 @@ public final class ReplicaGroup implements AutoCloseable {
   /** Clients and the state machine learn that this node leads only after its replay has ended. */
   private void announceLeadership() {
     if (unannouncedBallot != 0 && replay.isLive()) {
-      proposer.appendTimerLimit(applier.timerLimit());
+      timers.onLeading();
       lifecycle.onLeading(unannouncedBallot, replica.status().proposedThrough());
       frontend.onLeading(unannouncedBallot);
       unannouncedBallot = 0;
@@ -942,6 +944,7 @@ public final class ReplicaGroup implements AutoCloseable {
       // gap.
       proposer.drop();
       unannouncedBallot = 0;
+      timers.onFollowing();
       lifecycle.onFollowing();
       tracer.onRole(false);
       frontend.onFollowing();
