@@ -15,6 +15,7 @@ import io.synod.server.internal.clients.feed.EventFeed;
 import io.synod.server.internal.node.host.NodeInternals;
 import io.synod.server.internal.node.startup.RestoreSource;
 import io.synod.server.internal.node.startup.RestoredData;
+import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import io.synod.server.internal.storage.journal.tools.UnsafeRecovery;
 import io.synod.test.DiskImage;
@@ -144,7 +145,7 @@ class FeedHistoryTest {
     RestoredData.create(
         NodeInternals.config(cluster.context(1).clusterId(1)),
         RestoreSource.of(backup),
-        null,
+        List.of(),
         read -> {},
         settings -> true);
     cluster.start(1, cluster.context(1).clusterId(1), new PublishingMachine());
@@ -157,6 +158,28 @@ class FeedHistoryTest {
     assertEquals(0, awaitRefusal(subscribe(new FeedPosition(77, 3))).lastSafeEvent());
     final Reader resumed = read(new FeedPosition(lost.historyId(), 3), 5);
     assertEquals(List.of(100, 200, 300, 400, 500), resumed.payloads);
+  }
+
+  @Test
+  void shouldNotVouchForAPositionWithoutALeader() {
+    bootstrap("server", "server", "server");
+    publish(1, 2, 3);
+    final long historyId = read(new FeedPosition(0, 1), 3).feed.historyId();
+    cluster.await("the events", () -> cluster.metric(1, Metric.FEED_STORED_SEQUENCE) == 3);
+    cluster.stop(2);
+    cluster.stop(3);
+
+    final Reader resumed = subscribe(new FeedPosition(historyId, 2));
+    cluster.await(
+        "an answer",
+        () ->
+            (resumed.feed.poll() > 0 && !resumed.payloads.isEmpty())
+                || resumed.feed.connectionProblem().contains("no leader has confirmed"));
+    assertEquals(List.of(), resumed.payloads);
+
+    start(2, 3);
+    await(resumed, 2);
+    assertEquals(List.of(2, 3), resumed.payloads);
   }
 
   private void bootstrap(final String... roles) {

@@ -38,7 +38,7 @@ final class FeedServer extends SelectorLoop {
   private static final long HEARTBEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long SILENCE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
-  /** A node without a leader serves its events after this time, and checks the position later. */
+  /** After this time, a node without a leader serves only a subscriber that states no history. */
   private static final long CONFIRMATION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final int MAX_REASON_LENGTH = 256;
@@ -296,10 +296,15 @@ final class FeedServer extends SelectorLoop {
       onConfirmed(subscriber, subscriber.confirmation.join());
       subscriber.confirmation = null;
     }
-    if (subscriber.state == State.CONFIRMING
-        && (subscriber.confirmation == null
-            || nowNs - subscriber.confirmingSinceNs >= CONFIRMATION_TIMEOUT_NS)) {
+    if (subscriber.state != State.CONFIRMING) {
+      return;
+    }
+    final boolean isLate = nowNs - subscriber.confirmingSinceNs >= CONFIRMATION_TIMEOUT_NS;
+    if (subscriber.confirmation == null || (isLate && subscriber.historyId == 0)) {
       begin(subscriber);
+    } else if (isLate) {
+      // The subscriber would take any answer as proof that its history has not ended.
+      refuse(subscriber, RefusalCode.UNAVAILABLE, "no leader has confirmed the position yet");
     }
   }
 

@@ -2,7 +2,6 @@ package io.synod.server.internal.node.startup;
 
 import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
-import io.synod.server.internal.clients.feed.EventFeed;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
@@ -67,11 +66,7 @@ public final class MemoryBudget {
   public MemoryBudget(final NodeConfig config, final StateMachine machine) {
     this.config = config;
     configured = config::get;
-    final boolean isFeedInUse =
-        config.isFeedAutomatic()
-            ? EventFeed.hasEvents(config.dataDirectory())
-            : config.isFeedEnabled();
-    feedBytes = isFeedInUse ? FEED_DIRECT : 0;
+    feedBytes = config.isFeedEnabled() ? FEED_DIRECT : 0;
     final boolean hasState = config.self().member().isLearner();
     machineBytes = hasState ? machine.declaration().maxHeapBytes() : 0;
     // An unused state machine has no old table.

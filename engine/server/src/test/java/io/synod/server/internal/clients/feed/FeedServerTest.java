@@ -26,6 +26,7 @@ import io.synod.pki.TemporaryAuthority;
 import io.synod.server.EchoMachine;
 import io.synod.server.TcpProxy;
 import io.synod.server.internal.clients.listener.TestPort;
+import io.synod.server.internal.statemachine.Histories;
 import io.synod.server.internal.statemachine.UserCode;
 import io.synod.test.TestPorts;
 import java.io.IOException;
@@ -530,6 +531,9 @@ class FeedServerTest {
     await(
         () -> {
           nodes.forEach(node -> node.admission.doWork(new UserCode(new EchoMachine())));
+          // No replica runs here, so the test completes the linearizable reads.
+          final Histories histories = Histories.NONE.withFoundingId(TestPort.HISTORY);
+          nodes.forEach(node -> node.feed.barrier().doWork(() -> 0, 0, histories, Long.MAX_VALUE));
           while (feed.poll() > 0) {}
           return condition.getAsBoolean();
         });
