@@ -7,6 +7,7 @@ import io.synod.server.internal.node.admin.AdminService;
 import io.synod.server.internal.node.admin.AdminSource;
 import io.synod.server.internal.node.export.ExportServer;
 import io.synod.server.internal.node.startup.ConfigurationSearch;
+import io.synod.server.internal.node.startup.EndpointCheck;
 import io.synod.server.internal.node.startup.MemberService;
 import io.synod.server.internal.node.startup.PackageSettings;
 import io.synod.server.internal.peers.control.ControlServer;
@@ -54,6 +55,7 @@ final class NodeServices implements AutoCloseable {
       return;
     }
     if (adminServer == null) {
+      EndpointCheck.requireTls(config);
       // Before the first start, a fault is a mistake in the settings, and no vote is at stake.
       adminServer = new NodeHttp(config, !StoredMembership.exists(config.dataDirectory()), logger);
     }

@@ -8,6 +8,7 @@ import io.synod.server.internal.node.admin.AdminProvider;
 import io.synod.server.internal.node.admin.AdminService;
 import io.synod.server.internal.node.startup.ClusterBootstrap;
 import io.synod.server.internal.node.startup.Discovery;
+import io.synod.server.internal.node.startup.EndpointCheck;
 import io.synod.server.internal.node.startup.NodeEntry;
 import io.synod.server.internal.node.startup.WaitingMember;
 import io.synod.server.internal.peers.control.ControlServer;
@@ -98,6 +99,7 @@ public final class Standby {
   /** Reports that a removed node is alive but not ready, until this thread is interrupted. */
   public static void stayRemoved(final NodeConfig settings) {
     final NodeConfig config = NodeEntry.withStoredIdentity(settings);
+    EndpointCheck.requireTls(config);
     final boolean hasHttp = config.hasHttp();
     try (NodeLogger logger = new NodeLogger()) {
       logger.identify(config.nodeId());
