@@ -46,7 +46,7 @@ class HostCrashTest {
 
   @Test
   void shouldRecoverItsVotesUnderLoadAndVoteAgainAfterAHostCrash() throws IOException {
-    try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 3)) {
+    try (TestCluster cluster = replicated(BASE_PORT)) {
       final SynodClient client = connect(cluster);
       run(cluster, client, 200);
       final int leader = cluster.leader();
@@ -75,7 +75,7 @@ class HostCrashTest {
 
   @Test
   void shouldElectNobodyUntilAnUnsafeRecoveryIfTooManyNodesAreRecovering() throws IOException {
-    try (TestCluster cluster = TestCluster.ofServers(directory, TestPorts.reserve(), 3)) {
+    try (TestCluster cluster = replicated(TestPorts.reserve())) {
       run(cluster, connect(cluster), 200);
       for (int id = 1; id <= 3; id++) {
         cluster.stop(id);
@@ -189,5 +189,18 @@ class HostCrashTest {
           }
           return offered >= wanted && replies.size() >= wanted;
         });
+  }
+
+  private TestCluster replicated(final int basePort) {
+    final TestCluster cluster =
+        new TestCluster(
+            directory,
+            basePort,
+            context -> context.durability(Durability.REPLICATED),
+            "server",
+            "server",
+            "server");
+    cluster.startAll(3);
+    return cluster;
   }
 }

@@ -62,7 +62,6 @@ class ApiCompatibilityTest {
 
   private static void addBreaks(final JApiClass type, final Set<String> breaks) {
     final String name = type.getFullyQualifiedName().replaceAll(".*[.]", "").replace('$', '.');
-    final int before = breaks.size();
     if (type.getNewClass().isPresent()) {
       type.getMethods().stream()
           .filter(ApiCompatibilityTest::isBroken)
@@ -71,7 +70,14 @@ class ApiCompatibilityTest {
           .filter(ApiCompatibilityTest::isBroken)
           .forEach(field -> breaks.add(name + "." + field.getName()));
     }
-    if (isBroken(type) && breaks.size() == before) {
+    final boolean isItselfBroken =
+        type.getCompatibilityChanges().stream()
+                .anyMatch(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
+            || Stream.of(
+                    type.getConstructors(), type.getInterfaces(), List.of(type.getSuperclass()))
+                .flatMap(List::stream)
+                .anyMatch(ApiCompatibilityTest::isBroken);
+    if (isItselfBroken) {
       breaks.add(name);
     }
   }
