@@ -159,7 +159,7 @@ final class Market implements AutoCloseable {
 
   private void newOrder(final ClientOrderId id) {
     final Side side = random.nextBoolean() ? Side.BUY : Side.SELL;
-    final long ticks = 100L + (side == Side.BUY ? 1 : -1) * (2 - random.nextInt(12));
+    final int ticks = 100 + (side == Side.BUY ? 1 : -1) * (2 - random.nextInt(12));
     final NewOrderEncoder order =
         commands.newOrder(
             id, SYMBOLS[random.nextInt(2)], side, ticks * TICK, 1 + random.nextInt(20));
