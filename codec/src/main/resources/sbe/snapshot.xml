@@ -2,11 +2,13 @@
 <!--
   A snapshot file: a SnapshotHeader, any number of SnapshotChunks with their payloads, and a SnapshotEnd. The
   snapshots that two nodes take at one instance may differ in the state machine's bytes.
+
+  Version 6 is skipped, because builds before release 0.1.0 have written it, and their snapshots still load.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.snapshot"
                    id="7006"
-                   version="6"
+                   version="7"
                    semanticVersion="0.1"
                    description="Snapshot files"
                    byteOrder="littleEndian">
@@ -45,7 +47,7 @@
     <field name="formatVersion" id="12" type="int32" description="Format version that is active at the instance, and whose layout the rest of the file has"/>
     <data name="application" id="11" type="varDataEncoding" description="Name of the application in US-ASCII; empty if none was recorded"/>
     <data name="configuration" id="6" type="varDataEncoding" description="The last Change at or before the instance; empty if there is none"/>
-    <data name="histories" id="13" type="varDataEncoding" sinceVersion="6" description="Empty, or int64 numbers: the last published event, the id of the cluster's first history, the salt of its current one, and the id and the last safe event of each history that has ended"/>
+    <data name="histories" id="13" type="varDataEncoding" sinceVersion="7" description="Empty, or int64 numbers: the last published event, the id of the cluster's first history, the salt of its current one, and the id and the last safe event of each history that has ended"/>
   </sbe:message>
 
   <sbe:message name="SnapshotChunk" id="2" semanticType="Prefix" description="A part of a section. The payload follows">

@@ -158,7 +158,9 @@ class SpecimenTest {
 
   private void launch(final NodeContext context) {
     final SynodNode node =
-        SynodNode.launch(context, new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES));
+        SynodNode.launch(
+            context.eventFilter(ExchangeMachine.eventFilter()),
+            new ExchangeMachine(ExchangeMachine.DEFAULT_HEAP_BYTES));
     resources.push(node);
     nodes.add(node);
   }
