@@ -54,7 +54,8 @@ class StatusTest {
 
   @Test
   void shouldShowSettingsCountersAndHashWhenAsked() throws Exception {
-    try (SynodNode node = SynodNode.launch(context().bootstrap(true), new EchoMachine());
+    try (SynodNode node =
+            SynodNode.launch(context().bootstrap(true).feedMaxBytes(0), new EchoMachine());
         SynodClient client =
             SynodClient.connect(new ClientContext().clusterId(3).ingressEndpoints(ENDPOINT))) {
       assertNotNull(node);
@@ -173,6 +174,7 @@ class StatusTest {
     final NodeContext context =
         context()
             .bootstrap(true)
+            .set("tls.required", "false")
             .members("7=" + host + ":" + PORT + ",8=no.such.host.invalid:22410");
     try (SynodNode node = SynodNode.launch(context, new EchoMachine())) {
       assertEquals("", node.failure());
