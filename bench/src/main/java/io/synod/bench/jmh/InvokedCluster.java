@@ -57,6 +57,8 @@ final class InvokedCluster implements AutoCloseable {
       for (int id = 1; id <= NODES; id++) {
         final NodeConfig.Builder builder = NodeConfig.builder();
         builder.set("bootstrap", "true").set("http.port", "off").set("mtu", Integer.toString(MTU));
+        // These benchmarks measure the engine, and an fsync would hide its cost.
+        builder.set("durability", "replicated");
         cluster.settings(id).forEach(builder::set);
         settings.forEach(builder::set);
         cluster.launch(id, builder.build(), new EchoMachine());
