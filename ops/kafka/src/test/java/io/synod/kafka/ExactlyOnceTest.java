@@ -131,7 +131,7 @@ class ExactlyOnceTest {
         LoopbackCluster.IDS,
         directory,
         port,
-        Map.of("feed.max.bytes", "67108864", "idle.strategy", "sleep"),
+        Map.of("feed.max.bytes", "67108864", "feed.readers", "kafka", "idle.strategy", "sleep"),
         List.of("--application=" + PublishingMachine.class.getName()));
   }
 
