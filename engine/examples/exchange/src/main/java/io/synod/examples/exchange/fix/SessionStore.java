@@ -12,11 +12,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
@@ -90,7 +94,7 @@ final class SessionStore implements MessageStore {
     this.isSynced = isSynced;
     this.resender = resender;
     storedHistoryId = readHistoryId();
-    file = FileChannel.open(path, CREATE, READ, WRITE);
+    file = openForOwner(path, CREATE, READ, WRITE);
     syncDirectory();
     final long size = file.size();
     for (ByteBuffer record = read(0, size); record != null; record = read(end, size)) {
@@ -289,7 +293,7 @@ final class SessionStore implements MessageStore {
     commit();
     final Path next = path.resolveSibling(path.getFileName() + ".new");
     file.close();
-    file = FileChannel.open(next, CREATE, TRUNCATE_EXISTING, READ, WRITE);
+    file = openForOwner(next, CREATE, TRUNCATE_EXISTING, READ, WRITE);
     index.clear();
     end = indexed = 0;
     synchronized (this) {
@@ -369,6 +373,18 @@ final class SessionStore implements MessageStore {
     Files.move(next, historyFile(""), StandardCopyOption.ATOMIC_MOVE);
     syncDirectory();
     storedHistoryId = reports.historyId();
+  }
+
+  /**
+   * Opens a file that other users must not read, because it holds an account's orders and trades.
+   */
+  private static FileChannel openForOwner(final Path file, final OpenOption... options)
+      throws IOException {
+    final Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rw-------");
+    if (Files.exists(file)) {
+      Files.setPosixFilePermissions(file, ownerOnly);
+    }
+    return FileChannel.open(file, Set.of(options), PosixFilePermissions.asFileAttribute(ownerOnly));
   }
 
   private void syncDirectory() throws IOException {

@@ -8,6 +8,7 @@ import io.synod.examples.exchange.client.ReportPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,20 @@ class SessionStoreTest {
       assertEquals("heartbeat", store.read(position).messages());
       store.closeFile();
     }
+  }
+
+  @Test
+  void shouldLetNoOtherUserReadTheMessages() throws IOException {
+    final Path file = directory.resolve("store");
+    final SessionStore store = open();
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+    store.reset();
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    reopen(store).closeFile();
+
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
   }
 
   @Test
