@@ -1,6 +1,7 @@
 package io.synod.client;
 
 import org.agrona.DirectBuffer;
+import org.slf4j.LoggerFactory;
 
 /**
  * Receives the messages that the state machine pushes to a session. They arrive at most once, in
@@ -19,7 +20,14 @@ public interface PushListener {
 
   /**
    * Called in place of messages that were lost in a failover, or because the client has fallen too
-   * far behind. They are not resent. Use a query to read the current state.
+   * far behind. They are not resent. Use a query to read the current state. By default the loss is
+   * logged.
    */
-  default void onMissed(final long count) {}
+  default void onMissed(final long count) {
+    LoggerFactory.getLogger(PushListener.class)
+        .warn(
+            "{} pushes were lost: override PushListener.onMissed to read the current state, or use"
+                + " the event feed for messages that must arrive",
+            count);
+  }
 }
