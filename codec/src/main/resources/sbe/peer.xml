@@ -273,6 +273,12 @@
     <field name="sender" id="1" type="Sender"/>
   </sbe:message>
 
+  <sbe:message name="Dissent" id="45" sinceVersion="2" description="The sender's state machine has answered otherwise than the leader's. It is repeated while that lasts">
+    <field name="sender" id="1" type="Sender"/>
+    <field name="dissent" id="2" type="int64" description="Identifies the difference, and is equal on nodes that differ in the same way"/>
+    <field name="appliedThrough" id="3" type="int64" description="Last instance that the sender has applied"/>
+  </sbe:message>
+
   <sbe:message name="SlowQuery" id="43" description="The sender runs a slow query, or has just done so. The receiver puts the query and its client in quarantine">
     <field name="sender" id="1" type="Sender"/>
     <field name="client" id="2" type="int64" description="Hash of the client's identity"/>

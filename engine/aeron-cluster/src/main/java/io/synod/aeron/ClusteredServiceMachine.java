@@ -84,12 +84,13 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
             ? new ServiceContainer<>(factory, state, Cluster.Role.LEADER, null)
             : new ServiceContainer<>(factory, state, Cluster.Role.FOLLOWER, this::nodeId);
     recorded = new RecordedCalls(container, state);
-    requests.onMismatch(this::onMismatch);
+    state.digests().listeners(this::onMismatch, this::onDissent);
   }
 
   /**
-   * Creates a state machine for a node. The service may act on its role, so a node whose messages
-   * differ from the leader's only warns. Snapshots are not compared.
+   * Creates a state machine for a node. A node whose messages differ from the cluster's keeps
+   * voting but does not lead, unless {@code application.role.dependent} is set. Snapshots are not
+   * compared.
    *
    * @throws IllegalArgumentException if one of Aeron's system properties is invalid.
    */
@@ -205,7 +206,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     mismatchCounter =
         registry.counter(
             "service_mismatches_total",
-            "Seconds in which the service sent other messages here than on the leader.");
+            "Comparisons in which the service had sent other messages here than on the leader.");
   }
 
   @Override
@@ -265,7 +266,12 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
     requests.removeDue(timerId);
   }
 
-  /** This does not stop the node, because a service may put its role into its messages. */
+  private void onDissent(final long dissent) {
+    if (node != null) {
+      node.dissent(dissent);
+    }
+  }
+
   private void onMismatch(final long logPosition) {
     mismatchCounter.increment();
     // The node's limiter is not public, and a service may cause a mismatch with every message.
@@ -277,7 +283,8 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
             + logPosition
             + " occurrences="
             + mismatches
-            + "; unless they depend on its role, it is not deterministic or its snapshot is incomplete";
+            + "; unless they depend on its role, it is configured differently, is not deterministic or"
+            + " has an incomplete snapshot";
     LoggerFactory.getLogger(ClusteredServiceMachine.class).warn("this process {}", warning);
     if (node != null) {
       node.warn(warning);
@@ -347,7 +354,7 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
 
     @Override
     public int doWork(final long nowNs) {
-      return (appender == null ? 0 : appender.doWork()) + container.doBackgroundWork(nowNs);
+      return (appender == null ? 0 : appender.doWork(nowNs)) + container.doBackgroundWork(nowNs);
     }
 
     @Override

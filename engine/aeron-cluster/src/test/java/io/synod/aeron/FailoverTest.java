@@ -14,6 +14,7 @@ import io.synod.simulator.internal.check.ForwardingContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Writes the logs of rare failovers by hand, and applies them to three nodes. */
 class FailoverTest {
   private static final long SESSION = 1;
+  private static final long SECOND_NS = 1_000_000_000;
 
   private final Node a = new Node(1);
   private final Node b = new Node(2);
@@ -141,6 +143,50 @@ class FailoverTest {
     assertFalse(b.service.cluster.getClientSession(SESSION).isClosing());
   }
 
+  @Test
+  void shouldDissentAfterTheLastCommandOfAQuietCluster() {
+    answer(node -> node == c ? "540" : "600");
+
+    assertEquals(List.of(false, false, true), dissenters());
+  }
+
+  @Test
+  void shouldShiftTheDissentToAnOutvotedLeader() {
+    answer(node -> node == a ? "540" : "600");
+    assertEquals(List.of(false, true, true), dissenters());
+    assertEquals(b.dissent, c.dissent);
+
+    apply(b.lead());
+    assertEquals(List.of(true, false, false), dissenters());
+    apply(c.lead());
+    assertEquals(List.of(true, false, false), dissenters());
+  }
+
+  @Test
+  void shouldTellTwoDifferencesApart() {
+    answer(node -> "balance " + node.id);
+
+    assertEquals(3, nodes.stream().map(node -> node.dissent).distinct().count());
+  }
+
+  /** Answers one command in a new second, after which the cluster is quiet. */
+  private void answer(final Function<Node, String> answers) {
+    for (final Node node : nodes) {
+      final String answer = answers.apply(node);
+      node.nowNs += SECOND_NS;
+      node.service.onMessage = sender -> sender.offer(text(answer), 0, answer.length());
+      node.machine.onCommand(node, text(""), 0, 0);
+    }
+    apply(a.appendAll());
+    a.nowNs += SECOND_NS;
+    apply(a.appendAll());
+    assertEquals(List.of(), a.appendAll());
+  }
+
+  private List<Boolean> dissenters() {
+    return nodes.stream().map(node -> node.dissent != 0).toList();
+  }
+
   private void command(final BiConsumer<Cluster, ClientSession> action) {
     for (final Node node : nodes) {
       node.service.onMessage = sender -> action.accept(node.service.cluster, sender);
@@ -165,6 +211,8 @@ class FailoverTest {
     private final Lifecycle lifecycle = machine.lifecycle().orElseThrow();
     private final int id;
     private int leaderships;
+    private long nowNs;
+    private long dissent;
     private List<DirectBuffer> appended;
 
     Node(final int id) {
@@ -180,7 +228,7 @@ class FailoverTest {
 
     List<DirectBuffer> appendAll() {
       appended = new ArrayList<>();
-      lifecycle.doWork(0);
+      lifecycle.doWork(nowNs);
       return appended;
     }
 
@@ -221,8 +269,19 @@ class FailoverTest {
 
     @Override
     public long clusterTimeNs() {
-      return 0;
+      return nowNs;
     }
+
+    @Override
+    public void dissent(final long difference) {
+      dissent = difference;
+    }
+
+    @Override
+    public void reply(final DirectBuffer buffer, final int offset, final int length) {}
+
+    @Override
+    public void commitReply() {}
 
     @Override
     public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {

@@ -17,6 +17,7 @@ import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
+import io.synod.api.StateMachine;
 import io.synod.server.common.RestartRequiredException;
 import io.synod.testkit.LocalCluster;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -144,6 +146,60 @@ class SynodClusterTest {
 
       await(() -> !call("deposit 1").isEmpty() && mismatches(cluster, follower) > 0);
       awaitWarning(cluster, follower, "has sent other messages");
+    }
+  }
+
+  @Test
+  void shouldElectTheFollowerThatHasAnsweredLikeTheLeader() {
+    final AtomicInteger odd = new AtomicInteger();
+    try (LocalCluster cluster = LocalCluster.start(3, () -> differingOn(odd));
+        SynodCluster connected = connect(cluster)) {
+      final int leader = connected.leaderMemberId();
+      odd.set(leader % 3 + 1);
+      awaitMinority(cluster, odd.get());
+      cluster.stop(leader);
+
+      assertEquals("usual", call("ask"));
+    }
+  }
+
+  @Test
+  void shouldReplaceALeaderThatDiffersUntilItIsRepaired() {
+    final AtomicInteger odd = new AtomicInteger();
+    try (LocalCluster cluster = LocalCluster.start(3, () -> differingOn(odd));
+        SynodCluster connected = connect(cluster)) {
+      final int leader = connected.leaderMemberId();
+      odd.set(leader);
+      awaitMinority(cluster, leader);
+      assertEquals("usual", call("ask"));
+
+      odd.set(0);
+      cluster.nodeIds().forEach(cluster::restart);
+      assertEquals("usual", call("ask"));
+      cluster.awaitSameState();
+      await(() -> cluster.nodeIds().stream().noneMatch(id -> isInMinority(cluster, id)));
+    }
+  }
+
+  @Test
+  void shouldLetEveryNodeLeadIfTheAnswersMayDiffer() {
+    final AtomicInteger odd = new AtomicInteger();
+    try (LocalCluster cluster =
+            LocalCluster.start(
+                3, () -> differingOn(odd), node -> node.set("application.role.dependent", "true"));
+        SynodCluster connected = connect(cluster)) {
+      final int leader = connected.leaderMemberId();
+      odd.set(leader % 3 + 1);
+      await(() -> !call("ask").isEmpty() && mismatches(cluster, odd.get()) > 0);
+      await(
+          () ->
+              cluster
+                  .node(leader)
+                  .transferLeadership(odd.get())
+                  .handle((id, e) -> e == null)
+                  .join());
+
+      assertEquals("odd", call("ask"));
     }
   }
 
@@ -299,6 +355,25 @@ class SynodClusterTest {
   private static void awaitWarning(
       final LocalCluster cluster, final int nodeId, final String text) {
     await(() -> cluster.node(nodeId).warnings().toString().contains(text));
+  }
+
+  private void awaitMinority(final LocalCluster cluster, final int nodeId) {
+    await(() -> !call("ask").isEmpty() && isInMinority(cluster, nodeId));
+  }
+
+  private static boolean isInMinority(final LocalCluster cluster, final int nodeId) {
+    return cluster.node(nodeId).warnings().toString().contains("votes but does not lead");
+  }
+
+  /** Returns a service whose answer differs on one node. */
+  private static StateMachine differingOn(final AtomicInteger nodeId) {
+    final ScriptedService service = new ScriptedService();
+    service.onMessage =
+        session -> {
+          final String answer = service.cluster.memberId() == nodeId.get() ? "odd" : "usual";
+          session.offer(text(answer), 0, answer.length());
+        };
+    return ClusteredServiceMachine.of(service);
   }
 
   private static long mismatches(final LocalCluster cluster, final int nodeId) {

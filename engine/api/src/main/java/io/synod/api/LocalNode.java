@@ -28,6 +28,20 @@ public interface LocalNode {
   default void warn(final String text) {}
 
   /**
+   * Reports that the state machine has answered otherwise here than on the leader. This serves a
+   * state machine {@linkplain Declaration#withEqualOutput without equal output} that compares its
+   * answers itself. Any callback that applies the log may call this.
+   *
+   * <p>A dissenting node keeps voting, but it is not ready, saves no snapshot and does not lead. If
+   * a majority of the servers report the same value, they may lead and the other nodes may not. The
+   * new leader must then {@link #append} that value, so that the nodes that share it withdraw it,
+   * and all others dissent. Loading a snapshot withdraws a dissent too.
+   *
+   * @param difference a value that is equal on nodes that differ in the same way, or 0 to withdraw.
+   */
+  default void dissent(final long difference) {}
+
+  /**
    * Appends a message to the log, if this node is the leader. Every node then passes it to {@link
    * StateMachine#onLeaderMessage}.
    *

@@ -284,6 +284,7 @@ final class Election {
   /** A node that lags by more than a window could not reply to clients until it has caught up. */
   private boolean prefersItself(final long candidateAppliedThrough, final long nowNs) {
     return own.isProposer()
+        && !learner.isBarred()
         && learner.appliedThrough() > candidateAppliedThrough + settings.windowInstances()
         && nowNs - heardNs < PREFERENCE_TIMEOUTS * settings.electionTimeoutNs();
   }

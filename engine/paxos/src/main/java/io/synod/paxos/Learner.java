@@ -44,6 +44,7 @@ final class Learner {
   private long applied;
   private boolean isPaused;
   private boolean reachesQuorum = true;
+  private boolean isBarred;
 
   private boolean isFetchSuspended;
   private long missing;
@@ -102,7 +103,7 @@ final class Learner {
    * node could not serve clients after a leadership transfer.
    */
   long readyThrough() {
-    return isPaused || !reachesQuorum || !log.hasCapacity()
+    return isPaused || isBarred || !reachesQuorum || !log.hasCapacity()
         ? PeerSender.CANNOT_LEAD
         : appliedThrough();
   }
@@ -114,6 +115,15 @@ final class Learner {
   /** See {@link Replica#reachesQuorum(boolean)}. */
   void reachesQuorum(final boolean reachesQuorum) {
     this.reachesQuorum = reachesQuorum;
+  }
+
+  /** See {@link Replica#isBarredFromLeading(boolean)}. */
+  boolean isBarred() {
+    return isBarred;
+  }
+
+  void isBarred(final boolean value) {
+    isBarred = value;
   }
 
   /** Pauses or resumes delivery. Chosen values wait in the store while it is paused. */

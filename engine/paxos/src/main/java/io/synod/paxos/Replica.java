@@ -296,6 +296,17 @@ public final class Replica {
     learner.reachesQuorum(reachesQuorum);
   }
 
+  /**
+   * Sets whether this node must not lead, because its state machine would give wrong answers. A
+   * barred node steps down and does not campaign, but it still votes and learns.
+   */
+  public void isBarredFromLeading(final boolean isBarred) {
+    learner.isBarred(isBarred);
+    if (isBarred) {
+      state.transitions.abandonLeadership(TransitionCause.BARRED, state.nowNs);
+    }
+  }
+
   private void expireClaim() {
     final long held = log.heldThrough();
     final boolean isCatchingUp =

@@ -187,6 +187,9 @@ final class ReplicaState {
     if (learner.isPaused()) {
       return "has paused applying";
     }
+    if (learner.isBarred()) {
+      return "is barred from leading";
+    }
     if (leaseGrant.isGranted()) {
       return "has granted a lease to the leader";
     }

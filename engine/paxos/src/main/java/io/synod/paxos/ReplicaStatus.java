@@ -67,7 +67,7 @@ public final class ReplicaStatus {
 
   /** Returns true if this node may lead, and can exchange messages with enough acceptors. */
   public boolean canWinElection() {
-    return state.own.isProposer() && learner.reachesQuorum();
+    return state.own.isProposer() && !learner.isBarred() && learner.reachesQuorum();
   }
 
   /** Returns true if this node cannot campaign again before the next configuration. */

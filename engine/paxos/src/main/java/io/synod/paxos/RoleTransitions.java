@@ -87,7 +87,7 @@ final class RoleTransitions {
     int work = candidate.isActive() ? gatherPromises(nowNs) : 0;
     if (leader.isActive()) {
       work += lead(nowNs);
-    } else if (!candidate.isActive() && !learner.isPaused()) {
+    } else if (!candidate.isActive() && !learner.isPaused() && !learner.isBarred()) {
       final long ballot = election.doWork(nowNs);
       if (ballot != Ballot.NONE) {
         campaign(ballot, TransitionCause.TIMEOUT, nowNs);

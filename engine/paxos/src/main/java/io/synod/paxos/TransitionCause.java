@@ -20,5 +20,7 @@ public enum TransitionCause {
   /** The leader could not obtain or store the values that it needs for an election timeout. */
   NO_PROGRESS,
   /** {@link Replica#stepDown} was called, because another node's snapshot replaces the log. */
-  SNAPSHOT
+  SNAPSHOT,
+  /** The node was {@linkplain Replica#isBarredFromLeading barred from leading}. */
+  BARRED
 }

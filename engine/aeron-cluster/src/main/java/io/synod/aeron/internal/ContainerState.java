@@ -23,7 +23,8 @@ public final class ContainerState {
   private static final String DEFAULT_TERM_LENGTH = "64m";
   private static final String DEFAULT_MTU_LENGTH = "1408";
 
-  final ServiceRequests requests = new ServiceRequests();
+  final DigestCheck digests = new DigestCheck(this);
+  final ServiceRequests requests = new ServiceRequests(digests);
 
   /** The open sessions, by their ids and in the order that the service sees. */
   final Map<Long, SessionOrigin> sessions = new LinkedHashMap<>();
@@ -71,6 +72,10 @@ public final class ContainerState {
 
   public ServiceRequests requests() {
     return requests;
+  }
+
+  public DigestCheck digests() {
+    return digests;
   }
 
   public TimeUnit timeUnit() {
@@ -130,6 +135,7 @@ public final class ContainerState {
       sessions.put(id, SessionOrigin.load(input));
     }
     requests.load(input);
+    digests.onLoaded();
     return input.readByte() != 0;
   }
 }

@@ -5,11 +5,15 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.synod.aeron.internal.RequestList.Kind;
 import io.synod.api.LocalNode;
+import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongArrayList;
 
 /** The leader's side of {@link ServiceRequests}, for one term. It has no replicated state. */
 public final class RequestAppender {
+  /** After this time without an event, the leader appends the digest of the unfinished second. */
+  private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(1);
+
   private final ContainerState state;
   private final LocalNode leader;
   private final RequestList group = new RequestList();
@@ -26,6 +30,11 @@ public final class RequestAppender {
   /** The start of the group's bytes that the log still lacks. */
   private long cursor;
 
+  // The log position of the last event, and the time at which this class first saw it.
+  private long lastPosition = -1;
+  private long lastPositionNs;
+  private boolean hasInterimDigest;
+
   /** Starts a term. The node must have applied the log of the earlier leaders. */
   public RequestAppender(final ContainerState state, final LocalNode leader) {
     this.state = state;
@@ -33,7 +42,7 @@ public final class RequestAppender {
     nextNumber = state.requests.partCount() + 1;
     groupedThrough = state.requests.pending.head();
     timersToFire.addAll(state.requests.dueTimers());
-    group.add(0, Kind.NEW_TERM, leader.nodeId(), state.timeUnit.toNanos(1));
+    group.add(state.digests.dissent(), Kind.NEW_TERM, leader.nodeId(), state.timeUnit.toNanos(1));
   }
 
   /** Fires a timer with the next group. */
@@ -42,17 +51,23 @@ public final class RequestAppender {
   }
 
   /** Appends as many parts as the leader takes, and returns their number. */
-  public int doWork() {
+  public int doWork(final long nowNs) {
+    if (state.logPosition != lastPosition) {
+      lastPosition = state.logPosition;
+      lastPositionNs = nowNs;
+      hasInterimDigest = false;
+    }
+    final boolean isQuiet = nowNs - lastPositionNs >= QUIET_NS;
     int count = 0;
-    while ((cursor < group.tail() || startGroup()) && appendPart()) {
+    while ((cursor < group.tail() || startGroup(isQuiet && !hasInterimDigest)) && appendPart()) {
       count++;
     }
     return count;
   }
 
-  private boolean startGroup() {
+  private boolean startGroup(final boolean wantsDigest) {
     final RequestList pending = state.requests.pending;
-    if (groupedThrough == pending.tail() && timersToFire.isEmpty()) {
+    if (groupedThrough == pending.tail() && timersToFire.isEmpty() && !wantsDigest) {
       return false;
     }
     group.clear();
@@ -64,7 +79,11 @@ public final class RequestAppender {
       group.add(logPosition, Kind.FIRE_TIMER, timersToFire.getLong(i), 0);
     }
     timersToFire.clear();
-    return true;
+    if (wantsDigest) {
+      hasInterimDigest = true;
+      state.digests.addInterimDigest(group);
+    }
+    return !group.isEmpty();
   }
 
   private boolean appendPart() {

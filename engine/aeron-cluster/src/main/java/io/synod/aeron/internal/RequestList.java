@@ -9,7 +9,10 @@ import org.agrona.MutableDirectBuffer;
 public final class RequestList extends MessageQueue {
   /** The kinds of request. The log has their ordinals, so new kinds go at the end. */
   public enum Kind {
-    /** The id is the new leader's, and the value is its time unit in nanoseconds. */
+    /**
+     * The id is the new leader's, and the value is its time unit in nanoseconds. Its dissent stands
+     * in place of the log position.
+     */
     NEW_TERM,
     /** The id is the correlation id, and the value is the deadline in the service's time unit. */
     SCHEDULE_TIMER,

@@ -77,7 +77,7 @@ final class ServiceOutput {
 
   void onRoleRead() {
     if (thread != null) {
-      state.requests.onRoleRead();
+      state.digests.onRoleRead();
     }
   }
 
@@ -162,7 +162,7 @@ final class ServiceOutput {
     state.sentCount++;
   }
 
-  private static long mix(final long value) {
+  static long mix(final long value) {
     return Long.rotateLeft(value * GOLDEN_RATIO, 29);
   }
 

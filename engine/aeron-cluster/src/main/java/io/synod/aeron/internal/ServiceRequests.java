@@ -7,7 +7,6 @@ import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 
@@ -51,18 +50,13 @@ public final class ServiceRequests {
   /** The due timers, each with a number that orders them. */
   private final Long2LongHashMap due = new Long2LongHashMap(NOT_DUE);
 
-  private LongConsumer mismatches = position -> {};
-  private boolean actsOnRole;
+  private final DigestCheck digests;
   private long dueCount;
   private long partCount;
   private long ballot;
 
-  /**
-   * Sets the listener for the log positions at which this node has sent other messages than the
-   * leader.
-   */
-  public void onMismatch(final LongConsumer listener) {
-    mismatches = listener;
+  ServiceRequests(final DigestCheck digests) {
+    this.digests = digests;
   }
 
   /**
@@ -86,7 +80,7 @@ public final class ServiceRequests {
     if (through == CONTINUED) {
       return null;
     }
-    compareDigests();
+    checkDigests();
     dropBefore(through + 1);
     return group;
   }
@@ -114,11 +108,6 @@ public final class ServiceRequests {
     return due.keySet().stream().sorted(Comparator.comparing(due::get)).toList();
   }
 
-  /** Notes that the service has asked for its role while it handled an event of the log. */
-  void onRoleRead() {
-    actsOnRole = true;
-  }
-
   long partCount() {
     return partCount;
   }
@@ -143,27 +132,15 @@ public final class ServiceRequests {
     }
   }
 
-  /** A digest is the first request of its callback on every node. */
-  private void compareDigests() {
+  private void checkDigests() {
     for (long at = group.head(); at < group.tail(); at = group.next(at)) {
       if (group.kind(at) == Kind.DIGEST) {
         dropBefore(group.logPosition(at));
-        final long own = pending.head();
-        if (!pending.isEmpty()
-            && areComparable(pending.id(own), group.id(at))
-            && pending.value(own) != group.value(at)) {
-          mismatches.accept(group.logPosition(at));
-        }
+        digests.onDigest(group.logPosition(at), group.id(at), group.value(at), pending);
+      } else if (group.kind(at) == Kind.NEW_TERM) {
+        digests.onNewTerm(group.logPosition(at));
       }
     }
-  }
-
-  /**
-   * Followers may send nothing, or less if the service asks for its role. A count is negative if
-   * the role has changed within its second.
-   */
-  private boolean areComparable(final long ownCount, final long leaderCount) {
-    return Math.min(ownCount, leaderCount) > 0 && (ownCount == leaderCount || !actsOnRole);
   }
 
   private void dropBefore(final long logPosition) {

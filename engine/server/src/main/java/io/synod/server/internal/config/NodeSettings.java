@@ -78,6 +78,13 @@ public final class NodeSettings {
           "Declares that an Aeron Cluster service has no state, so that a snapshot without a"
               + " message may replace the log. Otherwise such a snapshot fails.");
 
+  public static final Setting<Boolean> APPLICATION_ROLE_DEPENDENT =
+      add(
+          flag("application.role.dependent", false),
+          "Declares that the messages of an Aeron Cluster service may differ between the nodes, for"
+              + " example because they contain the role or the member id. Otherwise a node whose"
+              + " messages differ does not lead. Set it on every node.");
+
   public static final Setting<Long> NODE_ID =
       add(
           number("node.id", "", null, 1, 0xFFFF),

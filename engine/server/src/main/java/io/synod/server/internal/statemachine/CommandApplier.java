@@ -358,6 +358,11 @@ public final class CommandApplier {
     return fenced;
   }
 
+  /** Returns the number of events that were too long to publish since the process started. */
+  public long refusedEvents() {
+    return invoker.refusedEvents();
+  }
+
   public long expired() {
     return expired;
   }

@@ -5,6 +5,7 @@ import io.synod.api.LocalNode;
 import io.synod.api.SnapshotPolicy;
 import java.util.Objects;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -42,6 +43,7 @@ public final class LifecycleInvoker implements LocalNode {
   private boolean isDeposed;
 
   private boolean isWorking;
+  private LongConsumer dissents = difference -> {};
   private volatile String warning = "";
 
   /** Creates the invoker. If the node is not a learner, it makes no calls. */
@@ -57,6 +59,11 @@ public final class LifecycleInvoker implements LocalNode {
     this.log = log;
     isOnRequest = code.declaration().snapshotPolicy() == SnapshotPolicy.ON_REQUEST;
     lifecycle = isLearner ? code.lifecycle().orElse(null) : null;
+  }
+
+  /** Sets the listener for {@link #dissent}. By default it is ignored. */
+  public void dissentListener(final LongConsumer listener) {
+    dissents = listener;
   }
 
   /** Notes that this node leads in a ballot, and that its own proposals follow an instance. */
@@ -130,6 +137,11 @@ public final class LifecycleInvoker implements LocalNode {
   @Override
   public void warn(final String text) {
     warning = Objects.requireNonNull(text, "text");
+  }
+
+  @Override
+  public void dissent(final long difference) {
+    dissents.accept(difference);
   }
 
   @Override

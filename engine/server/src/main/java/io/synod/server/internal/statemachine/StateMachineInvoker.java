@@ -38,6 +38,7 @@ final class StateMachineInvoker implements CommandContext {
   private Consumer<String> warnings = text -> {};
   private final LogLimiter tooLongLines = new LogLimiter();
   private long tooLong;
+  private long refusedEvents;
   private long instance;
   private long lastCallInstance;
   private long clusterTimeNs;
@@ -79,6 +80,10 @@ final class StateMachineInvoker implements CommandContext {
 
   void sessionListener(final SessionListener listener) {
     sessionListener = listener;
+  }
+
+  long refusedEvents() {
+    return refusedEvents;
   }
 
   long lastCallInstance() {
@@ -248,6 +253,7 @@ final class StateMachineInvoker implements CommandContext {
   @Override
   public boolean publish(final DirectBuffer buffer, final int offset, final int length) {
     if (!fits(length, "an event is not published")) {
+      refusedEvents++;
       return false;
     }
     emit(PendingOutput.EVENT, 0, buffer, offset, length);

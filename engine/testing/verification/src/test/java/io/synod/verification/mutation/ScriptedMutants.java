@@ -11,6 +11,7 @@ import java.util.List;
 final class ScriptedMutants {
   private static final String SEAL = "paxos.SealTest";
   private static final String FALSE_CLAIM = "paxos.FalseClaimTest";
+  private static final String MINORITY = "simulator.internal.run.MinorityTest";
   private static final String ADMISSION = "server.internal.clients.frontend.SessionAdmissionTest";
 
   static final List<Mutant> ALL =
@@ -35,6 +36,24 @@ final class ScriptedMutants {
           mutant("inherited entries end with the log", "a leader need not be an acceptor")
               .edit("ReplicaStatus", "return state.leader.tail();", "return tail();")
               .failsTest(ADMISSION, "shouldAdmitAClientIfTheLeaderIsNotAnAcceptor"),
+          mutant("differing node campaigns", "a node in the minority does not lead")
+              .edit("MinorityCheck", "replica.isBarredFromLeading(isInMinority());", "")
+              .failsTest(MINORITY, "shouldLetADissentingFollowerVoteButNeverLead"),
+          mutant("outvoted leader stays", "a node in the minority does not lead")
+              .edit(
+                  "MinorityCheck",
+                  "return dissent != prevailing;",
+                  "return dissent != NONE && dissent != prevailing;")
+              .failsTest(MINORITY, "shouldDeposeALeaderThatAMajorityContradicts"),
+          mutant("settled dissent outvotes", "only a current dissent outvotes a leader")
+              .edit("MinorityCheck", "&& (value == dissent || report.appliedThrough >= since)", "")
+              .failsTest(MINORITY, "shouldIgnoreADissentThatHasBeenSettled"),
+          mutant("repaired node still dissents", "only a current dissent outvotes a leader")
+              .edit("MinorityCheck", "&& nowNs - report.receivedNs < REPORT_LIFETIME_NS", "")
+              .failsTest(MINORITY, "shouldForgetTheDissentOfARepairedNode"),
+          mutant("differing node saves", "a disputed state reaches no other node")
+              .edit("ReplayGuard", "return minority.isDisputed();", "return false;")
+              .failsTest(MINORITY, "shouldSaveNoSnapshotOfADisputedState"),
           mutant("highest round believed", "a peer's round is bounded")
               .edit("Election", "return round <= maxRound;", "return true;")
               .failsTest(FALSE_CLAIM, "shouldSurviveTheHighestRound"),

@@ -122,7 +122,8 @@ public final class PackageSettings {
         config.preferredLeaders(),
         TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.MAX_CLOCK_SKEW_MS)),
         TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.STATE_HASH_INTERVAL_MS)),
-        TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.CALLBACK_TIMEOUT_MS)));
+        TimeUnit.MILLISECONDS.toNanos(config.get(NodeSettings.CALLBACK_TIMEOUT_MS)),
+        config.get(NodeSettings.APPLICATION_ROLE_DEPENDENT));
   }
 
   public static FrontendSettings frontend(final NodeConfig config) {

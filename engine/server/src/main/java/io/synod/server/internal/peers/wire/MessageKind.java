@@ -3,6 +3,7 @@ package io.synod.server.internal.peers.wire;
 import io.synod.codec.peer.AcceptDecoder;
 import io.synod.codec.peer.AcceptedDecoder;
 import io.synod.codec.peer.ClockProbeDecoder;
+import io.synod.codec.peer.DissentDecoder;
 import io.synod.codec.peer.FetchChosenDecoder;
 import io.synod.codec.peer.FetchSnapshotDecoder;
 import io.synod.codec.peer.FetchVotesDecoder;
@@ -86,6 +87,8 @@ public enum MessageKind {
   /** The sender cannot forward clients to the receiver. */
   PORT_UNREACHABLE(
       PortUnreachableDecoder.TEMPLATE_ID, PortUnreachableDecoder.BLOCK_LENGTH, Tail.NONE),
+  /** The sender's answers differ from the leader's. */
+  DISSENT(DissentDecoder.TEMPLATE_ID, DissentDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Puts a slow query in quarantine. */
   SLOW_QUERY(SlowQueryDecoder.TEMPLATE_ID, SlowQueryDecoder.BLOCK_LENGTH, Tail.NONE),
   /** Asks for the consent to run queries, or answers such a request. */

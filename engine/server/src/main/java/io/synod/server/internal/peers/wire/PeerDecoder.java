@@ -5,6 +5,7 @@ import io.synod.codec.frame.WireChecksum;
 import io.synod.codec.peer.AcceptDecoder;
 import io.synod.codec.peer.AcceptedDecoder;
 import io.synod.codec.peer.ClockProbeDecoder;
+import io.synod.codec.peer.DissentDecoder;
 import io.synod.codec.peer.Durability;
 import io.synod.codec.peer.FetchChosenDecoder;
 import io.synod.codec.peer.FetchSnapshotDecoder;
@@ -100,6 +101,7 @@ public final class PeerDecoder {
   private final PreVoteReplyDecoder preVoteReply = new PreVoteReplyDecoder();
   private final PrepareDecoder prepare = new PrepareDecoder();
   private final PromiseDecoder promise = new PromiseDecoder();
+  private DissentHandler dissents = (from, value, appliedThrough) -> {};
   private Runnable unsafePromises = () -> {};
   private final RejectDecoder reject = new RejectDecoder();
   private final AcceptDecoder accept = new AcceptDecoder();
@@ -122,6 +124,7 @@ public final class PeerDecoder {
   private final LatestConfigurationDecoder latestConfiguration = new LatestConfigurationDecoder();
   private final MemberProbeDecoder memberProbe = new MemberProbeDecoder();
   private final MemberReportDecoder memberReport = new MemberReportDecoder();
+  private final DissentDecoder dissent = new DissentDecoder();
   private final SlowQueryDecoder slowQuery = new SlowQueryDecoder();
   private final QueryPermitDecoder queryPermit = new QueryPermitDecoder();
   private final VoteRanges ranges = new VoteRanges();
@@ -182,6 +185,11 @@ public final class PeerDecoder {
   /** Sets the handler for the id of a peer that cannot forward clients to this node. */
   public void portUnreachableHandler(final IntConsumer value) {
     portHandler = value;
+  }
+
+  /** Sets the handler for the reports of dissenting peers. By default they are ignored. */
+  public void dissentHandler(final DissentHandler value) {
+    dissents = value;
   }
 
   /** Sets what precedes the handling of an unsafe promise. By default it is nothing. */
@@ -359,6 +367,7 @@ public final class PeerDecoder {
       case MEMBER_PROBE -> onMemberProbe(from, buffer, body);
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case PORT_UNREACHABLE -> onPortUnreachable(from);
+      case DISSENT -> onDissent(from, buffer, body);
       case SLOW_QUERY -> onSlowQuery(from, buffer, body);
       case QUERY_PERMIT -> onQueryPermit(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
@@ -694,6 +703,12 @@ public final class PeerDecoder {
 
   private boolean onPortUnreachable(final int from) {
     portHandler.accept(from);
+    return true;
+  }
+
+  private boolean onDissent(final int from, final DirectBuffer buffer, final int body) {
+    dissent.wrap(buffer, body, blockLength, version);
+    dissents.onDissent(from, dissent.dissent(), dissent.appliedThrough());
     return true;
   }
 

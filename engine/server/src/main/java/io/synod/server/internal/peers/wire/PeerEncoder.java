@@ -6,6 +6,7 @@ import io.synod.codec.frame.WireChecksum;
 import io.synod.codec.peer.AcceptEncoder;
 import io.synod.codec.peer.AcceptedEncoder;
 import io.synod.codec.peer.ClockProbeEncoder;
+import io.synod.codec.peer.DissentEncoder;
 import io.synod.codec.peer.FetchChosenEncoder;
 import io.synod.codec.peer.FetchSnapshotEncoder;
 import io.synod.codec.peer.FetchVotesEncoder;
@@ -86,6 +87,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
 
   private final MemberProbeEncoder memberProbe = new MemberProbeEncoder();
   private final PortUnreachableEncoder portUnreachable = new PortUnreachableEncoder();
+  private final DissentEncoder dissent = new DissentEncoder();
   private final SlowQueryEncoder slowQuery = new SlowQueryEncoder();
   private final QueryPermitEncoder queryPermit = new QueryPermitEncoder();
   private final MemberReportEncoder memberReport = new MemberReportEncoder();
@@ -508,6 +510,18 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
       return false;
     }
     portUnreachable.wrapAndApplyHeader(buffer, offset, header);
+    return commit();
+  }
+
+  /** Tells a node that this one's answers differ from the leader's. */
+  public boolean dissent(final int to, final long value, final long appliedThrough) {
+    if (!claim(to, MessageKind.DISSENT)) {
+      return false;
+    }
+    dissent
+        .wrapAndApplyHeader(buffer, offset, header)
+        .dissent(value)
+        .appliedThrough(appliedThrough);
     return commit();
   }
 

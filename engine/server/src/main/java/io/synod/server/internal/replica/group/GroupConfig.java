@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
  * @param batchLength the longest batch that fits one datagram, in bytes.
  * @param latest the newest configuration that is known at the start.
  * @param locator gives a member the address that the node's settings impose on it, if any.
+ * @param isRoleDependent whether a node may serve although its answers differ from the leader's.
  */
 public record GroupConfig(
     FrontendSettings frontend,
@@ -29,4 +30,5 @@ public record GroupConfig(
     List<Integer> preferredLeaders,
     long maxClockSkewNs,
     long stateHashIntervalNs,
-    long callbackTimeoutNs) {}
+    long callbackTimeoutNs,
+    boolean isRoleDependent) {}

@@ -42,6 +42,7 @@ final class ReplayGuard implements SnapshotListener {
   private final CommandApplier applier;
   private final DivergenceDetector detector;
   private final DeployedCode code;
+  private final MinorityCheck minority;
   private final boolean asksForCheckpoints;
   private final long electionTimeoutNs;
   private final long stallNs;
@@ -69,9 +70,11 @@ final class ReplayGuard implements SnapshotListener {
       final CommandApplier applier,
       final DivergenceDetector detector,
       final DeployedCode code,
+      final MinorityCheck minority,
       final GroupConfig config) {
     this.detector = detector;
     this.code = code;
+    this.minority = minority;
     asksForCheckpoints = config.stateHashIntervalNs() > 0;
     this.replica = replica;
     this.store = store;
@@ -95,6 +98,11 @@ final class ReplayGuard implements SnapshotListener {
   @Override
   public boolean runsChangedCode() {
     return code.isChanged();
+  }
+
+  @Override
+  public boolean isDisputed() {
+    return minority.isDisputed();
   }
 
   /** Whether the node has neither served nor saved a state that may be wrong. */
@@ -136,6 +144,7 @@ final class ReplayGuard implements SnapshotListener {
   @Override
   public void onLoaded(final long instance) {
     origin = new StateOrigin(instance, origin.build(), true);
+    minority.onOwnDissent(0, instance);
     round = NO_ROUND;
     applier.events().discardHeld();
     confirmedEvents = applier.systemState().published();

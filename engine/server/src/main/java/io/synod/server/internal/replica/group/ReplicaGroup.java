@@ -1,6 +1,7 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.api.Durability;
+import io.synod.api.LocalNode;
 import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
@@ -112,6 +113,7 @@ public final class ReplicaGroup implements AutoCloseable {
   private final ReplayGuard replay;
   private final DivergenceDetector divergence;
   private final HashRecorder hashes;
+  private final MinorityCheck minority;
   private final HistoryStarter history;
   private final TransferRule transferRule;
   private final TransferCoordinator transfer;
@@ -185,9 +187,13 @@ public final class ReplicaGroup implements AutoCloseable {
     timers =
         new TimerService(
             applier.systemState().timers(), applier.timerLimit(), proposer, clusterClock);
+    minority = new MinorityCheck(nodeId, replica, encoder::dissent);
     lifecycle = createLifecycle();
+    if (!config.isRoleDependent()) {
+      lifecycle.dissentListener(value -> minority.onOwnDissent(value, applier.instance()));
+    }
     divergence = createDivergenceDetector(members, encoder, listener);
-    replay = new ReplayGuard(replica, store, applier, divergence, env.code(), config);
+    replay = new ReplayGuard(replica, store, applier, divergence, env.code(), minority, config);
     snapshots = createSnapshotManager(stateMachine, env);
     logReaders = new LogReaders(replica);
     archive = new ArchiveProgress(env.wallClock());
@@ -285,6 +291,7 @@ public final class ReplicaGroup implements AutoCloseable {
     if (!isIsolated) {
       work += replica.doWork(nowNs);
     }
+    minority.doWork();
     selectPeers(nowNs);
     work += changes.doWork(nowNs);
     replay.doWork(nowNs);
@@ -314,6 +321,8 @@ public final class ReplicaGroup implements AutoCloseable {
     roles.update();
     port.doSlowWork(nowNs);
     health.isPortUnreachable(port.isUnreachable());
+    minority.doSlowWork(nowNs);
+    health.isInMinority(minority.isInMinority());
     health.onFeedWait(slowness.heldUpNs());
     health.update(nowNs);
     hashes.doSlowWork(nowNs);
@@ -466,6 +475,11 @@ public final class ReplicaGroup implements AutoCloseable {
     return quarantine;
   }
 
+  /** Returns the node as its state machine sees it. */
+  public LocalNode localNode() {
+    return lifecycle;
+  }
+
   public Replica replica() {
     return replica;
   }
@@ -602,7 +616,7 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private boolean isStateBusy() {
-    return snapshots.isSnapshotInProgress() || replay.holdsQueries();
+    return snapshots.isSnapshotInProgress() || replay.holdsQueries() || minority.isInMinority();
   }
 
   private long agreedThrough() {
@@ -785,7 +799,7 @@ public final class ReplicaGroup implements AutoCloseable {
                     : replica.status().isRecoveringVotes(),
                 health.fitness(),
                 replica.status().hasForeignDisk(),
-                isLearner && !replica.status().isApplyingPaused(),
+                isLearner && !replica.status().isApplyingPaused() && !minority.isInMinority(),
                 minVersion,
                 maxVersion,
                 capabilities.formatVersion(),
@@ -830,6 +844,7 @@ public final class ReplicaGroup implements AutoCloseable {
             peers.decoderListener());
     created.slowQueryHandler(quarantine::onAnnounced);
     created.permitHandler(permit);
+    created.dissentHandler(minority);
     created.unsafePromiseHandler(history::onUnsafePromise);
     created.changeHandler(reserve::expectChange);
     return created;
@@ -877,6 +892,7 @@ public final class ReplicaGroup implements AutoCloseable {
     metrics.register(Metric.STATE_RECORDED_INSTANCE, applier.checkpoints()::matchedThrough);
     metrics.register(Metric.PEER_DIVERGED_INSTANCE, () -> peerDivergedInstance);
     metrics.register(Metric.EVENTS_PUBLISHED, this::publishedEvents);
+    metrics.register(Metric.EVENTS_REFUSED, applier::refusedEvents);
   }
 
   private final class Listener implements ReplicaListener, DivergenceDetector.Listener {

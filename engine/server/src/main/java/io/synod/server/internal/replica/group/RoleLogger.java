@@ -123,6 +123,7 @@ final class RoleLogger {
       case NO_QUORUM -> "no quorum responded within election.timeout.ms";
       case NO_PROGRESS -> "it could not fetch or store log entries within election.timeout.ms";
       case SNAPSHOT -> "it is installing another node's snapshot";
+      case BARRED -> "its answers differ from those of the cluster";
       case TIMEOUT, REQUEST -> "it is starting another election";
     };
   }

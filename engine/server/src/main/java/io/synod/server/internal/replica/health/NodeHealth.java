@@ -42,6 +42,7 @@ public final class NodeHealth {
   private boolean isCertificateRefused;
   private boolean isPortUnreachable;
   private boolean isFeedStuck;
+  private boolean isInMinority;
   private boolean hasCapacity = true;
 
   /**
@@ -110,6 +111,11 @@ public final class NodeHealth {
     isPortUnreachable = value;
   }
 
+  /** Sets whether this node's answers are known to differ from the cluster's. */
+  public void isInMinority(final boolean value) {
+    isInMinority = value;
+  }
+
   /** Takes the time for which the node has applied nothing, because its event feed has no room. */
   public void onFeedWait(final long waitedNs) {
     isFeedStuck = waitedNs >= Readiness.MAX_STALL_NS;
@@ -140,6 +146,9 @@ public final class NodeHealth {
     if (isFeedStuck) {
       return Readiness.State.FEED_STUCK;
     }
+    if (isInMinority) {
+      return Readiness.State.IN_MINORITY;
+    }
     if (isCertificateRefused) {
       return Readiness.State.CERTIFICATE_REFUSED;
     }
@@ -156,7 +165,7 @@ public final class NodeHealth {
       return Fitness.FAULTY;
     }
     // Such a node cannot serve clients, but its successor may need its vote.
-    if (isCertificateRefused || isPortUnreachable || isFeedStuck) {
+    if (isCertificateRefused || isPortUnreachable || isFeedStuck || isInMinority) {
       return Fitness.UNREACHABLE;
     }
     return readiness.isReady() ? Fitness.READY : Fitness.NOT_READY;

@@ -103,6 +103,12 @@ public final class NodeWarnings {
     if (sessions > settings.sessionLimit()) {
       warnings.add(exceedsSetting("session.limit", sessions));
     }
+    final long refusedEvents = metrics.applyAsLong(Metric.EVENTS_REFUSED);
+    if (refusedEvents > 0) {
+      warnings.add(
+          "has refused to publish an event of more than 1 MiB: split such events; occurrences="
+              + refusedEvents);
+    }
     warnings.add(
         describeHeap(
             metrics.applyAsLong(Metric.HEAP_RETAINED_BYTES),

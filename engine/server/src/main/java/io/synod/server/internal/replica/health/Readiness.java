@@ -47,6 +47,8 @@ public final class Readiness {
     CERTIFICATE_REFUSED("has a certificate that clients and peers refuse: its warnings say why"),
     PORT_UNREACHABLE(
         "cannot be reached by TCP, although its datagrams get through: check the firewalls"),
+    IN_MINORITY(
+        "votes but does not lead, because its service has answered otherwise than the cluster: correct its configuration or its snapshot, and restart it; if the answers may differ between nodes, set application.role.dependent=true on every node"),
     LOADING("is loading a snapshot"),
     SNAPSHOT_STUCK(
         "is saving a snapshot that makes no progress: take a thread dump to see where it is blocked"),
@@ -176,6 +178,9 @@ public final class Readiness {
     final boolean namesVoters = isQuorumLost;
     if (namesVoters) {
       warnings.add(quorumLoss().toString());
+    }
+    if (state == State.IN_MINORITY) {
+      warnings.add(State.IN_MINORITY.text);
     }
     for (final Member member : contact.down()) {
       if (!(namesVoters && member.isAcceptor()) && !isExplained.test(member.id())) {

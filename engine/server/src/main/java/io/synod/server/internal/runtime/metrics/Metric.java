@@ -269,6 +269,7 @@ public enum Metric {
   ARCHIVE_GAPS(GAUGE, "Gaps in the archive that no operator has acknowledged."),
 
   // Event feed
+  EVENTS_REFUSED(COUNTER, "Events that were not published, because they were too long."),
   EVENTS_PUBLISHED(
       COUNTER, "Events that the state machine has published since the cluster was created."),
   FEED_STORED_SEQUENCE(GAUGE, "Sequence number of the last event in this node's event queue."),

@@ -10,6 +10,9 @@ public interface SnapshotListener {
   /** Whether the node has started with a build with which it has not served its state yet. */
   boolean runsChangedCode();
 
+  /** Whether the node's answers may be wrong, so that its state must not reach other nodes. */
+  boolean isDisputed();
+
   /** Called before the state is saved. */
   void onSaving();
 

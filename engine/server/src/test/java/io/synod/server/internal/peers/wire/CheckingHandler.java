@@ -68,6 +68,10 @@ public final class CheckingHandler
     check(from, ticket > 0 && step != PermitStep.NULL_VAL);
   }
 
+  void onDissent(final int from, final long dissent, final long appliedThrough) {
+    check(from, true);
+  }
+
   void onPortUnreachable(final int from) {
     check(from, true);
   }

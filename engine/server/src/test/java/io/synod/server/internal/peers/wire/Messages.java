@@ -3,6 +3,7 @@ package io.synod.server.internal.peers.wire;
 import io.synod.codec.peer.AcceptEncoder;
 import io.synod.codec.peer.AcceptedEncoder;
 import io.synod.codec.peer.ClockProbeEncoder;
+import io.synod.codec.peer.DissentEncoder;
 import io.synod.codec.peer.Durability;
 import io.synod.codec.peer.FetchChosenEncoder;
 import io.synod.codec.peer.FetchSnapshotEncoder;
@@ -204,6 +205,12 @@ public final class Messages {
           case MEMBER_REPORT -> memberReport();
           case PORT_UNREACHABLE ->
               new PortUnreachableEncoder().wrapAndApplyHeader(buffer, 0, header).encodedLength();
+          case DISSENT ->
+              new DissentEncoder()
+                  .wrapAndApplyHeader(buffer, 0, header)
+                  .dissent(-3)
+                  .appliedThrough(4)
+                  .encodedLength();
           case SLOW_QUERY -> {
             final var message = new SlowQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
             message.client(-3).query(4).ageMs(5).remainingMs(6);

@@ -59,6 +59,7 @@ class PeerDecoderTest {
   PeerDecoderTest() {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
+    decoder.dissentHandler(handler::onDissent);
     decoder.slowQueryHandler(handler::onSlowQuery);
     decoder.permitHandler(handler::onQueryPermit);
   }

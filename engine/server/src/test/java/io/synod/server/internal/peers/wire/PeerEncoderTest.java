@@ -116,6 +116,7 @@ class PeerEncoderTest {
             listener);
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
+    decoder.dissentHandler(handler::onDissent);
     decoder.slowQueryHandler(handler::onSlowQuery);
     decoder.permitHandler(handler::onQueryPermit);
     decoder.onMessage(0, buffer, offset, length);
@@ -164,6 +165,7 @@ class PeerEncoderTest {
       case MEMBER_PROBE -> encoder.memberProbe(2, -8, true);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
+      case DISSENT -> encoder.dissent(2, -3, 4);
       case SLOW_QUERY ->
           encoder.slowQuery(2, new SlowQuery(-3, 4, SlowQuery.State.RUNAWAY, 5_000_000, 6_000_000));
       case QUERY_PERMIT -> encoder.queryPermit(2, PermitStep.CONSENT, 7);

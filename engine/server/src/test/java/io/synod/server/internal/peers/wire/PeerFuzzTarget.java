@@ -38,6 +38,7 @@ public final class PeerFuzzTarget implements FuzzTarget {
   public PeerFuzzTarget() {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
+    decoder.dissentHandler(handler::onDissent);
     decoder.slowQueryHandler(handler::onSlowQuery);
     decoder.permitHandler(handler::onQueryPermit);
   }

@@ -19,6 +19,11 @@ final class FixedPhase implements SnapshotListener {
   }
 
   @Override
+  public boolean isDisputed() {
+    return false;
+  }
+
+  @Override
   public void onSaving() {}
 
   @Override

@@ -270,6 +270,9 @@ public sealed interface Message {
   /** Says that the sender cannot forward clients to the receiver. */
   record PortUnreachable() implements Message {}
 
+  /** Says that the sender's answers differ from the leader's. */
+  record Dissent() implements Message {}
+
   /** Puts a query of the sender in quarantine, or ends that. */
   public record SlowQuery(long ageMs, long remainingMs) implements Message {}
 

@@ -172,6 +172,7 @@ public abstract class MessageOutput implements PeerOutput {
         yield new Message.MemberReport(m.nonce(), m.configuration(), m.storedThrough());
       }
       case PORT_UNREACHABLE -> new Message.PortUnreachable();
+      case DISSENT -> new Message.Dissent();
       case SLOW_QUERY -> {
         final var m = new SlowQueryDecoder().wrapAndApplyHeader(buffer, 0, header);
         yield new Message.SlowQuery(m.ageMs(), m.remainingMs());
