@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.aeron.Image;
 import io.aeron.cluster.ClusterTool;
 import io.aeron.cluster.RecordingLog;
+import io.aeron.cluster.service.Cluster;
 import io.synod.aeron.AuctionHouse;
 import io.synod.aeron.ClusteredServiceMachine;
 import io.synod.aeron.HabitualService;
@@ -44,6 +46,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records logs on Aeron Cluster, and tries and moves their services. */
 @Tag("slow")
@@ -88,21 +92,7 @@ class MigrationTest {
             "--to=" + directory.resolve("backup")));
     assertEquals(before, listFiles());
 
-    final Path settings = directory.resolve("node.properties");
-    Files.writeString(
-        settings,
-        "cluster.id=7\nnode.id=1\nmembers=1="
-            + ENDPOINT
-            + "\ndata.dir="
-            + directory.resolve("data"));
-    synod(
-        0,
-        List.of(
-            "restore",
-            "--from=" + directory.resolve("backup"),
-            "--application=" + AuctionHouse.class.getName(),
-            settings.toString()));
-    final NodeContext context = NodeContext.load(settings).applicationName("AuctionHouse");
+    final NodeContext context = restore(AuctionHouse.class);
     final Inbox inbox = new Inbox();
     try (SynodNode node =
             SynodNode.launch(context, ClusteredServiceMachine.of(new AuctionHouse()));
@@ -280,6 +270,79 @@ class MigrationTest {
     assertImportFails(HabitualService.class, "catalog");
     Files.createFile(member.resolve("cluster/cluster-mark-service-1.dat"));
     assertImportFails(HabitualService.class, "several services");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--from-snapshot", "--from-beginning"})
+  void shouldKeepTheAppVersionAndFindMarkFilesElsewhere(final String start) throws IOException {
+    member = directory.resolve("member");
+    try (LoneMember aeron = new LoneMember(member, 0x20001, new Versioned())) {
+      aeron.snapshot();
+      assertImportFails(Versioned.class, "is running");
+    }
+    final Path link = Files.createFile(member.resolve("cluster/cluster-mark-service-1.lnk"));
+    assertImportFails(Versioned.class, "several services");
+    Files.delete(link);
+    run(0, "import", Versioned.class, start, "--to=" + directory.resolve("backup"));
+    final NodeContext context = restore(Versioned.class);
+
+    // The second start loads a snapshot that Synod has saved.
+    for (int i = 0; i < 2; i++) {
+      final Versioned service = new Versioned();
+      try (SynodNode node = SynodNode.launch(context, ClusteredServiceMachine.of(service))) {
+        await(() -> service.announced != 0);
+        assertEquals(List.of(0x20001, 0x20001), List.of(service.announced, service.ofContext));
+        await(() -> node.takeSnapshot().handle((instance, e) -> e == null).join());
+      }
+    }
+  }
+
+  /** Notes the versions that it is told in a term in which it leads. */
+  public static final class Versioned extends AuctionHouse {
+    private Cluster started;
+    private volatile int ofContext;
+    private volatile int announced;
+
+    @Override
+    public void onStart(final Cluster cluster, final Image snapshot) {
+      super.onStart(cluster, snapshot);
+      started = cluster;
+      ofContext = cluster.context().appVersion();
+    }
+
+    @Override
+    public void onNewLeadershipTermEvent(
+        final long termId,
+        final long logPosition,
+        final long timestamp,
+        final long termBaseLogPosition,
+        final int leaderId,
+        final int logSessionId,
+        final TimeUnit timeUnit,
+        final int appVersion) {
+      if (started.role() == Cluster.Role.LEADER) {
+        announced = appVersion == 0 ? -1 : appVersion;
+      }
+    }
+  }
+
+  /** Restores the backup as a cluster of one node, and returns that node's settings. */
+  private NodeContext restore(final Class<?> service) throws IOException {
+    final Path settings = directory.resolve("node.properties");
+    Files.writeString(
+        settings,
+        "cluster.id=7\nnode.id=1\nmembers=1="
+            + ENDPOINT
+            + "\ndata.dir="
+            + directory.resolve("data"));
+    synod(
+        0,
+        List.of(
+            "restore",
+            "--from=" + directory.resolve("backup"),
+            "--application=" + service.getName(),
+            settings.toString()));
+    return NodeContext.load(settings).applicationName(service.getSimpleName());
   }
 
   /**

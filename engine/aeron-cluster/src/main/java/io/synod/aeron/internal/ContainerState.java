@@ -14,11 +14,11 @@ import org.agrona.collections.LongHashSet;
 
 /** What a container keeps beside its service. It precedes the service's messages in a snapshot. */
 public final class ContainerState {
-  /**
-   * The letters "ACS1", of which the digit is the version of the format. By this value the engine
-   * knows that the snapshots of equal states may differ.
-   */
+  /** The letters "ACS1", of which the digit is the version of the format. */
   private static final int MAGIC = 0x31534341;
+
+  /** The letters "ACS2". The application version follows them, and then the rest of version 1. */
+  private static final int MAGIC_WITH_APP_VERSION = 0x32534341;
 
   private static final String DEFAULT_TERM_LENGTH = "64m";
   private static final String DEFAULT_MTU_LENGTH = "1408";
@@ -39,6 +39,9 @@ public final class ContainerState {
 
   long leadershipTermId = Aeron.NULL_VALUE;
   int leaderId = Aeron.NULL_VALUE;
+
+  /** The application version of the cluster that was imported, which each new term announces. */
+  int appVersion;
 
   /** The number and the hash of the messages to clients in the current second of cluster time. */
   long sentCount;
@@ -87,7 +90,12 @@ public final class ContainerState {
    * snapshot.
    */
   void save(final SnapshotOutput output, final boolean hasMessages) {
-    output.writeInt(MAGIC);
+    if (appVersion == 0) {
+      output.writeInt(MAGIC);
+    } else {
+      output.writeInt(MAGIC_WITH_APP_VERSION);
+      output.writeInt(appVersion);
+    }
     output.writeString(timeUnit.name());
     output.writeLong(time);
     output.writeLong(logPosition);
@@ -113,9 +121,11 @@ public final class ContainerState {
    * so that the service can save what it has loaded.
    */
   boolean load(final SnapshotInput input) {
-    if (input.readInt() != MAGIC) {
+    final int magic = input.readInt();
+    if (magic != MAGIC && magic != MAGIC_WITH_APP_VERSION) {
       throw new IllegalArgumentException("it is not the snapshot of a ClusteredService");
     }
+    appVersion = magic == MAGIC ? 0 : input.readInt();
     timeUnit = TimeUnit.valueOf(input.readString());
     time = input.readLong();
     logPosition = input.readLong();

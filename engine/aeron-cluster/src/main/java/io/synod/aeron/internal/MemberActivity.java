@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Tells from its mark file whether a member of Aeron Cluster is running. */
+/** Reads the mark files of a member of Aeron Cluster. */
 public final class MemberActivity {
   /** Aeron takes a member for stopped if it has not updated its mark file within this time. */
   private static final long ACTIVITY_TIMEOUT_MS = 10_000;
@@ -27,7 +27,7 @@ public final class MemberActivity {
    * another.
    */
   public static boolean isRunning(final Path cluster) throws IOException, InterruptedException {
-    final Path file = cluster.resolve(ClusterMarkFile.FILENAME);
+    final Path file = markDirectory(cluster).resolve(ClusterMarkFile.FILENAME);
     final long firstMs = Files.exists(file) ? lastActiveMs(file) : 0;
     if (System.currentTimeMillis() - firstMs > ACTIVITY_TIMEOUT_MS) {
       return false;
@@ -39,6 +39,20 @@ public final class MemberActivity {
       }
     }
     return false;
+  }
+
+  /** Returns true if a second service has left its mark file, or the link to it. */
+  static boolean hasSecondService(final Path cluster) throws IOException {
+    final String name = ClusterMarkFile.markFilenameForService(1);
+    return Files.exists(cluster.resolve(name))
+        || Files.exists(cluster.resolve(ClusterMarkFile.linkFilenameForService(1)))
+        || Files.exists(markDirectory(cluster).resolve(name));
+  }
+
+  /** A member with a {@code markFileDir} writes that directory's name into a link file. */
+  private static Path markDirectory(final Path cluster) throws IOException {
+    final Path link = cluster.resolve(ClusterMarkFile.LINK_FILENAME);
+    return Files.exists(link) ? Path.of(Files.readString(link).strip()) : cluster;
   }
 
   private static long lastActiveMs(final Path file) throws IOException {

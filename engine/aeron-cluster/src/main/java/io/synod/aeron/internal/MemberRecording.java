@@ -3,7 +3,6 @@ package io.synod.aeron.internal;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.service.ClusterClock;
-import io.aeron.cluster.service.ClusterMarkFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,10 +31,16 @@ public final class MemberRecording {
    * @param events how many of its events call the service.
    * @param uncertainEvents how many of those follow the {@link #committedPosition}.
    * @param nextSessionId a positive number above the id of every session so far.
+   * @param appVersion the application version of its last term.
    * @param endsAtHole whether the files have data after the end that cannot be reached.
    */
   public record Extent(
-      long end, long events, long uncertainEvents, long nextSessionId, boolean endsAtHole) {}
+      long end,
+      long events,
+      long uncertainEvents,
+      long nextSessionId,
+      int appVersion,
+      boolean endsAtHole) {}
 
   private static final int ENTRY_ALIGNMENT = 64;
   private static final long MAX_CLOCK_OFFSET_MS = 60_000;
@@ -58,7 +63,7 @@ public final class MemberRecording {
         entries(RecordingLog.ENTRY_TYPE_SNAPSHOT)
                 .noneMatch(
                     each -> each.serviceId > 0 && each.logPosition == newestSnapshotPosition())
-            && !Files.exists(cluster.resolve(ClusterMarkFile.markFilenameForService(1))),
+            && !MemberActivity.hasSecondService(cluster),
         "the member has several services, but Synod runs one: combine them in one service on Aeron Cluster first");
     final List<RecordingLog.Entry> terms = entries(RecordingLog.ENTRY_TYPE_TERM).toList();
     require(
@@ -166,7 +171,13 @@ public final class MemberRecording {
             + committedPosition()
             + ": the archive is truncated, or belongs to another member");
     final boolean endsAtHole = !isClosed() && read < limit && log.hasDataAfter(read);
-    return new Extent(scan.end, scan.events, scan.uncertainEvents, scan.nextSessionId, endsAtHole);
+    return new Extent(
+        scan.end,
+        scan.events,
+        scan.uncertainEvents,
+        scan.nextSessionId,
+        scan.appVersion,
+        endsAtHole);
   }
 
   ArchiveRecording log() {
@@ -253,6 +264,7 @@ public final class MemberRecording {
     private long events;
     private long uncertainEvents;
     private long nextSessionId;
+    private int appVersion;
 
     Scan(final MemberSnapshot start, final long limit, final LongConsumer progress) {
       this.limit = limit;
@@ -260,6 +272,7 @@ public final class MemberRecording {
       first = start.logPosition();
       end = first;
       nextSessionId = start.nextSessionId();
+      appVersion = start.state.appVersion;
       snapshots(0)
           .filter(each -> each.logPosition > first)
           .forEach(each -> snapshotTimes.put(each.logPosition, each.timestamp));
@@ -285,6 +298,8 @@ public final class MemberRecording {
       }
       if (event.type() == RecordedEvent.Type.SESSION_OPEN) {
         nextSessionId = Math.max(nextSessionId, event.id() + 1);
+      } else if (event.type() == RecordedEvent.Type.NEW_TERM) {
+        appVersion = event.term.appVersion();
       }
       end = position;
       progress.accept(position - first);

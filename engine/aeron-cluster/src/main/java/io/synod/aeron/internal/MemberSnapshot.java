@@ -61,8 +61,15 @@ public final class MemberSnapshot {
     consensus.read(consensus.start(), this::onConsensusMessage);
   }
 
-  /** Writes the snapshot, and reports how many of its {@link #length} bytes it has read. */
-  public void writeTo(final SnapshotOutput output, final LongConsumer progress) throws IOException {
+  /**
+   * Writes the snapshot, and reports how many of its {@link #length} bytes it has read.
+   *
+   * @param appVersion the application version with which the new cluster continues.
+   */
+  public void writeTo(
+      final SnapshotOutput output, final int appVersion, final LongConsumer progress)
+      throws IOException {
+    state.appVersion = appVersion;
     state.save(output, service != null);
     if (service == null) {
       return;
@@ -145,6 +152,9 @@ public final class MemberSnapshot {
       case ConsensusModuleDecoder.TEMPLATE_ID ->
           nextSessionId =
               new ConsensusModuleDecoder().wrapAndApplyHeader(buffer, 0, header).nextSessionId();
+      case SnapshotMarkerDecoder.TEMPLATE_ID ->
+          state.appVersion =
+              new SnapshotMarkerDecoder().wrapAndApplyHeader(buffer, 0, header).appVersion();
       case TimerDecoder.TEMPLATE_ID -> {
         final TimerDecoder timer = new TimerDecoder().wrapAndApplyHeader(buffer, 0, header);
         requests.addTimer(timer.correlationId(), timer.deadline());

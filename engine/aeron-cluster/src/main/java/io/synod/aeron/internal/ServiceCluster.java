@@ -65,10 +65,6 @@ final class ServiceCluster implements Cluster, AutoCloseable {
     return session;
   }
 
-  int appVersion() {
-    return context.appVersion();
-  }
-
   void role(final Role newRole) {
     role = newRole;
   }

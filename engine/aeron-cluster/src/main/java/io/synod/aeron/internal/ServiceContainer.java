@@ -149,7 +149,7 @@ public final class ServiceContainer<S extends ClusteredService> {
   public void onNewTerm(final EventContext context, final int leaderId) {
     service();
     onNewTerm(
-        context, state.leadershipTermId + 1, state.logPosition, leaderId, 0, cluster.appVersion());
+        context, state.leadershipTermId + 1, state.logPosition, leaderId, 0, state.appVersion);
   }
 
   void onNewTerm(
@@ -244,7 +244,10 @@ public final class ServiceContainer<S extends ClusteredService> {
     final S created = factory.get();
     cluster =
         new ServiceCluster(
-            state, output, ServiceContext.of(created, errors, output), () -> memberId.getAsInt());
+            state,
+            output,
+            ServiceContext.of(created, errors, output).appVersion(state.appVersion),
+            () -> memberId.getAsInt());
     explaining(() -> created.onStart(cluster, snapshot));
     service = created;
     if (role != cluster.role()) {

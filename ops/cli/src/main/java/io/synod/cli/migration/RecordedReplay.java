@@ -72,7 +72,7 @@ final class RecordedReplay {
     snapshots.save(
         new SnapshotMetadata(
             CLUSTER_ID, null, instance, start.clusterTimeNs(), 0, hash, 1, application, 1, 1),
-        output -> write(start, output),
+        output -> write(start, extent, output),
         empty::save);
     return snapshots.file(instance);
   }
@@ -103,9 +103,10 @@ final class RecordedReplay {
     afterValue.onValue(instance, batch.buffer(), 0, batch.length());
   }
 
-  private static void write(final MemberSnapshot start, final SnapshotOutput output) {
+  private static void write(
+      final MemberSnapshot start, final Extent extent, final SnapshotOutput output) {
     try (TaskProgress progress = new TaskProgress("snapshot", start.length())) {
-      start.writeTo(output, progress::to);
+      start.writeTo(output, extent.appVersion(), progress::to);
     } catch (final IOException e) {
       throw new UncheckedIOException(e);
     }
