@@ -12,6 +12,7 @@ import io.synod.api.LocalNode;
 import io.synod.server.internal.statemachine.SnapshotBytes;
 import io.synod.simulator.internal.check.ForwardingContext;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -28,7 +29,7 @@ class FailoverTest {
   private final Node a = new Node(1);
   private final Node b = new Node(2);
   private final Node c = new Node(3);
-  private final List<Node> nodes = List.of(a, b, c);
+  private final List<Node> nodes = Arrays.asList(a, b, c);
 
   FailoverTest() {
     apply(a.lead());
@@ -169,6 +170,29 @@ class FailoverTest {
     assertEquals(3, nodes.stream().map(node -> node.dissent).distinct().count());
   }
 
+  @Test
+  void shouldNotDissentAfterARestartIfOnlyTheLeaderBroadcasts() {
+    nodes.forEach(node -> node.nowNs += SECOND_NS);
+    command(
+        (cluster, sender) -> {
+          sender.offer(text("reply"), 0, 5);
+          if (cluster.role() == Cluster.Role.LEADER) {
+            sender.offer(text("push"), 0, 4);
+          }
+        });
+    apply(a.appendAll());
+    final Node restarted = new Node(3);
+    SnapshotBytes.load(restarted.machine, 1, SnapshotBytes.save(c.machine, 1));
+    nodes.set(2, restarted);
+    restarted.nowNs = c.nowNs;
+
+    nodes.forEach(node -> node.nowNs += SECOND_NS);
+    command((cluster, sender) -> {});
+    apply(a.appendAll());
+
+    assertEquals(List.of(false, false, false), dissenters());
+  }
+
   /** Answers one command in a new second, after which the cluster is quiet. */
   private void answer(final Function<Node, String> answers) {
     for (final Node node : nodes) {
@@ -282,6 +306,10 @@ class FailoverTest {
 
     @Override
     public void commitReply() {}
+
+    @Override
+    public void push(
+        final long sessionId, final DirectBuffer buffer, final int offset, final int length) {}
 
     @Override
     public boolean schedule(final long timerId, final long deadlineNs, final long intervalNs) {

@@ -28,7 +28,7 @@ public interface LocalNode {
   default void warn(final String text) {}
 
   /**
-   * Reports that the state machine has answered otherwise here than on the leader. This serves a
+   * Reports that the state machine has given other answers here than on the leader. This serves a
    * state machine {@linkplain Declaration#withEqualOutput without equal output} that compares its
    * answers itself. Any callback that applies the log may call this.
    *

@@ -14,8 +14,9 @@ import java.util.function.LongConsumer;
  */
 public final class DigestCheck {
   private static final long NONE = 0;
+  private static final long NO_LOAD = -1;
 
-  /** A count is below this if the role has changed within its second. */
+  /** Separates negated interim counts from the far lower counts that mark a change of the role. */
   private static final long MIN_INTERIM_ID = Long.MIN_VALUE / 2;
 
   private final ContainerState state;
@@ -23,6 +24,12 @@ public final class DigestCheck {
   private LongConsumer dissents = value -> {};
   private boolean actsOnRole;
   private long dissent = NONE;
+
+  /**
+   * The log position of a snapshot whose seconds have yet to be compared. The process that saved it
+   * may have seen the service ask for its role.
+   */
+  private long loadedAt = NO_LOAD;
 
   DigestCheck(final ContainerState state) {
     this.state = state;
@@ -51,6 +58,7 @@ public final class DigestCheck {
   /** No node saves a snapshot while it dissents. */
   void onLoaded() {
     dissent = NONE;
+    loadedAt = state.logPosition;
   }
 
   /**
@@ -73,8 +81,13 @@ public final class DigestCheck {
       if (position == state.logPosition) {
         compare(position, state.sentCount, state.sentHash, -id, hash);
       }
-    } else if (!pending.isEmpty()) {
+      return;
+    }
+    if (!pending.isEmpty()) {
       compare(position, pending.id(pending.head()), pending.value(pending.head()), id, hash);
+    }
+    if (position > loadedAt) {
+      loadedAt = NO_LOAD;
     }
   }
 
@@ -92,8 +105,9 @@ public final class DigestCheck {
       final long ownHash,
       final long leaderCount,
       final long leaderHash) {
+    final boolean maySendLess = actsOnRole || loadedAt != NO_LOAD;
     if (Math.min(ownCount, leaderCount) > 0
-        && (ownCount == leaderCount || !actsOnRole)
+        && (ownCount == leaderCount || !maySendLess)
         && ownHash != leaderHash) {
       mismatches.accept(position);
       if (dissent == NONE) {

@@ -1,7 +1,6 @@
 package io.synod.client;
 
 import org.agrona.DirectBuffer;
-import org.slf4j.LoggerFactory;
 
 /**
  * Receives the messages that the state machine pushes to a session. They arrive at most once, in
@@ -24,9 +23,10 @@ public interface PushListener {
    * logged.
    */
   default void onMissed(final long count) {
-    LoggerFactory.getLogger(PushListener.class)
-        .warn(
-            "{} pushes were lost: override PushListener.onMissed to read the current state, or use"
+    System.getLogger(PushListener.class.getName())
+        .log(
+            System.Logger.Level.WARNING,
+            "{0} pushes were lost: override PushListener.onMissed to read the current state, or use"
                 + " the event feed for messages that must arrive",
             count);
   }

@@ -74,7 +74,7 @@ class SupervisedNodeTest {
     start(1, 2);
     assertRun(1, address(3), "bootstrap", settings(1), "--timeout=1s");
     final String third = Files.readString(Path.of(settings(3)));
-    Files.writeString(Path.of(settings(3)), third + "durability=durable\n");
+    Files.writeString(Path.of(settings(3)), third + "durability=replicated\n");
     start(3);
     while (!CommandRun.of("bootstrap", settings(1), "--timeout=1s")
         .err()

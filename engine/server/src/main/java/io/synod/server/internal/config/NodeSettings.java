@@ -82,7 +82,7 @@ public final class NodeSettings {
       add(
           flag("application.role.dependent", false),
           "Declares that the messages of an Aeron Cluster service may differ between the nodes, for"
-              + " example because they contain the role or the member id. Otherwise a node whose"
+              + " example because they contain the member id, or only the leader sends some. Otherwise a node whose"
               + " messages differ does not lead. Set it on every node.");
 
   public static final Setting<Long> NODE_ID =

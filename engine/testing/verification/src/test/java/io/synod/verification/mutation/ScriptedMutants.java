@@ -51,9 +51,9 @@ final class ScriptedMutants {
           mutant("repaired node still dissents", "only a current dissent outvotes a leader")
               .edit("MinorityCheck", "&& nowNs - report.receivedNs < REPORT_LIFETIME_NS", "")
               .failsTest(MINORITY, "shouldForgetTheDissentOfARepairedNode"),
-          mutant("differing node saves", "a disputed state reaches no other node")
-              .edit("ReplayGuard", "return minority.isDisputed();", "return false;")
-              .failsTest(MINORITY, "shouldSaveNoSnapshotOfADisputedState"),
+          mutant("differing node saves", "a suspect state reaches no other node")
+              .edit("ReplayGuard", "return minority.isStateSuspect();", "return false;")
+              .failsTest(MINORITY, "shouldSaveNoSnapshotOfASuspectState"),
           mutant("highest round believed", "a peer's round is bounded")
               .edit("Election", "return round <= maxRound;", "return true;")
               .failsTest(FALSE_CLAIM, "shouldSurviveTheHighestRound"),

@@ -16,7 +16,8 @@ import io.synod.paxos.Member;
  *     stored, which would be lost if a promotion were followed by the removal of those nodes.
  * @param fitness whether its storage and threads work, and whether it is ready.
  * @param hasForeignDisk whether the node may vote or lead only with another data directory.
- * @param canLead whether the node has a state machine that is not being saved or loaded.
+ * @param canLead whether the node has a state machine that is not being saved or loaded, and whose
+ *     answers are not known to differ.
  * @param minApplicationVersion the oldest version of the state machine; 0 if there is none.
  * @param maxApplicationVersion the newest version of the state machine; 0 if there is none.
  * @param maxFormatVersion the highest format version that the node's build supports.

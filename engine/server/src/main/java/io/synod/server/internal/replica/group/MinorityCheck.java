@@ -84,7 +84,7 @@ final class MinorityCheck implements DissentHandler {
    * Whether the state differs from that of the last leader, or is outvoted. A snapshot does not
    * record that, so a node that loaded it would count as agreeing.
    */
-  boolean isDisputed() {
+  boolean isStateSuspect() {
     return dissent != NONE || prevailing != NONE;
   }
 

@@ -101,8 +101,8 @@ final class ReplayGuard implements SnapshotListener {
   }
 
   @Override
-  public boolean isDisputed() {
-    return minority.isDisputed();
+  public boolean isStateSuspect() {
+    return minority.isStateSuspect();
   }
 
   /** Whether the node has neither served nor saved a state that may be wrong. */

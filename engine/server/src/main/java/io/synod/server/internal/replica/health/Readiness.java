@@ -48,7 +48,7 @@ public final class Readiness {
     PORT_UNREACHABLE(
         "cannot be reached by TCP, although its datagrams get through: check the firewalls"),
     IN_MINORITY(
-        "votes but does not lead, because its service has answered otherwise than the cluster: correct its configuration or its snapshot, and restart it; if the answers may differ between nodes, set application.role.dependent=true on every node"),
+        "votes but does not lead, because its service's answers differ from the cluster's: correct its configuration or its snapshot, and restart it; if the answers may differ between nodes, set application.role.dependent=true on every node"),
     LOADING("is loading a snapshot"),
     SNAPSHOT_STUCK(
         "is saving a snapshot that makes no progress: take a thread dump to see where it is blocked"),

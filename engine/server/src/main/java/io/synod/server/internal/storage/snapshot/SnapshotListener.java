@@ -11,7 +11,7 @@ public interface SnapshotListener {
   boolean runsChangedCode();
 
   /** Whether the node's answers may be wrong, so that its state must not reach other nodes. */
-  boolean isDisputed();
+  boolean isStateSuspect();
 
   /** Called before the state is saved. */
   void onSaving();

@@ -259,8 +259,10 @@ final class SnapshotSaver {
       refuse(request, "is the leader and must not pause; ask a follower");
     } else if (status.isRecoveringLeader()) {
       refuse(request, "is taking over as leader; try again");
-    } else if (replay.isDisputed()) {
-      refuse(request, "has answered otherwise than other nodes; ask a follower that is ready");
+    } else if (replay.isStateSuspect()) {
+      refuse(
+          request,
+          "has a service whose answers differ from other nodes'; ask a follower that is ready");
     } else if (status.appliedThrough() <= owner.newest()) {
       complete(request);
     } else if (!replay.phase().isTrusted() && !maySaveUnconfirmed()) {
@@ -307,7 +309,7 @@ final class SnapshotSaver {
 
   private boolean maySave() {
     return (replay.phase() == ReplayPhase.LIVE || mustFreeJournal())
-        && !replay.isDisputed()
+        && !replay.isStateSuspect()
         && !mayHaveToLead()
         && (hasCaughtUp() || store.isShortOfSpace());
   }

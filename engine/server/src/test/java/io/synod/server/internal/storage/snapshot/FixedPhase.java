@@ -19,7 +19,7 @@ final class FixedPhase implements SnapshotListener {
   }
 
   @Override
-  public boolean isDisputed() {
+  public boolean isStateSuspect() {
     return false;
   }
 

@@ -110,7 +110,7 @@ class MinorityTest {
   }
 
   @Test
-  void shouldSaveNoSnapshotOfADisputedState() {
+  void shouldSaveNoSnapshotOfASuspectState() {
     dissent(first, 7);
     commit();
 
