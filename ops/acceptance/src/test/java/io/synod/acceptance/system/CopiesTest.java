@@ -50,10 +50,11 @@ class CopiesTest implements ConnectionListener {
 
   /**
    * Small term buffers, because the test reads them all, and a long session timeout, because the
-   * client is not polled meanwhile.
+   * client is not polled meanwhile. There is no redo log, because later records overwrite the copy in
+   * its buffer at unpredictable times.
    */
   private static final Map<String, String> SETTINGS =
-      Map.of("term.length", "1048576", "session.timeout.ms", "180000");
+      Map.of("term.length", "1048576", "session.timeout.ms", "180000", "durability", "replicated");
 
   /** Occasionally a datagram arrives twice, or another one overwrites it in memory. */
   private static final int ATTEMPTS = 10;
