@@ -57,6 +57,14 @@ import org.slf4j.LoggerFactory;
  * @param <S> the type of the service.
  */
 public final class ClusteredServiceMachine<S extends ClusteredService> implements StateMachine {
+  private static final String DISSENT_WARNING =
+      "runs a service that has sent other messages here than on the leader: unless they depend on"
+          + " the role, the two nodes are configured differently, or the service is not"
+          + " deterministic or has an incomplete snapshot";
+  private static final String SETTLED_WARNING =
+      "agrees with the current leader, but an earlier leader has sent other messages to clients:"
+          + " find out which were right, and then take a snapshot and restart this node";
+
   private final ContainerState state = ContainerState.initial(configuredTimeUnit());
   private final ServiceRequests requests = state.requests();
   private final Lifecycle lifecycle = new NodeEvents();
@@ -269,25 +277,20 @@ public final class ClusteredServiceMachine<S extends ClusteredService> implement
   private void onDissent(final long dissent) {
     if (node != null) {
       node.dissent(dissent);
+      node.warn(dissent == 0 ? SETTLED_WARNING : DISSENT_WARNING);
     }
   }
 
   private void onMismatch(final long logPosition) {
     mismatchCounter.increment();
     // The node's limiter is not public, and a service may cause a mismatch with every message.
-    if (Long.bitCount(++mismatches) != 1) {
-      return;
-    }
-    final String warning =
-        "runs a service that has sent other messages here than on the leader: logPosition="
-            + logPosition
-            + " occurrences="
-            + mismatches
-            + "; unless they depend on its role, it is configured differently, is not deterministic or"
-            + " has an incomplete snapshot";
-    LoggerFactory.getLogger(ClusteredServiceMachine.class).warn("this process {}", warning);
-    if (node != null) {
-      node.warn(warning);
+    if (Long.bitCount(++mismatches) == 1) {
+      LoggerFactory.getLogger(ClusteredServiceMachine.class)
+          .warn(
+              "this process {}; logPosition={} occurrences={}",
+              DISSENT_WARNING,
+              logPosition,
+              mismatches);
     }
   }
 

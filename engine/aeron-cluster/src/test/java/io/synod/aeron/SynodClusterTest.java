@@ -172,6 +172,8 @@ class SynodClusterTest {
       odd.set(leader);
       awaitMinority(cluster, leader);
       assertEquals("usual", call("ask"));
+      awaitWarning(cluster, leader, "has sent other messages here");
+      awaitWarning(cluster, leader % 3 + 1, "agrees with the current leader");
 
       odd.set(0);
       cluster.nodeIds().forEach(cluster::restart);

@@ -50,8 +50,8 @@ class CopiesTest implements ConnectionListener {
 
   /**
    * Small term buffers, because the test reads them all, and a long session timeout, because the
-   * client is not polled meanwhile. There is no redo log, because later records overwrite the copy in
-   * its buffer at unpredictable times.
+   * client is not polled meanwhile. There is no redo log, because later records overwrite the copy
+   * in its buffer at unpredictable times.
    */
   private static final Map<String, String> SETTINGS =
       Map.of("term.length", "1048576", "session.timeout.ms", "180000", "durability", "replicated");
