@@ -37,7 +37,7 @@ final class Follower {
   private long leaderChosen;
   private long heartbeatTail;
 
-  /** The sequence number of the heartbeat that has named a later incarnation, or 0. */
+  /** The sequence number of the heartbeat that has named a forgotten incarnation, or 0. */
   private long accusingSequence;
 
   private long sequence;
@@ -165,7 +165,7 @@ final class Follower {
     if (accusingSequence != 0 && ofSequence != accusingSequence) {
       log.checkStart(named);
     }
-    accusingSequence = named > log.incarnation() ? ofSequence : 0;
+    accusingSequence = log.hasForgotten(named) ? ofSequence : 0;
   }
 
   int doWork(final long nowNs) {
@@ -196,6 +196,10 @@ final class Follower {
 
   private int answer(final long accepted) {
     if (accepted == answered && sequence == answeredSequence) {
+      return 0;
+    }
+    if (accusingSequence != 0) {
+      // The leader would count the answer, and stop naming the forgotten incarnation.
       return 0;
     }
     LEADER_CURRENT.check(ballot >= log.promised(), ballot, log.promised());

@@ -357,17 +357,22 @@ final class Log {
     return store.incarnation();
   }
 
+  boolean hasForgotten(final long incarnation) {
+    return store.hasForgotten(incarnation);
+  }
+
   /**
-   * Stops the node if the leader has seen a later incarnation of it, because it has then forgotten
-   * promises.
+   * Stops the node if the leader has seen an incarnation of it that the store lacks, because it has
+   * then forgotten promises.
    */
   void checkStart(final long named) {
-    if (named > store.incarnation()) {
+    if (hasForgotten(named)) {
       throw new SafetyViolationException(
-          "the cluster has seen a later incarnation of this node, so its data directory was wiped or"
-              + " restored from an older copy. It has forgotten promises and votes, and must not run"
-              + " under the same id; run synod members replace ID, and start the replacement on"
-              + " an empty data directory with synod node --join: incarnation="
+          "the cluster has seen a later incarnation of this node than its files record, so its data"
+              + " directory was wiped or restored from an older copy. It has forgotten promises and"
+              + " votes, and must not run under the same id; run synod members replace ID, and"
+              + " start the replacement on an empty data directory with synod node --join:"
+              + " incarnation="
               + store.incarnation()
               + " heard="
               + named);

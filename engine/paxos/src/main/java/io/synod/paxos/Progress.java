@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 final class Progress {
   /** An incarnation that is this far ahead counts only after a second message has repeated it. */
-  private static final long INCARNATION_LEAP = 256;
+  private static final long INCARNATION_LEAP = 256 * VoteStore.MAX_INCARNATION_STEP;
 
   private final boolean[] votes;
   private final int phase2;
@@ -61,6 +61,11 @@ final class Progress {
       final long base,
       final long nowNs) {
     if (incarnation < incarnations[index]) {
+      return false;
+    }
+    if (sequence == 0 && incarnations[index] != 0 && incarnation != incarnations[index]) {
+      // The acceptor has restarted, possibly from an old disk image. It finds that out only from a
+      // heartbeat that still names its former incarnation.
       return false;
     }
     if (incarnation - incarnations[index] > INCARNATION_LEAP

@@ -16,6 +16,9 @@ import org.agrona.DirectBuffer;
  * <p>A storage failure is permanent: the failing call and all later calls throw.
  */
 public interface VoteStore {
+  /** The most by which one start raises the {@link #incarnation()}. */
+  long MAX_INCARNATION_STEP = 1 << 20;
+
   /** Returned by {@link #read} if the instance has no record. */
   long NOT_HELD = 0;
 
@@ -92,6 +95,15 @@ public interface VoteStore {
 
   /** Returns the node's incarnation, which starts at 1 and increases with every restart. */
   long incarnation();
+
+  /**
+   * Returns true if this store certainly lacks the records of an incarnation of its node, because
+   * it was wiped or rolled back. A store that merely counts its starts knows that only of a later
+   * incarnation.
+   */
+  default boolean hasForgotten(final long incarnation) {
+    return incarnation > incarnation();
+  }
 
   /**
    * Returns true if acknowledged votes may have been lost, which REPLICATED durability allows after

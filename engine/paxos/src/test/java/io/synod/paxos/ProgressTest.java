@@ -48,8 +48,17 @@ class ProgressTest {
     final Progress progress = fresh(Configuration.servers(1, 2, 3));
     progress.own(0, 30, 0);
     progress.onAccepted(1, 1, 25, 0, BASE, 0);
-    progress.onAccepted(1, 2, 12, 0, BASE, 0);
+    progress.onAccepted(1, 2, 12, 1, BASE, 0);
     assertEquals(12, progress.quorumThrough());
+  }
+
+  @Test
+  void shouldCountARestartedAcceptorOnlyAfterItHasAnsweredAHeartbeat() {
+    final Progress progress = fresh(Configuration.servers(1, 2, 3));
+    progress.onAccepted(1, 1, 12, 0, BASE, 0);
+    assertFalse(progress.onAccepted(1, 2, 25, 0, BASE, 0));
+    assertEquals(1, progress.incarnations()[1]);
+    assertTrue(progress.onAccepted(1, 2, 25, 1, BASE, 0));
   }
 
   @Test

@@ -195,8 +195,9 @@ public final class DirectoryHistory implements ClusterHistory {
     if (last.faultyOffsets.keySet().stream().anyMatch(instance -> instance > last.passedThrough)) {
       return "a later vote is corrupt (journal verify gives details); use another node's directory";
     }
-    final String bootId = NodeManifest.read(files.directory()).bootId();
-    return journal.hasRedoLog() && Host.mayHaveRebooted(bootId, Host.systemBootId())
+    final NodeManifest manifest = NodeManifest.read(files.directory());
+    return journal.hasRedoLog()
+            && manifest.mayHaveLostPages(Host.systemBootId(), Host.systemMountId(files.directory()))
         ? "its host may have crashed, and the last records may be only in the redo log; start the node once and stop it"
         : null;
   }

@@ -20,7 +20,6 @@ final class ForgedRecords implements CommandSource {
   static final long BALLOT = Ballot.of(1_000_000, 1);
 
   private static final int ONE_IN = 3;
-  private static final int MAX_INCARNATION = 2;
   private static final int MAX_INSTANCE = 8;
   private static final long RECORD_NUMBER = 1_000_000;
   private static final int RECORD_LENGTH =
@@ -40,8 +39,7 @@ final class ForgedRecords implements CommandSource {
     if (random.nextInt(ONE_IN) != 0) {
       return honest.next(random, client, sequence);
     }
-    final byte[] frame =
-        frame(1 + random.nextInt(MAX_INCARNATION), 1 + random.nextInt(MAX_INSTANCE));
+    final byte[] frame = frame(1 + random.nextInt(MAX_INSTANCE));
     final byte[] command = new byte[Integer.BYTES * STRIDE];
     for (int at = 0; at < command.length; at += STRIDE) {
       System.arraycopy(frame, 0, command, at, frame.length);
@@ -49,7 +47,8 @@ final class ForgedRecords implements CommandSource {
     return command;
   }
 
-  private static byte[] frame(final long incarnation, final long instance) {
+  /** A client can guess only the number of the first incarnation. */
+  private static byte[] frame(final long instance) {
     final byte[] frame = new byte[Integer.BYTES + RECORD_LENGTH];
     final UnsafeBuffer buffer = new UnsafeBuffer(frame);
     buffer.putInt(0, RECORD_LENGTH);
@@ -59,7 +58,7 @@ final class ForgedRecords implements CommandSource {
             .record()
             .tag(TAG)
             .recordNumber(RECORD_NUMBER)
-            .incarnation(incarnation)
+            .incarnation(1)
             .instance(instance)
             .ballot(BALLOT)
             .highestInstance(instance);

@@ -89,6 +89,7 @@ final class JournalDisk implements SimulatedDisk {
 
   private int generation;
   private int boots = 1;
+  private int mounts = 1;
   private boolean isBootstrapped;
 
   /** Whether the current process has finished recovery. */
@@ -246,7 +247,9 @@ final class JournalDisk implements SimulatedDisk {
     check.judge(ledger, journal, files);
     if (historyBytes > 0) {
       HistoryCheck.run(
-          directory(), journal.truncatedThrough(), boots > 1 || isFragile || hasCorrupted);
+          directory(),
+          journal.truncatedThrough(),
+          boots > 1 || mounts > 1 || isFragile || hasCorrupted);
     }
     ledger.recovered(journal.mayHaveLostVotes(), files);
     final Configuration sealed = journal.sealed();
@@ -357,6 +360,11 @@ final class JournalDisk implements SimulatedDisk {
   @Override
   public long incarnation() {
     return ledger.incarnation();
+  }
+
+  @Override
+  public boolean hasForgotten(final long incarnation) {
+    return journal.hasForgotten(incarnation);
   }
 
   @Override
@@ -600,7 +608,12 @@ final class JournalDisk implements SimulatedDisk {
       }
       ledger.afterProcess(left);
     } else {
-      boots++;
+      // A volume that fails and is mounted again loses the same pages without a reboot.
+      if (random.nextBoolean()) {
+        boots++;
+      } else {
+        mounts++;
+      }
       left = files.afterHost(nextRoot(), loss, random.nextLong());
       ledger.afterHost(left);
     }
@@ -696,7 +709,8 @@ final class JournalDisk implements SimulatedDisk {
             new DiskQuota(0, 0, 1, historyBytes),
             ""),
         RecoveryProgress.NONE,
-        new Host(host, host, this::freeBytes, "boot-" + boots, () -> salt));
+        new Host(
+            host, host, this::freeBytes, "boot-" + boots, path -> "mount-" + mounts, () -> salt));
   }
 
   /** The journal probes the data directory for its redo log, and a subdirectory for segments. */

@@ -19,6 +19,8 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
                   "Learner.indexOf",
                   "Progress",
                   "ConfigurationGossip"),
+          with(Fault.ROLLED_BACK_DISK)
+              .reach("Follower.checkIncarnation", "Follower.answer", "Log.checkStart", "Progress"),
           // CRASH_HOST selects a cluster that can elect a leader without the previous one.
           with(Fault.COMPETING_CHANGES, Fault.CRASH_HOST)
               .reach(

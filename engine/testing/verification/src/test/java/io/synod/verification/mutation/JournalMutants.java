@@ -95,7 +95,18 @@ final class JournalMutants {
                   "shouldSyncTheEntryOfADirectoryThatADeadProcessHasLeft")
               .edit("Directories", "parent != null &&", "false &&"),
           mutant("incarnation used again", "every start has an incarnation of its own")
-              .edit("NodeManifest", "incarnation + 1,", "Math.max(1, incarnation),"),
+              .edit(
+                  "NodeManifest",
+                  "lineage.next(random),",
+                  "incarnation() == 0 ? lineage.next(random) : lineage,"),
+          mutant("starts counted from an image", "two runs from one image are told apart")
+              .failsTest(
+                  JOURNAL + "JournalDirectoryTest",
+                  "shouldKnowThatItHasForgottenARunAfterARollback")
+              .edit(
+                  "JournalDirectory",
+                  "previous.started(host.salts().getAsLong(),",
+                  "previous.started(0,"),
           mutant("older copy accepted", "a manifest older than its segments is refused")
               .needs(Fault.LOST_DISK)
               .edit(
@@ -111,8 +122,10 @@ final class JournalMutants {
                   "    if (!Files.exists(settings.directory().resolve(NodeManifest.FILE_NAME))) {"),
           mutant("crash of the host not noticed", "a node detects that it may have lost votes")
               .needs(Fault.CRASH_HOST)
-              .edit(
-                  "JournalDirectory", "Host.mayHaveRebooted(previous.bootId(), bootId);", "false;"),
+              .edit("NodeManifest", "Host.mayHaveRebooted(bootId, hostBootId)", "false"),
+          mutant("remount not noticed", "a remount loses the same pages as a host crash")
+              .needs(Fault.CRASH_HOST)
+              .edit("NodeManifest", "MountId.mayHaveRemounted(mountId, hostMountId)", "false"),
           mutant("lost votes forgotten at a start", "the lost-votes flag survives a restart")
               .failsTest(
                   JOURNAL + "JournalDirectoryTest",

@@ -40,6 +40,21 @@ final class VoteRecoveryMutants {
           mutant("transfer to a recovering node", "a recovering node reports that it cannot lead")
               .failsTest("paxos.VoteRecoveryTest", "shouldNotTransferLeadershipToARecoveringNode")
               .edit("Follower", "voteRecovery.isActive() ? PeerSender.CANNOT_LEAD :", ""),
+          mutant("only a later incarnation accuses", "a node whose disk was rolled back stops")
+              .needs(Fault.ROLLED_BACK_DISK)
+              .caughtBy("rolled back did not stop")
+              .edit(
+                  "Lineage",
+                  "incarnation > oldest && !isEarlier(incarnation)",
+                  "incarnation > current"),
+          mutant("accused node answers", "a node whose disk was rolled back does not vote")
+              .needs(Fault.ROLLED_BACK_DISK)
+              .caughtBy("rolled back did not stop")
+              .edit("Follower", "if (accusingSequence != 0) {", "if (false) {"),
+          mutant("restart believed before a heartbeat", "a restarted node checks its disk first")
+              .needs(Fault.ROLLED_BACK_DISK)
+              .caughtBy("rolled back did not stop")
+              .edit("Progress", "sequence == 0 && incarnations[index] != 0", "false"),
           mutant("recovery ended by any heartbeat", "only a heartbeat for this incarnation counts")
               .edit("VoteRecovery", "active && incarnation == log.incarnation() &&", "active &&"),
           mutant(

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,13 +16,15 @@ import java.util.function.LongSupplier;
  * @param workers creates the journal's background threads.
  * @param freeSpace reports the free disk space.
  * @param bootId changes when the host boots; {@link #UNKNOWN_BOOT_ID} if it cannot be read.
- * @param salts supplies the secret salt of a new data directory.
+ * @param mountIds returns the {@link MountId} of a data directory.
+ * @param salts supplies random numbers, such as the secret salt of a new data directory.
  */
 public record Host(
     Disk disk,
     Worker.Factory workers,
     FreeSpaceProbe freeSpace,
     String bootId,
+    Function<Path, String> mountIds,
     LongSupplier salts) {
   /** Stands for a boot id that cannot be read. It matches no boot, not even itself. */
   public static final String UNKNOWN_BOOT_ID = "unknown";
@@ -29,13 +32,14 @@ public record Host(
   /** The file in which Linux shows the boot id. */
   public static final Path BOOT_ID_FILE = Path.of("/proc/sys/kernel/random/boot_id");
 
-  /** Creates a host whose salts come from {@link SecureRandom}. */
+  /** Creates a host with the real mounts, whose salts come from {@link SecureRandom}. */
   public Host(
       final Disk disk,
       final Worker.Factory workers,
       final FreeSpaceProbe freeSpace,
       final String bootId) {
-    this(disk, workers, freeSpace, bootId, () -> new SecureRandom().nextLong());
+    this(
+        disk, workers, freeSpace, bootId, Host::systemMountId, () -> new SecureRandom().nextLong());
   }
 
   /** Returns the real host, with the given disk. */
@@ -46,6 +50,12 @@ public record Host(
   /** Returns the id that changes when the host boots, or {@link #UNKNOWN_BOOT_ID}. */
   public static String systemBootId() {
     return readBootId(BOOT_ID_FILE);
+  }
+
+  /** Returns the {@link MountId} of a data directory's segments, which may be behind a link. */
+  public static String systemMountId(final Path directory) {
+    final Path segments = directory.resolve(DataDirectory.SEGMENTS);
+    return MountId.of(Files.exists(segments) ? segments : directory);
   }
 
   /**

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -19,8 +20,9 @@ import java.util.Objects;
  * @param membership the origin of the cluster and the identity of this directory.
  * @param salt the directory's secret random number, which distinguishes records from bytes inside
  *     values.
- * @param incarnation the number of the last start. It increases with every start.
+ * @param lineage the numbers of the last start and of those before it.
  * @param bootId the host's boot id in the last incarnation that completed recovery.
+ * @param mountId the {@link MountId} of the segments in that incarnation.
  * @param durability the level of the last incarnation that completed recovery. Everything that
  *     earlier incarnations appended is on disk.
  * @param mayHaveLostVotes whether acknowledged votes may be missing.
@@ -38,8 +40,9 @@ public record NodeManifest(
     int nodeId,
     ManifestMembership membership,
     long salt,
-    long incarnation,
+    Lineage lineage,
     String bootId,
+    String mountId,
     Durability durability,
     boolean mayHaveLostVotes,
     long segment,
@@ -57,37 +60,90 @@ public record NodeManifest(
   private static final String CHECKSUM_KEY = "crc32c";
   private static final int MAX_LENGTH = 64 * 1024;
 
+  /** Creates a manifest that records neither a mount nor earlier incarnations. */
+  public NodeManifest(
+      final long clusterId,
+      final int nodeId,
+      final ManifestMembership membership,
+      final long salt,
+      final long incarnation,
+      final String bootId,
+      final Durability durability,
+      final boolean mayHaveLostVotes,
+      final long segment,
+      final boolean isCleanShutdown,
+      final long nextRecord,
+      final long highestInstance,
+      final long promised,
+      final String application) {
+    this(
+        clusterId,
+        nodeId,
+        membership,
+        salt,
+        new Lineage(incarnation, List.of()),
+        bootId,
+        MountId.NOT_RECORDED,
+        durability,
+        mayHaveLostVotes,
+        segment,
+        isCleanShutdown,
+        nextRecord,
+        highestInstance,
+        promised,
+        application);
+  }
+
+  /** Returns the number of the last start. It increases with every start. */
+  public long incarnation() {
+    return lineage.current();
+  }
+
+  /**
+   * Whether the pages that the last incarnation did not sync may be gone, because the host has
+   * rebooted or the volume was mounted again.
+   */
+  public boolean mayHaveLostPages(final String hostBootId, final String hostMountId) {
+    return Host.mayHaveRebooted(bootId, hostBootId)
+        || MountId.mayHaveRemounted(mountId, hostMountId);
+  }
+
   /**
    * Returns the manifest of the next incarnation. It keeps the outcome of the previous one until
    * recovery has read and synced all segments; see {@link #opened}. A directory without an
    * application name adopts one.
    */
-  public NodeManifest started(final boolean mayNowHaveLostVotes, final String name) {
+  public NodeManifest started(
+      final long random, final boolean mayNowHaveLostVotes, final String name) {
     return with(
         membership,
-        incarnation + 1,
+        lineage.next(random),
         mayNowHaveLostVotes,
         application.isEmpty() ? name : application);
   }
 
   /** Returns a copy with the lost-votes flag set or cleared. */
   public NodeManifest withMayHaveLostVotes(final boolean value) {
-    return with(membership, incarnation, value, application);
+    return with(membership, lineage, value, application);
   }
 
   public NodeManifest with(final ManifestMembership value) {
-    return with(value, incarnation, mayHaveLostVotes, application);
+    return with(value, lineage, mayHaveLostVotes, application);
   }
 
   private NodeManifest with(
-      final ManifestMembership members, final long start, final boolean isLost, final String name) {
+      final ManifestMembership members,
+      final Lineage starts,
+      final boolean isLost,
+      final String name) {
     return new NodeManifest(
         clusterId,
         nodeId,
         members,
         salt,
-        start,
+        starts,
         bootId,
+        mountId,
         durability,
         isLost,
         segment,
@@ -100,14 +156,18 @@ public record NodeManifest(
 
   /** Returns the manifest after the recovered segments and a new first segment have been synced. */
   public NodeManifest opened(
-      final String hostBootId, final Durability level, final long firstSegment) {
+      final String hostBootId,
+      final String hostMountId,
+      final Durability level,
+      final long firstSegment) {
     return new NodeManifest(
         clusterId,
         nodeId,
         membership,
         salt,
-        incarnation,
+        lineage,
         hostBootId,
+        hostMountId,
         level,
         mayHaveLostVotes,
         firstSegment,
@@ -126,8 +186,9 @@ public record NodeManifest(
         nodeId,
         membership,
         salt,
-        incarnation,
+        lineage,
         bootId,
+        mountId,
         durability,
         mayHaveLostVotes,
         lastSegment,
@@ -188,10 +249,11 @@ public record NodeManifest(
             + membership.format()
             + "\nsalt="
             + HexFormat.of().toHexDigits(salt)
-            + "\nincarnation="
-            + incarnation
+            + lineage.format()
             + "\nbootId="
             + bootId
+            + "\nmountId="
+            + mountId
             + "\ndurability="
             + durability
             + "\nmayHaveLostVotes="
@@ -243,8 +305,9 @@ public record NodeManifest(
           Integer.parseInt(values.get("nodeId")),
           ManifestMembership.parse(values),
           HexFormat.fromHexDigitsToLong(values.get("salt")),
-          Long.parseLong(values.get("incarnation")),
+          Lineage.parse(values),
           Objects.requireNonNull(values.get("bootId")),
+          values.getOrDefault("mountId", MountId.NOT_RECORDED),
           Durability.valueOf(values.get("durability")),
           Boolean.parseBoolean(values.get("mayHaveLostVotes")),
           Long.parseLong(values.get("segment")),

@@ -131,11 +131,16 @@ public final class Journal implements LogStore, AutoCloseable {
     return directory.manifest().incarnation();
   }
 
+  @Override
+  public boolean hasForgotten(final long incarnation) {
+    return directory.manifest().lineage().lacks(incarnation);
+  }
+
   /**
    * {@inheritDoc}
    *
-   * <p>This is true after a host crash at REPLICATED, after a failed fsync, and if the journal ends
-   * before the sync watermark or in a record that was once intact.
+   * <p>This is true after a host crash or a remount at REPLICATED, after a failed fsync, and if the
+   * journal ends before the sync watermark or in a record that was once intact.
    */
   @Override
   public boolean mayHaveLostVotes() {

@@ -37,6 +37,7 @@ public final class JournalDirectory implements AutoCloseable {
   private final SealFile seal;
   private final List<Segment> segments;
   private final String bootId;
+  private final String mountId;
   private final HistoryDirectory history;
   private NodeManifest manifest;
   private SyncWatermark synced;
@@ -50,10 +51,11 @@ public final class JournalDirectory implements AutoCloseable {
     disk = host.disk();
     bootId = host.bootId();
     directory = settings.directory();
+    mountId = host.mountIds().apply(directory);
     previous = previous(settings, host);
     truncated = TruncationMark.read(directory);
     synced = previous.segment() == 0 ? SyncWatermark.NONE : readSyncWatermark();
-    checkPromiseIsKnown(directory, previous, synced, bootId);
+    checkPromiseIsKnown(directory, previous, synced, bootId, mountId);
     segments = segments(directory, previous, truncated);
     checkSalts(segments, previous);
     seal = SealFile.read(directory, previous);
@@ -64,8 +66,9 @@ public final class JournalDirectory implements AutoCloseable {
     syncReleasedNames();
     final boolean mayHaveLostVotes =
         previous.mayHaveLostVotes()
-            || (hasHostCrashed(previous, bootId) && previous.durability() == Durability.REPLICATED);
-    manifest = previous.started(mayHaveLostVotes, settings.application());
+            || (hasHostCrashed(previous, bootId, mountId)
+                && previous.durability() == Durability.REPLICATED);
+    manifest = previous.started(host.salts().getAsLong(), mayHaveLostVotes, settings.application());
     manifest.write(disk, directory);
   }
 
@@ -166,12 +169,13 @@ public final class JournalDirectory implements AutoCloseable {
 
   /** Whether a host crash at DURABLE may have left an unsynced, torn tail. */
   boolean mayEndInPieces() {
-    return hasHostCrashed(previous, bootId) && previous.durability() == Durability.DURABLE;
+    return hasHostCrashed(previous, bootId, mountId) && previous.durability() == Durability.DURABLE;
   }
 
   /** Whether the page cache may hold records that a killed process appended but did not sync. */
   boolean mayHoldUnsyncedMemory() {
-    // If a boot id is unknown, recovery must be right both with and without a reboot.
+    // If a boot id is unknown, recovery must be right both with and without a reboot. Another mount
+    // id does not prove that the pages are gone either.
     return !previous.isCleanShutdown()
         && (previous.bootId().equals(bootId)
             || previous.bootId().equals(Host.UNKNOWN_BOOT_ID)
@@ -186,13 +190,15 @@ public final class JournalDirectory implements AutoCloseable {
       final Path directory,
       final NodeManifest previous,
       final SyncWatermark synced,
-      final String bootId) {
-    if (hasHostCrashed(previous, bootId)
+      final String bootId,
+      final String mountId) {
+    if (hasHostCrashed(previous, bootId, mountId)
         && previous.durability() == Durability.REPLICATED
         && !synced.isKnown()) {
       throw new JournalException(
-          "the host crashed and the sync watermark is corrupt or missing, so the node's"
-              + " last promise is unknown; the node must not vote again under the same id; "
+          "the host crashed or the volume was remounted, and the sync watermark is corrupt or"
+              + " missing, so the node's last promise is unknown; the node must not vote again"
+              + " under the same id; "
               + Remedies.replace(previous.nodeId())
               + ": file="
               + directory.resolve(SyncWatermark.FILE_NAME));
@@ -203,7 +209,7 @@ public final class JournalDirectory implements AutoCloseable {
    * Records in the manifest that the recovered segments and this incarnation's first are synced.
    */
   void opened(final Durability durability, final long segment) {
-    manifest(manifest.opened(bootId, durability, segment));
+    manifest(manifest.opened(bootId, mountId, durability, segment));
   }
 
   /** Opens the sync watermark file, and creates it if it is missing. */
@@ -353,14 +359,17 @@ public final class JournalDirectory implements AutoCloseable {
       final TruncationMark truncated,
       final SyncWatermark synced)
       throws IOException {
-    checkPromiseIsKnown(directory, manifest, synced, Host.systemBootId());
+    checkPromiseIsKnown(
+        directory, manifest, synced, Host.systemBootId(), Host.systemMountId(directory));
     checkRestored(directory, manifest);
     segments(directory, manifest, truncated);
     SealFile.read(directory, manifest);
   }
 
-  static boolean hasHostCrashed(final NodeManifest previous, final String bootId) {
-    return !previous.isCleanShutdown() && Host.mayHaveRebooted(previous.bootId(), bootId);
+  /** A remount after an unclean stop counts as a host crash, because it loses the same pages. */
+  private static boolean hasHostCrashed(
+      final NodeManifest previous, final String bootId, final String mountId) {
+    return !previous.isCleanShutdown() && previous.mayHaveLostPages(bootId, mountId);
   }
 
   private static List<Segment> segments(

@@ -36,7 +36,7 @@ class SafetyStopTest {
   @Tag("slow")
   @Tag("essential")
   void shouldRefuseEveryRestartOfARolledBackNodeThatHasStopped() throws Exception {
-    // Only the leader that has heard the third incarnation notices the rollback, so it must stay.
+    // Only the leader that has heard the second incarnation notices the rollback, so it must stay.
     try (TestCluster cluster =
         new TestCluster(
             directory,
@@ -56,12 +56,9 @@ class SafetyStopTest {
           Files.copy(file, image.resolve(data.relativize(file)), LinkOption.NOFOLLOW_LINKS);
         }
       }
-      // The image will start as the second incarnation.
-      cluster.start(victim, false, new EchoMachine());
-      cluster.stop(victim);
       cluster.start(victim, false, new EchoMachine());
       cluster.awaitLeader();
-      // With the third node down, a commit shows that the leader has heard the third incarnation.
+      // With the third node down, a commit shows that the leader has heard the second incarnation.
       cluster.stop(other);
       cluster.connect(cluster.clientContext(1, 2, 3));
       cluster.await("a commit", () -> cluster.metric(victim, Metric.SESSIONS) > 0);

@@ -20,6 +20,7 @@ import io.synod.server.internal.storage.journal.tools.JournalVisitor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,8 +96,9 @@ class AbortedStartTest {
   /** A host crash must not bring back a torn segment that the aborted start has deleted. */
   @Test
   void shouldSyncTheEmptyDirectoryOfAnAbortedStart() throws IOException {
-    final String incarnation = "0000000000000000002";
     abort(false);
+    final String incarnation =
+        String.format(Locale.ROOT, "%019d", NodeManifest.read(directory).incarnation());
     Files.createDirectories(directory.resolve(DataDirectory.SEGMENTS).resolve(incarnation));
     final WorstDisk disk = new WorstDisk();
 
@@ -127,11 +129,12 @@ class AbortedStartTest {
     }
     final NodeManifest closed = NodeManifest.read(directory);
     final Path killed = temp.resolve("start-" + closed.incarnation());
+    final long step;
     try (Journal journal = reopen(directory, new Held())) {
-      assertEquals(closed.incarnation() + 1, journal.incarnation());
+      step = journal.incarnation() - closed.incarnation();
       JournalFiles.copy(directory, killed);
     }
-    closed.started(false, "").write(Disk.SYSTEM, killed);
+    closed.started(step - 1, false, "").write(Disk.SYSTEM, killed);
     directory = killed;
   }
 }

@@ -7,6 +7,7 @@ import static io.synod.server.internal.storage.journal.Held.value;
 import static io.synod.server.internal.storage.journal.Held.vote;
 import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Durability;
@@ -157,12 +158,14 @@ class JournalBarrierTest {
     open(Durability.REPLICATED).close();
     final Path left = temp.resolve("left");
     final TestSettings settings = settings(directory());
+    final long crashed;
     try (Journal journal = Held.opened(settings, new Held(), disk)) {
       disk.crash(directory(), left);
-      assertEquals(2, journal.incarnation());
+      crashed = journal.incarnation();
     }
     try (Journal journal = Held.opened(settings(left), new Held())) {
-      assertEquals(3, journal.incarnation());
+      assertTrue(journal.incarnation() > crashed);
+      assertFalse(journal.hasForgotten(crashed));
     }
   }
 

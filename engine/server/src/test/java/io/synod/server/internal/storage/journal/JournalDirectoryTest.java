@@ -19,6 +19,7 @@ import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import io.synod.server.internal.storage.datadir.Host;
 import io.synod.server.internal.storage.datadir.JournalException;
+import io.synod.server.internal.storage.datadir.MountId;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import io.synod.server.internal.storage.journal.tools.UnsafeRecovery;
 import java.io.IOException;
@@ -36,6 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 @Tag("essential")
@@ -243,11 +246,59 @@ class JournalDirectoryTest {
   @Test
   void shouldTakeANewIncarnationAtEveryStart() {
     write();
+    long last = 1;
     for (int i = 2; i < 6; i++) {
       try (Journal journal = reopen(directory, new Held())) {
-        assertEquals(i, journal.incarnation());
+        assertTrue(journal.incarnation() > last);
+        assertFalse(journal.hasForgotten(last));
+        last = journal.incarnation();
       }
     }
+  }
+
+  @Test
+  void shouldKnowThatItHasForgottenARunAfterARollback() {
+    write();
+    final NodeManifest image = NodeManifest.read(directory);
+    final long forgotten;
+    try (Journal journal = start(100)) {
+      forgotten = journal.incarnation();
+    }
+    image.write(Disk.SYSTEM, directory);
+
+    for (final long random : new long[] {50, 1000, 0}) {
+      try (Journal journal = start(random)) {
+        assertTrue(journal.hasForgotten(forgotten));
+        assertFalse(journal.hasForgotten(image.incarnation()));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Durability.class)
+  void shouldTakeARemountAfterAnUncleanStopForAHostCrash(final Durability level) {
+    write();
+    final NodeManifest killed = NodeManifest.read(directory).opened("boot", "mount", level, 1);
+    for (final String mount : new String[] {"mount", "another", MountId.UNKNOWN}) {
+      killed.write(Disk.SYSTEM, directory);
+      try (JournalDirectory opened =
+          JournalDirectory.open(settings(directory).build(), host(mount, 0))) {
+        final boolean isLost = !mount.equals("mount");
+        assertEquals(
+            isLost && level == Durability.REPLICATED, opened.manifest().mayHaveLostVotes());
+        assertEquals(isLost && level == Durability.DURABLE, opened.mayEndInPieces());
+        assertTrue(opened.mayHoldUnsyncedMemory());
+      }
+    }
+  }
+
+  private Journal start(final long random) {
+    return new Journal(settings(directory).build(), RecoveryProgress.NONE, host("mount", random));
+  }
+
+  private static Host host(final String mount, final long random) {
+    return new Host(
+        Disk.SYSTEM, ThreadWorker::new, FreeSpaceProbe.SYSTEM, "boot", path -> mount, () -> random);
   }
 
   @Test

@@ -157,7 +157,12 @@ public final class RecoveryFuzzTarget implements FuzzTarget {
 
   private static Host host(final String bootId) {
     return new Host(
-        new UnsyncedDisk(), ThreadWorker::new, FreeSpaceProbe.SYSTEM, bootId, () -> SALT);
+        new UnsyncedDisk(),
+        ThreadWorker::new,
+        FreeSpaceProbe.SYSTEM,
+        bootId,
+        path -> "mount",
+        () -> SALT);
   }
 
   private byte[] withChecksum(final byte[] bytes) {

@@ -55,12 +55,13 @@ final class ResponseLedger {
 
   /**
    * Records an Accepted. One from an earlier incarnation is ignored after a later incarnation has
-   * answered.
+   * answered. A restarted acceptor counts only after it has answered a heartbeat.
    */
   void onAccepted(final int from, final long incarnation, final Message.Accepted accepted) {
     final Votes of = votes(accepted.ballot());
     final int index = of.configuration.indexOf(from);
-    if (incarnation > of.incarnation[index]) {
+    if (incarnation > of.incarnation[index]
+        && (of.incarnation[index] == 0 || accepted.sequence() != 0)) {
       of.incarnation[index] = incarnation;
       of.acceptedThrough[index] = accepted.acceptedThrough();
     } else if (incarnation == of.incarnation[index]) {

@@ -6,6 +6,7 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteRanges;
 import io.synod.server.internal.runtime.Worker;
+import io.synod.server.internal.storage.datadir.Lineage;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotManager;
@@ -110,8 +111,8 @@ public class SimulatedStore implements SimulatedDisk {
   private double workerErrorRate;
   private SeededRandom errors;
   private boolean hasFailedDeletion;
-  private long incarnation = 1;
-  private boolean wasOpened;
+  private Lineage lineage = Lineage.NONE.next(0);
+  private long starts;
   private boolean mayHaveLostVotes;
   private boolean isUnsafelyRecovered;
 
@@ -202,10 +203,9 @@ public class SimulatedStore implements SimulatedDisk {
 
   @Override
   public void opened() {
-    if (wasOpened) {
-      incarnation++;
+    if (starts++ > 0) {
+      lineage = lineage.next(SeededRandom.mix(starts));
     }
-    wasOpened = true;
     lastChosen = 0;
     workers.clear();
     hasFailedDeletion = false;
@@ -519,7 +519,22 @@ public class SimulatedStore implements SimulatedDisk {
 
   @Override
   public long incarnation() {
-    return incarnation;
+    return lineage.current();
+  }
+
+  @Override
+  public boolean hasForgotten(final long incarnation) {
+    return lineage.lacks(incarnation);
+  }
+
+  /**
+   * Takes an image of a stopped node's disk, and returns the action that rolls the disk back to it.
+   * Only the starts since then are forgotten, as on an idle node. The records stay, so that the
+   * checkers' models of them remain valid.
+   */
+  public Runnable image() {
+    final Lineage taken = lineage;
+    return () -> lineage = taken;
   }
 
   /** Leaves the mark of an unsafe recovery. No vote is lost, so every check still holds. */

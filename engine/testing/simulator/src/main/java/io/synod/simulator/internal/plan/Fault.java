@@ -44,9 +44,9 @@ public enum Fault {
   /** All processes crash at once. */
   CRASH_ALL,
   /**
-   * Hosts crash, as many as the quorums tolerate, and lose votes that had been acknowledged,
-   * because of durability REPLICATED or a torn journal. The nodes do not vote until they have
-   * recovered.
+   * Hosts crash or their volumes are remounted, as many as the quorums tolerate, and lose votes
+   * that had been acknowledged, because of durability REPLICATED or a torn journal. The nodes do
+   * not vote until they have recovered.
    */
   CRASH_HOST,
   /** Processes pause, for up to several seconds. */
@@ -159,7 +159,9 @@ public enum Fault {
   /** Members are replaced by new nodes, or by observers that have joined before. */
   REPLACEMENT(RECONFIGURATION),
   /** The coordinator is asked for changes that it must reject. */
-  RISKY_REQUEST(RECONFIGURATION);
+  RISKY_REQUEST(RECONFIGURATION),
+  /** After the other faults, a follower's disk is rolled back to an image. The node must stop. */
+  ROLLED_BACK_DISK(0.15);
 
   /** The share of the runs that have this fault, or 0 if the seed draws the share. */
   private final double share;

@@ -26,6 +26,7 @@ import io.synod.simulator.internal.fault.FaultInjector;
 import io.synod.simulator.internal.fault.LeadershipTransferCheck;
 import io.synod.simulator.internal.fault.Operator;
 import io.synod.simulator.internal.fault.PartialPartition;
+import io.synod.simulator.internal.fault.RolledBackDisk;
 import io.synod.simulator.internal.fault.SlowCallbacks;
 import io.synod.simulator.internal.fault.SlowSeries;
 import io.synod.simulator.internal.fault.StableLeaderCheck;
@@ -482,7 +483,8 @@ public final class SimulationRun {
     await(this::isCaughtUp, "a clock went wrong");
     new ElectionFaults(plan, cluster, faults, dead, this::commit).attempt();
     await(this::isCaughtUp, "an election was disturbed");
-    if (!DivergedNode.attempt(plan, cluster, clients, faults, dead)
+    if (!new RolledBackDisk(plan, cluster, clients, faults, stableLeader).attempt()
+        && !DivergedNode.attempt(plan, cluster, clients, faults, dead)
         && plan.has(Fault.RECONFIGURATION)) {
       faults.operator().makeMistake();
     }
