@@ -6,6 +6,7 @@ import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import io.synod.server.internal.storage.datadir.Host;
+import io.synod.server.internal.storage.datadir.MountId;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -137,7 +138,9 @@ final class EventQueue implements AutoCloseable {
       if (end < next) {
         endBefore(end);
       }
-      Files.writeString(settings.directory().resolve(BOOT), Host.systemBootId());
+      Files.writeString(
+          settings.directory().resolve(BOOT),
+          Host.systemBootId() + " " + MountId.of(settings.directory()));
       buildOrDiscard();
     } catch (final IOException e) {
       throw unreadable(e);
@@ -416,15 +419,18 @@ final class EventQueue implements AutoCloseable {
   }
 
   /**
-   * Recovers the files. Returns true if the host may have rebooted since the queue was last open.
+   * Recovers the files. Returns true if the host may have rebooted, or the volume may have been
+   * remounted, since the queue was last open.
    */
   private boolean recover() throws IOException {
     final Path directory = settings.directory();
     final Path boot = directory.resolve(BOOT);
+    final String[] ids =
+        (Directories.exists(boot) ? Files.readString(boot, StandardCharsets.ISO_8859_1) : "")
+            .split(" ", 2);
     final boolean hostDied =
-        !Directories.exists(boot)
-            || Host.mayHaveRebooted(
-                Files.readString(boot, StandardCharsets.ISO_8859_1), Host.systemBootId());
+        Host.mayHaveRebooted(ids[0], Host.systemBootId())
+            || (ids.length > 1 && MountId.mayHaveRemounted(ids[1], MountId.of(directory)));
     final Path metadata = metadata();
     if (hostDied) {
       // No process has this file open, and if it is corrupt, Chronicle would block for a long time.

@@ -385,6 +385,19 @@ class EventQueueTest {
   }
 
   @Test
+  void shouldBeInDoubtAfterARemountWithoutAReboot() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 10, 10);
+    }
+    final Path boot = directory.resolve("boot");
+    Files.writeString(boot, Files.readString(boot).replaceFirst(" .*", " another-mount"));
+
+    try (EventQueue queue = open()) {
+      assertTrue(queue.isInDoubt());
+    }
+  }
+
+  @Test
   void shouldNotTakeAFileThatItCannotExamineForMissing() throws IOException {
     try (EventQueue queue = open()) {
       append(queue, 1, 10, 10);
