@@ -250,7 +250,7 @@ public final class NodeHealth {
         isRecovering ? Level.WARN : Level.INFO,
         Kind.RECOVERY,
         isRecovering
-            ? "may have lost votes, because its host crashed at durability=replicated or its journal lost its end; it takes no part in elections until a leader has brought it up to date"
+            ? "may have lost votes, because its host crashed or its volume was remounted at durability=replicated or its journal lost its end; it takes no part in elections until a leader has brought it up to date"
             : "has recovered its votes and takes part in elections again");
   }
 
