@@ -98,6 +98,8 @@ final class SessionStore implements MessageStore {
       nextTarget = received = record.getInt();
       epoch = record.getInt();
       reports = new ReportPosition(record.getLong(), record.getLong(), storedHistoryId);
+      // After a failed fsync, the page cache shows data that no later fsync would write.
+      write(record.rewind());
       advance(record.limit(), nextSender);
     }
     if (end < size) {
@@ -190,9 +192,7 @@ final class SessionStore implements MessageStore {
     record.putInt(received).putInt(epoch).putLong(reports.sequence()).putLong(reports.event());
     record.put(messages.getBytes(ISO_8859_1)).flip().putInt(0, checksum(record));
     try {
-      while (record.hasRemaining()) {
-        file.write(record, end + record.position());
-      }
+      write(record);
       if (isNewEpoch || isNewHistory || (isSynced && !messages.isEmpty())) {
         file.force(false);
       }
@@ -308,6 +308,12 @@ final class SessionStore implements MessageStore {
 
   @Override
   public void refresh() {}
+
+  private void write(final ByteBuffer record) throws IOException {
+    while (record.hasRemaining()) {
+      file.write(record, end + record.position());
+    }
+  }
 
   private void advance(final int length, final int nextSequence) {
     final long position = end + length;

@@ -1,6 +1,7 @@
 package io.synod.examples.exchange.fix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import io.synod.examples.exchange.client.ReportPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +28,22 @@ class SessionStoreTest {
     final IOException refusal =
         assertThrows(IOException.class, () -> SessionStore.checkVersion(stores));
     assertTrue(refusal.getMessage().contains("have version 2"), refusal::toString);
+  }
+
+  @Test
+  void shouldWriteItsRecordsAgainBecauseAnEarlierFsyncMayHaveFailed() throws IOException {
+    final SessionStore original = open();
+    original.set(1, "report");
+    original.commit();
+    original.closeFile();
+    final Path file = directory.resolve("store");
+    Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+
+    final SessionStore store = open();
+
+    assertNotEquals(FileTime.fromMillis(0), Files.getLastModifiedTime(file));
+    assertEquals("report", store.read(0).messages());
+    store.closeFile();
   }
 
   @Test
