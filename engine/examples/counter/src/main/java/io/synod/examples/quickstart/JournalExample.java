@@ -20,7 +20,7 @@ public final class JournalExample {
       throw new IllegalArgumentException(args[0] + " is missing; start its node first");
     }
     var builder = SingleChronicleQueueBuilder.binary(args[0]).rollCycle(LegacyRollCycles.MINUTELY);
-    try (ChronicleQueue queue = builder.readOnly(true).build();
+    try (ChronicleQueue queue = builder.epoch(0).readOnly(true).build();
         ExcerptTailer tailer = queue.createTailer()) {
       while (!Thread.currentThread().isInterrupted()) {
         try (DocumentContext document = tailer.readingDocument()) {

@@ -48,7 +48,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * Archive's log recording in Aeron Cluster. A record's position is its record number, which
  * increases across segments and restarts.
  *
- * <p>Appending, and reading back recent instances, neither allocate nor make system calls. A
+ * <p>Appending, and reading back what was just appended, neither allocate nor make system calls. A
  * promise is on disk before {@link #promise} returns. At DURABLE, {@link #doWork()} asks a
  * background thread to sync the votes.
  *
@@ -426,6 +426,11 @@ public final class Journal implements LogStore, AutoCloseable {
   @Override
   public void doSlowWork(final long nowNs) {
     if (nowNs - markedNs >= MARK_INTERVAL_NS) {
+      reader.age(appender.segment().tail());
+      if (nowNs - markedNs >= WRITE_BACK_INTERVAL_NS) {
+        // After a pause, even the records of the last interval are old.
+        reader.age(appender.segment().tail());
+      }
       markedNs = nowNs;
       syncer.mark();
       appender.measureRate();
@@ -461,7 +466,7 @@ public final class Journal implements LogStore, AutoCloseable {
       final long ballot = reader.read(instance, view);
       return ballot == NOT_HELD && instance <= retained.truncatedThrough() ? FAULTY : ballot;
     } catch (final InternalError ex) {
-      // The JVM reports SIGBUS this way: the disk could not read a mapped page.
+      // SIGBUS is still possible if the kernel evicts a page right after it was checked.
       return FAULTY;
     } catch (final RuntimeException ex) {
       throw failed("the journal cannot be read", ex);

@@ -24,10 +24,16 @@ interface PageCache {
   void drop(int descriptor, long address, long offset, long length);
 
   /**
-   * Faults in a mapped range for reading with one call, instead of one fault every few pages. It
-   * does nothing if the kernel does not support this.
+   * Faults in a mapped range for reading with one call, instead of one fault every few pages.
+   *
+   * @return false if a page cannot be read, or if the kernel does not support this.
    */
-  default void populate(final long address, final long length) {}
+  default boolean populate(final long address, final long length) {
+    return false;
+  }
+
+  /** Evicts the large page that has an offset, and starts to read its range in small pages. */
+  default void reloadInSmallPages(final Path file, final long offset) {}
 
   /** Returns the Linux implementation. */
   static PageCache ofSystem() {
@@ -55,11 +61,13 @@ interface PageCache {
   /** Gives the hints through Linux's C library. */
   final class LinuxPageCache implements PageCache {
     private static final int SYNC_FILE_RANGE_WRITE = 2;
+    private static final int POSIX_FADV_WILLNEED = 3;
     private static final int POSIX_FADV_DONTNEED = 4;
     private static final int MADV_NORMAL = 0;
     private static final int MADV_PAGEOUT = 21;
     private static final int MADV_POPULATE_READ = 22;
     private static final int PAGE_LENGTH = 4096;
+    private static final int MIN_READ_AHEAD = 128 * 1024;
     private static final PageCache INSTANCE = new LinuxPageCache();
 
     private final Libc libc = NativeLibraries.load();
@@ -85,9 +93,23 @@ interface PageCache {
     }
 
     @Override
-    public void populate(final long address, final long length) {
+    public boolean populate(final long address, final long length) {
       final long first = address & -PAGE_LENGTH;
-      libc.madvise(first, address + length - first, MADV_POPULATE_READ);
+      return libc.madvise(first, address + length - first, MADV_POPULATE_READ) == 0;
+    }
+
+    @Override
+    public void reloadInSmallPages(final Path file, final long offset) {
+      final int descriptor = libc.open(file.toString(), Libc.O_RDONLY);
+      if (descriptor >= 0) {
+        final long first = offset & -SegmentLengths.MAX_PIECE;
+        libc.posix_fadvise(descriptor, first, SegmentLengths.MAX_PIECE, POSIX_FADV_DONTNEED);
+        // The kernel shortens a request to the device's limit, which can be as low as this step.
+        for (long at = 0; at < SegmentLengths.MAX_PIECE; at += MIN_READ_AHEAD) {
+          libc.posix_fadvise(descriptor, first + at, MIN_READ_AHEAD, POSIX_FADV_WILLNEED);
+        }
+        libc.close(descriptor);
+      }
     }
   }
 }

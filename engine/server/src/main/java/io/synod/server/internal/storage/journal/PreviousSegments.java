@@ -47,6 +47,7 @@ final class PreviousSegments {
   void restore() throws IOException {
     SegmentRewriter.run(disk, segments, directory);
     RedoRecovery.run(disk, home, directory.previous(), segments);
+    UnreadableTail.check(segments, directory);
     // Without a watermark, the tail is the only evidence of what was synced, so it stays.
     if (directory.mayEndInPieces() && directory.synced().isKnown()) {
       new TornTail(disk, segments, directory).cut();
@@ -78,8 +79,9 @@ final class PreviousSegments {
     final ByteBuffer header = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
     try (FileChannel channel =
         UninterruptibleFiles.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      channel.read(header, offset);
-      if (offset > channel.size() || FrameHeader.isComplete(header.getInt(0))) {
+      if (!Sectors.tryRead(channel, header, offset)
+          || offset > channel.size()
+          || FrameHeader.isComplete(header.getInt(0))) {
         return false;
       }
       if (header.getInt(0) != FrameHeader.END_OF_FILE) {

@@ -15,7 +15,7 @@ public final class RecordView {
   static final int MESSAGE_HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 
   /** The length of everything before the body: the message header and the {@code Record}. */
-  static final int HEADER_LENGTH = MESSAGE_HEADER_LENGTH + RecordDecoder.ENCODED_LENGTH;
+  public static final int HEADER_LENGTH = MESSAGE_HEADER_LENGTH + RecordDecoder.ENCODED_LENGTH;
 
   /** The body length of a segment header record. */
   public static final int SEGMENT_BODY_LENGTH =
@@ -46,7 +46,7 @@ public final class RecordView {
   /** Like the overload above, but skips the checksums if they have already been verified. */
   public boolean tryWrap(
       final SegmentMemory segment, final int at, final int limit, final boolean isKnownIntact) {
-    if (limit - at < HEADER_LENGTH) {
+    if (limit - at < HEADER_LENGTH || !segment.isReadable(at, HEADER_LENGTH)) {
       return false;
     }
     header.wrap(segment.buffer(), at);
@@ -78,10 +78,18 @@ public final class RecordView {
   }
 
   public boolean isBodyIntact() {
-    return isTrusted
-        || (record.bodyChecksum() == checksum.compute(memory.bytes(), bodyOffset(), bodyLength())
-            && record.zeroSectors()
-                == Sectors.countZero(memory.buffer(), bodyOffset(), bodyLength(), bodyOffset()));
+    return isBodyReadable() && (isTrusted || matchesHeader());
+  }
+
+  /** Whether the disk can read the body, which may still be corrupt. */
+  public boolean isBodyReadable() {
+    return memory.isReadable(bodyOffset(), bodyLength());
+  }
+
+  private boolean matchesHeader() {
+    return record.bodyChecksum() == checksum.compute(memory.bytes(), bodyOffset(), bodyLength())
+        && record.zeroSectors()
+            == Sectors.countZero(memory.buffer(), bodyOffset(), bodyLength(), bodyOffset());
   }
 
   public int templateId() {

@@ -1,5 +1,8 @@
 package io.synod.server.internal.storage.journal;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import org.agrona.DirectBuffer;
 
 /**
@@ -34,6 +37,16 @@ public final class Sectors {
       done += part;
     }
     return count;
+  }
+
+  /** Reads as {@link FileChannel#read} does, but returns false if the disk cannot. */
+  static boolean tryRead(final FileChannel channel, final ByteBuffer to, final long offset) {
+    try {
+      channel.read(to, offset);
+      return true;
+    } catch (final IOException ex) {
+      return false;
+    }
   }
 
   private static boolean isZero(final DirectBuffer buffer, final int from, final int to) {

@@ -16,7 +16,6 @@ import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import net.openhft.chronicle.core.io.Closeable;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
-import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.agrona.CloseHelper;
 
@@ -32,7 +31,6 @@ import org.agrona.CloseHelper;
  * a corrupt record.
  */
 final class SegmentAppender implements AutoCloseable {
-  private static final int TIMEOUT_MS = 300;
   private static final int OVERLAP_DIVISOR = 4;
   private static final int MAX_IN_PLACE_LENGTH = 16 * 1024;
   private static final String ASIDE = "aside";
@@ -45,6 +43,7 @@ final class SegmentAppender implements AutoCloseable {
   private final Path work;
   private final Path file;
   private final FileChannel channel;
+  private final FileChannel reading;
   private final SingleChronicleQueue queue;
   private final ExcerptAppender appender;
   private final Pretoucher pretoucher;
@@ -80,31 +79,30 @@ final class SegmentAppender implements AutoCloseable {
     // about a lost page.
     channel = UninterruptibleFiles.open(blank, StandardOpenOption.WRITE);
     final SegmentCycle cycle = new SegmentCycle(segment);
+    FileChannel newReading = null;
     SingleChronicleQueue newQueue = null;
     ExcerptAppender newAppender = null;
     Pretoucher newPretoucher = null;
     try {
-      newQueue =
-          SingleChronicleQueueBuilder.binary(work)
-              .rollCycle(cycle)
-              .timeProvider(cycle)
-              .blockSize(Math.max(lengths.allocated(), lengths.maxRecord() * OVERLAP_DIVISOR))
-              .timeoutMS(TIMEOUT_MS)
-              .build();
+      newReading = UninterruptibleFiles.open(blank, StandardOpenOption.READ);
+      final int block = Math.max(lengths.allocated(), lengths.maxRecord() * OVERLAP_DIVISOR);
+      newQueue = QueueBuilder.build(work, cycle, cycle, block);
       // Hide the file for a moment. If Chronicle finds an empty file, it waits for another process
       // to initialize it.
       final Path aside = Files.move(blank, work.resolve(ASIDE), StandardCopyOption.ATOMIC_MOVE);
       newAppender = newQueue.createAppender();
       Files.move(aside, blank, StandardCopyOption.ATOMIC_MOVE);
       newAppender.singleThreadedCheckDisabled(true);
-      tail = map(newAppender) - Integer.BYTES;
+      tail = map(newAppender, newReading) - Integer.BYTES;
+      memory.appendFrom(tail);
       newPretoucher = new Pretoucher(blank, memory.buffer(), tail, lengths, isFirst, workers);
       Files.move(blank, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (final IOException | RuntimeException | Error ex) {
-      CloseHelper.quietCloseAll(newPretoucher, channel);
+      CloseHelper.quietCloseAll(newPretoucher, channel, newReading);
       Closeable.closeQuietly(newAppender, newQueue);
       throw ex;
     }
+    reading = newReading;
     queue = newQueue;
     appender = newAppender;
     pretoucher = newPretoucher;
@@ -187,6 +185,7 @@ final class SegmentAppender implements AutoCloseable {
   /** Releases everything except the file's channel. The memory must not be read afterwards. */
   @Override
   public void close() {
+    CloseHelper.quietClose(reading);
     CloseHelper.close(pretoucher);
     if (context != null) {
       context.rollbackIfNotComplete();
@@ -199,10 +198,10 @@ final class SegmentAppender implements AutoCloseable {
   }
 
   /** Makes the queue map the file, and returns the offset of its first record. */
-  private int map(final ExcerptAppender newAppender) {
+  private int map(final ExcerptAppender newAppender, final FileChannel newReading) {
     try (DocumentContext first = newAppender.writingDocument()) {
       final Bytes<?> bytes = first.wire().bytes();
-      memory.wrap(bytes.bytesStore().toTemporaryDirectByteBuffer());
+      memory.wrap(bytes.bytesStore().toTemporaryDirectByteBuffer(), file, newReading);
       first.rollbackOnClose();
       return (int) bytes.writePosition();
     }

@@ -49,18 +49,42 @@ public final class SegmentMaps implements AutoCloseable {
         return memories[i];
       }
     }
-    try (FileChannel channel = UninterruptibleFiles.open(segment.file(), StandardOpenOption.READ)) {
-      final long length = Math.min(channel.size(), MAX_LENGTH);
-      final MappedByteBuffer bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, length);
-      final SegmentMemory memory = new SegmentMemory();
-      memory.wrap(bytes);
-      memory.salt(segment.salt());
-      keep(segment.number(), memory, () -> BufferUtil.free(bytes));
-      return memory;
+    try {
+      return open(segment, UninterruptibleFiles.open(segment.file(), StandardOpenOption.READ));
     } catch (final IOException ex) {
       throw new JournalException(
           "a segment cannot be read: file=" + segment.file() + " reason=" + Directories.reason(ex),
           ex);
+    }
+  }
+
+  private SegmentMemory open(final Segment segment, final FileChannel channel) throws IOException {
+    try {
+      final long length = Math.min(channel.size(), MAX_LENGTH);
+      final MappedByteBuffer bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, length);
+      final SegmentMemory memory = new SegmentMemory();
+      memory.wrap(bytes, segment.file(), channel);
+      memory.salt(segment.salt());
+      keep(
+          segment.number(),
+          memory,
+          () -> {
+            BufferUtil.free(bytes);
+            channel.close();
+          });
+      return memory;
+    } catch (final IOException | RuntimeException | Error ex) {
+      CloseHelper.quietClose(channel);
+      throw ex;
+    }
+  }
+
+  /** Calls {@link SegmentMemory#age} for every mapped segment. */
+  void age() {
+    for (final SegmentMemory memory : memories) {
+      if (memory != null) {
+        memory.age(MappedPages.NONE_FRESH);
+      }
     }
   }
 

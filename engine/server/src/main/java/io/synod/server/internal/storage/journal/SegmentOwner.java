@@ -23,12 +23,14 @@ public record SegmentOwner(long clusterId, int nodeId, long salt, long highestBe
    * Reads a segment's header without knowing the salt. To rule out a look-alike inside a value, the
    * header must be both the first intact record in the file and the first data frame.
    *
-   * @return the owner, or null if the segment is blank or its header is corrupt.
+   * @return the owner, or null if the segment is blank or its header is corrupt or unreadable.
    */
   public static SegmentOwner read(final Path file) throws IOException {
     final ByteBuffer bytes = ByteBuffer.allocate(MAX_HEADER_END);
     try (FileChannel channel = UninterruptibleFiles.open(file)) {
-      channel.read(bytes, 0);
+      if (!Sectors.tryRead(channel, bytes, 0)) {
+        return null;
+      }
     }
     final SegmentMemory page = new SegmentMemory();
     page.wrap(bytes);

@@ -9,7 +9,7 @@ import java.util.List;
  * Finds the newest record of an instance that is not in the {@link RecentIndex}. It searches
  * segments and their blocks from newest to oldest. The last block searched is cached as a table, so
  * reading consecutive instances is fast. Every record is verified when it is read. One that has
- * become corrupt is reported as FAULTY, never as absent.
+ * become corrupt or unreadable is reported as FAULTY, never as absent.
  *
  * <p>A record whose header has become corrupt is invisible to the search, and it may supersede an
  * intact record of the same instance, which need not hold the chosen value. A record is therefore
@@ -53,6 +53,19 @@ final class SegmentReader {
   /** Sets the memory of the active segment, which is read through the appender's mapping. */
   void newest(final SegmentMemory memory) {
     newest = memory;
+  }
+
+  /**
+   * Forgets which pages are in memory, and which records were unreadable.
+   *
+   * @param tail the offset at which the data of the active segment ends.
+   */
+  void age(final int tail) {
+    newest.age(tail);
+    maps.age();
+    if (!isTableComplete) {
+      tableSegment = -1;
+    }
   }
 
   SegmentMemory memory(final int segment) {
@@ -118,7 +131,7 @@ final class SegmentReader {
     if (segment == tableSegment && block == tableBlock && count == tableCount) {
       return;
     }
-    // A read error, such as SIGBUS, can end the scan early. The partial table must not be reused.
+    // An error can end the scan early. The partial table must not be reused.
     tableSegment = -1;
     tableSize = 0;
     final SegmentMemory memory = memory(segment);

@@ -16,8 +16,9 @@ import java.util.List;
  * clean although they are not on disk. Readers still see them, and the next fsync skips them.
  * Rewriting makes them dirty again, so that the kernel keeps them until it has synced them.
  */
-final class SegmentRewriter {
+public final class SegmentRewriter {
   private static final int STEP_LENGTH = 1 << 20;
+  private static final int PAGE_LENGTH = 4096;
 
   private SegmentRewriter() {}
 
@@ -58,7 +59,8 @@ final class SegmentRewriter {
         && scanner.record().record().recordNumber() <= synced.position() + 1;
   }
 
-  private static void run(final Disk disk, final Path file) throws IOException {
+  /** Rewrites one file, which no process may be writing. */
+  public static void run(final Disk disk, final Path file) throws IOException {
     final ByteBuffer bytes = ByteBuffer.allocateDirect(STEP_LENGTH);
     try (FileChannel channel =
         UninterruptibleFiles.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -67,7 +69,12 @@ final class SegmentRewriter {
       long at = 0;
       while (at < end) {
         bytes.clear().limit((int) Math.min(STEP_LENGTH, end - at));
-        if (channel.read(bytes, at) <= 0) {
+        if (!Sectors.tryRead(channel, bytes, at)) {
+          // This page is not in the page cache, so the cache hides nothing about it.
+          at += PAGE_LENGTH;
+          continue;
+        }
+        if (bytes.position() == 0) {
           throw new IOException("a segment file shrank while it was being rewritten: file=" + file);
         }
         final int length = bytes.flip().remaining();

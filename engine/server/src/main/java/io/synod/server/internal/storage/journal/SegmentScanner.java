@@ -15,7 +15,7 @@ public final class SegmentScanner {
     RECORD,
     /** Unwritten space, or an append that did not complete. */
     END,
-    /** Bytes that are neither a record nor the end. */
+    /** Bytes that are neither a record nor the end, or that the disk cannot read. */
     CORRUPTION
   }
 
@@ -77,6 +77,9 @@ public final class SegmentScanner {
 
   public Found next() {
     while (limit - position > WORD_LENGTH) {
+      if (!memory.isReadable(position, WORD_LENGTH)) {
+        return Found.CORRUPTION;
+      }
       final int word = memory.buffer().getInt(position);
       if (!FrameHeader.isComplete(word)) {
         return Found.END;
@@ -101,7 +104,7 @@ public final class SegmentScanner {
    * @return false if there is no further record.
    */
   public boolean resync() {
-    if (limit - position > WORD_LENGTH) {
+    if (limit - position > WORD_LENGTH && memory.isReadable(position, WORD_LENGTH)) {
       final int word = memory.buffer().getInt(position);
       final long frameEnd = position + WORD_LENGTH + (long) FrameHeader.length(word);
       if (FrameHeader.isCompleteData(word)
@@ -129,7 +132,8 @@ public final class SegmentScanner {
 
   private boolean findRecord(final int from, final int to) {
     for (int at = from; at < to - Long.BYTES; at += WORD_LENGTH) {
-      if (memory.buffer().getShort(at + SCHEMA_ID_OFFSET) == RecordDecoder.SCHEMA_ID
+      if (memory.isReadable(at + SCHEMA_ID_OFFSET, Short.BYTES)
+          && memory.buffer().getShort(at + SCHEMA_ID_OFFSET) == RecordDecoder.SCHEMA_ID
           && tryRecordAt(at)) {
         return true;
       }
@@ -141,7 +145,10 @@ public final class SegmentScanner {
     if (offset >= limit || !record.tryWrap(memory, offset, memory.capacity(), offset < trusted)) {
       return false;
     }
-    isCommitted = FrameHeader.isCompleteData(memory.buffer().getInt(offset - WORD_LENGTH));
+    final int frame = offset - WORD_LENGTH;
+    isCommitted =
+        memory.isReadable(frame, WORD_LENGTH)
+            && FrameHeader.isCompleteData(memory.buffer().getInt(frame));
     position = align(record.limit());
     return true;
   }

@@ -2,6 +2,7 @@ package io.synod.server.internal.storage.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -30,6 +31,8 @@ import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JournalHistoryTest {
   private static final long UNLIMITED = Long.MAX_VALUE;
@@ -255,6 +258,33 @@ class JournalHistoryTest {
     }
     syncsUntilInterrupt.remove();
     return Thread.interrupted();
+  }
+
+  /** The lengths stand for the whole segment, and for its first records. */
+  @ParameterizedTest
+  @ValueSource(ints = {Held.SMALL_SEGMENT, 8192})
+  void shouldReportThatTheOldestSegmentIsBlank(final int length) throws IOException {
+    try (Journal journal = open(UNLIMITED)) {
+      compact(journal, 1, 200);
+    }
+    final Path oldest = HistoryFiles.list(temp).segments().get(0).file();
+    JournalFiles.write(oldest, 0, new byte[length]);
+
+    final AssertionError report = assertThrows(AssertionError.class, () -> read(0, each -> {}));
+    assertTrue(report.getMessage().contains("LOST, file=" + oldest), report::getMessage);
+  }
+
+  @Test
+  void shouldNotReportAnOldestSegmentThatWasOnlyPreallocated() throws IOException {
+    try (Journal journal = open(UNLIMITED)) {
+      compact(journal, 1, 200);
+    }
+    final List<HistoryFiles.OldSegment> old = HistoryFiles.list(temp).segments();
+    final Path blank = old.get(0).file();
+    JournalFiles.write(blank, 0, new byte[Held.SMALL_SEGMENT]);
+    Files.move(blank, blank.resolveSibling(HistoryFiles.segmentName(1, 1, old.get(1).after())));
+
+    assertEquals(range(old.get(1).after() + 1, 200), read(0, each -> {}));
   }
 
   @Test

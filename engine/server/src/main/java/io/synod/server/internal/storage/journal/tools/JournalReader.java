@@ -46,6 +46,7 @@ import org.agrona.collections.MutableLong;
 public final class JournalReader implements AutoCloseable {
   private static final long UNKNOWN = -1;
   private static final int PROGRESS_MASK = (1 << 14) - 1;
+  private static final String UNREADABLE = "the disk cannot read these bytes";
 
   private final List<Segment> segments = new ArrayList<>();
   private final List<Long> ends = new ArrayList<>();
@@ -265,8 +266,8 @@ public final class JournalReader implements AutoCloseable {
           scanner.position(),
           ex.getMessage());
     } catch (final InternalError ex) {
-      // The JVM reports SIGBUS this way: the disk could not read a mapped page.
-      report(Kind.UNREADABLE, segment, scanner.position(), "the disk cannot read these bytes");
+      // SIGBUS is still possible if the kernel evicts a page right after it was checked.
+      report(Kind.UNREADABLE, segment, scanner.position(), UNREADABLE);
     }
     return true;
   }
@@ -288,7 +289,10 @@ public final class JournalReader implements AutoCloseable {
       } else {
         final int corruptAt = scanner.position();
         isAtEnd = !resync(segment, successor);
-        if (isAtEnd) {
+        if (next == SegmentScanner.Found.CORRUPTION && isUnreadable(memory, corruptAt)) {
+          report(Kind.UNREADABLE, segment, corruptAt, UNREADABLE);
+          isWanted = isAtEnd || onRecord(index, segment, memory, corruptAt);
+        } else if (isAtEnd) {
           onEnd(index, segment, corruptAt, next);
         } else if (next == SegmentScanner.Found.END
             && isAppendedMeanwhile(memory, corruptAt, end)) {
@@ -305,10 +309,35 @@ public final class JournalReader implements AutoCloseable {
         }
       }
     }
+    if (nextRecord == UNKNOWN && hadValues(segment)) {
+      report(Kind.LOST, segment, 0, "all records of the segment are missing");
+    }
     if (isWanted && successor > 0) {
       lostBefore(index, successor);
     }
     return isWanted;
+  }
+
+  /**
+   * Whether the names in the history show that a segment has held values. One that a killed process
+   * had only preallocated is blank without any loss.
+   */
+  private boolean hadValues(final Segment segment) {
+    long after = Long.MAX_VALUE;
+    for (final HistoryFiles.OldSegment old : history.segments()) {
+      if (old.number() == segment.number()) {
+        after = old.after();
+      } else if (old.number() > segment.number()) {
+        return after < old.after();
+      }
+    }
+    return after < truncated.through();
+  }
+
+  /** Whether the disk cannot read the headers of the frame at an offset. */
+  private static boolean isUnreadable(final SegmentMemory memory, final int frame) {
+    final int length = Integer.BYTES + RecordView.HEADER_LENGTH;
+    return !memory.isReadable(frame, Math.min(length, memory.capacity() - frame));
   }
 
   /** Finds the next record that recovery would accept. */
@@ -372,14 +401,21 @@ public final class JournalReader implements AutoCloseable {
       }
       report(Kind.LOST, segment, at, lost(nextRecord, number - 1));
     }
-    nextRecord = number + 1;
     visited.wrap(segment, index, memory, view);
+    if (nextRecord == UNKNOWN && visited.kind() != RecordKind.SEGMENT) {
+      report(Kind.LOST, segment, at, "the segment's records before " + number + " are missing");
+    }
+    nextRecord = number + 1;
     if (!visited.isIntact()) {
       report(
           Kind.BODY,
           segment,
           view.offset(),
-          "the body of record " + number + " is corrupt, instance=" + record.instance());
+          "the body of record "
+              + number
+              + (view.isBodyReadable() ? " is corrupt" : " cannot be read from the disk")
+              + ", instance="
+              + record.instance());
     } else if (visited.kind() == RecordKind.SEGMENT && !isOwn(segment, view)) {
       isForeign = true;
       nextRecord = number;
