@@ -209,6 +209,17 @@ final class JournalMutants {
                   JOURNAL + "FsyncFailureTest",
                   "shouldRewriteSegmentsBeforeReadingThemAfterAFailedSync")
               .edit("PreviousSegments", "SegmentRewriter.run(disk, segments, directory);", ""),
+          mutant("failed sync of the feed repeated", "a failed fsync is final")
+              .failsTest(
+                  "server.internal.clients.feed.EventFeedTest",
+                  "shouldNeverRepeatAFailedSyncAndStoreTheEventsAgainAfterARestart")
+              .edit("EventSyncer", "throw failure;", ""),
+          mutant("feed trusted after a failed sync", "a restart stores unsynced events again")
+              .failsTest(
+                  "server.internal.clients.feed.EventFeedTest",
+                  "shouldNeverRepeatAFailedSyncAndStoreTheEventsAgainAfterARestart")
+              .edit(
+                  "EventSyncer", "CloseHelper.quietClose(() -> EventQueue.doubt(directory));", ""),
           mutant("segment recycled without zeroing", "a recycled segment holds no old bytes")
               .failsTest(JOURNAL + "SegmentReuseTest", "shouldKeepOnlyZerosOfARecycledSegment")
               .edit("SegmentPool", "if (disk.zero(spare, Files.size(spare))) {", "if (true) {"),

@@ -80,6 +80,10 @@ final class EventDocument {
       // After a host crash, data that was not synced can contain any bytes.
       return 0;
     }
+    // Chronicle checks this too, unless the system property bytes.bounds.unchecked is set.
+    if (bytes.capacity() < 0 || payloadEnd > wire.bytes().readLimit()) {
+      return 0;
+    }
     final int length = (int) bytes.capacity();
     payload.wrap(bytes.addressForRead(0), length);
     if (tag != salt + Sectors.countZero(payload, 0, length, payloadEnd - length)) {

@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -97,6 +98,10 @@ public final class EventFeed implements AutoCloseable {
   private EventQueue queue;
   private StoredHistories histories;
   private EventBuffer.Lineage followed;
+
+  /** A read of the cluster's histories, while those of the state are behind the queue's. */
+  private CompletableFuture<FeedBarrier.End> clusterEnd;
+
   private volatile EventOrder order;
   private volatile FeedServer server;
   private volatile FeedMembers members;
@@ -281,7 +286,20 @@ public final class EventFeed implements AutoCloseable {
     if (order == null) {
       return storage == null ? "" : storage.problem();
     }
+    if (hasSyncFailed()) {
+      return "takes no snapshots, because " + syncProblem(queue.syncer().failure());
+    }
     return problem.isEmpty() ? spill.problem() : problem;
+  }
+
+  private boolean hasSyncFailed() {
+    return queue.syncer().failure() != null;
+  }
+
+  private String syncProblem(final IOException e) {
+    return "the event feed cannot be synced: "
+        + e.getMessage()
+        + (hasSyncFailed() ? "; check the disk, and restart the node" : "");
   }
 
   public void registerMetrics(final Metrics metrics) {
@@ -309,12 +327,13 @@ public final class EventFeed implements AutoCloseable {
     if (order == null) {
       return storage != null || through > 0;
     }
-    return !problem.isEmpty() || (through > 0 && through >= order.next());
+    return !problem.isEmpty() || hasSyncFailed() || (through > 0 && through >= order.next());
   }
 
   /**
    * A feed that has failed does not hold up snapshots, or the journal would fill the disk. A lack
    * of space fails the snapshot instead, because the disks of all nodes tend to fill up together.
+   * So does a failed fsync, after which the log is needed to store the events again.
    */
   private void sync(final BooleanSupplier isStored) {
     if (isWanted) {
@@ -334,9 +353,9 @@ public final class EventFeed implements AutoCloseable {
       throw new UncheckedIOException(reason, new IOException(reason));
     }
     try {
-      queue.sync(disk);
+      queue.syncer().sync(disk);
     } catch (final IOException e) {
-      throw new UncheckedIOException("the event feed cannot be synced: " + e.getMessage(), e);
+      throw new UncheckedIOException(syncProblem(e), e);
     }
   }
 
@@ -384,6 +403,7 @@ public final class EventFeed implements AutoCloseable {
   private int storeEvents(final long nowNs) {
     if (!queue.isInDoubt()) {
       followHistories();
+      dropForgottenHistories();
     }
     int work = buffer.read(handler, READ_LIMIT, order.isMissing());
     if (order.next() > 0) {
@@ -436,9 +456,27 @@ public final class EventFeed implements AutoCloseable {
     // While the node replays its log, the queue may already belong to a later history.
     if (queue.isEmpty() || !isBehindQueue(latest.histories())) {
       histories.set(latest.histories());
+      clusterEnd = null;
+    } else {
+      clusterEnd = barrier.read();
     }
     sourceHistory.set(histories.get().currentId());
     followed = latest;
+  }
+
+  /**
+   * Release 0.1 drops the histories from its snapshots. A state that is behind the queue even after
+   * a linearizable read will therefore never reach the queue's history.
+   */
+  private void dropForgottenHistories() {
+    if (clusterEnd != null && clusterEnd.isDone()) {
+      final Histories current = clusterEnd.join().histories();
+      if (isBehindQueue(current)) {
+        histories.set(current);
+        sourceHistory.set(current.currentId());
+      }
+      clusterEnd = null;
+    }
   }
 
   private boolean isBehindQueue(final Histories state) {

@@ -15,7 +15,7 @@ import org.agrona.ExpandableDirectByteBuffer;
 final class EventPage implements AutoCloseable {
   private static final long FILTER_SLICE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  private final EventQueue.Cursor cursor;
+  private final EventCursor cursor;
   private final EventMessage event = new EventMessage();
   private final ExpandableDirectByteBuffer frames = new ExpandableDirectByteBuffer();
 
@@ -28,7 +28,7 @@ final class EventPage implements AutoCloseable {
   private boolean isInUse;
 
   EventPage(final EventQueue queue) {
-    cursor = queue.new Cursor();
+    cursor = queue.newCursor();
   }
 
   /** Reads stored events below {@code limit}. The page is empty if there are none. */

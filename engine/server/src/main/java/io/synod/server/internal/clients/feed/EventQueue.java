@@ -6,6 +6,7 @@ import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import io.synod.server.internal.storage.datadir.Host;
+import io.synod.server.internal.storage.journal.QueueBuilder;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,6 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import net.openhft.chronicle.core.io.Closeable;
 import net.openhft.chronicle.queue.ExcerptAppender;
-import net.openhft.chronicle.queue.ExcerptTailer;
 import net.openhft.chronicle.queue.impl.TableStore;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
@@ -37,7 +36,6 @@ import net.openhft.chronicle.queue.impl.table.Metadata;
 import net.openhft.chronicle.queue.impl.table.SingleTableBuilder;
 import net.openhft.chronicle.threads.BusyTimedPauser;
 import net.openhft.chronicle.wire.DocumentContext;
-import org.agrona.MutableDirectBuffer;
 
 /**
  * Stores a node's events in a Chronicle Queue, which other processes can tail with Chronicle's own
@@ -63,7 +61,6 @@ final class EventQueue implements AutoCloseable {
 
   private static final String BOOT = "boot";
   private static final String SALT = "salt";
-  private static final int TIMEOUT_MS = 300;
 
   // The longest event must be shorter than a quarter of Chronicle's block.
   private static final int MIN_BLOCK_LENGTH = 8 << 20;
@@ -72,14 +69,19 @@ final class EventQueue implements AutoCloseable {
   private final FreeSpaceProbe freeSpace;
   private final Consumer<String> warnings;
   private final long fileLength;
+  private final long maxFileEvents;
   private final long salt;
   private final EventDocument document;
   private final ConcurrentSkipListMap<Long, Integer> cycles = new ConcurrentSkipListMap<>();
+  private final EventSyncer syncer;
   private SingleChronicleQueue queue;
   private ExcerptAppender appender;
   private long next = 1;
   private volatile int cycle;
   private long tail;
+
+  /** The number of the first event for which the current file's index has no room. */
+  private long fileEnd;
 
   /** The disk space of all files but the current one. */
   private long earlierBytes;
@@ -94,6 +96,17 @@ final class EventQueue implements AutoCloseable {
       final FeedSettings settings,
       final FreeSpaceProbe freeSpace,
       final Consumer<String> warnings) {
+    this(settings, freeSpace, warnings, EventFile.CYCLE.maxMessagesPerCycle());
+  }
+
+  /** Like the constructor above, but with another limit on the number of events in one file. */
+  EventQueue(
+      final FeedSettings settings,
+      final FreeSpaceProbe freeSpace,
+      final Consumer<String> warnings,
+      final long maxFileEvents) {
+    this.maxFileEvents = maxFileEvents;
+    syncer = new EventSyncer(settings.directory(), cycles.values());
     this.warnings = warnings;
     this.settings = settings;
     this.freeSpace = freeSpace;
@@ -108,6 +121,7 @@ final class EventQueue implements AutoCloseable {
       salt = readOrCreateSalt(settings.directory().resolve(SALT));
       document = newDocument();
       hostDied = recover();
+      syncer.recover();
     } catch (final IOException e) {
       throw unreadable(e);
     }
@@ -227,7 +241,7 @@ final class EventQueue implements AutoCloseable {
       build();
       return null;
     } catch (final Exception | AssertionError | InternalError e) {
-      close();
+      closeQueue();
       queue = null;
       return e;
     }
@@ -235,12 +249,15 @@ final class EventQueue implements AutoCloseable {
 
   private void build() {
     queue =
-        SingleChronicleQueueBuilder.binary(settings.directory())
-            .rollCycle(EventFile.CYCLE)
-            .timeProvider(() -> (long) cycle * EventFile.CYCLE.lengthInMillis())
-            .blockSize(Math.max(fileLength, MIN_BLOCK_LENGTH))
-            .timeoutMS(TIMEOUT_MS)
-            .build();
+        QueueBuilder.build(
+            settings.directory(),
+            EventFile.CYCLE,
+            () -> (long) cycle * EventFile.CYCLE.lengthInMillis(),
+            Math.max(fileLength, MIN_BLOCK_LENGTH));
+    if (queue.epoch() != 0) {
+      // Release 0.1 has stored the process's default there, which overrides the builder's.
+      throw new IllegalStateException("its metadata has the epoch " + queue.epoch());
+    }
     appender = queue.createAppender();
     // The thread that creates the appender is not the one that appends.
     appender.singleThreadedCheckDisabled(true);
@@ -281,11 +298,12 @@ final class EventQueue implements AutoCloseable {
    * @throws OutOfSpaceException if the disk has no space for a file. The call may be retried.
    */
   void freeSpaceFor(final EventMessage event) {
-    if (tail + event.length() >= fileLength || event.number() != next) {
+    if (tail + event.length() >= fileLength || event.number() != next || next == fileEnd) {
       freeSpace();
       cycle = Math.max(cycle + 1, currentCycle());
       tail = 0;
       next = event.number();
+      fileEnd = next + maxFileEvents;
     }
     final long available = settings.maxBytes() - OVERHEAD_BYTES - tail - event.length();
     while (earlierBytes > available && deleteOldest()) {
@@ -302,117 +320,33 @@ final class EventQueue implements AutoCloseable {
     }
     if (begins) {
       cycles.put(event.number(), cycle);
+      try {
+        syncer.onCreated(cycle);
+      } catch (final IOException ignored) {
+        // The sync then opens the file itself.
+      }
     }
     next = event.number() + 1;
   }
 
-  /**
-   * Syncs every file, including those of an earlier process. Any thread may call this, even after
-   * {@link #close}.
-   */
-  void sync(final Disk disk) throws IOException {
-    for (final int each : cycles.values()) {
-      try {
-        disk.sync(EventFile.path(settings.directory(), each));
-      } catch (final NoSuchFileException ignored) {
-        // The file was the oldest, and has been deleted meanwhile.
-      }
-    }
-    disk.sync(settings.directory());
-    disk.sync(settings.directory().toAbsolutePath().getParent());
+  EventSyncer syncer() {
+    return syncer;
   }
 
-  /** Reads stored events, on one thread at a time. Reading on from the last event needs no seek. */
-  final class Cursor implements AutoCloseable {
-    private final EventDocument reader = newDocument();
-    private ExcerptTailer tailer;
-    private long first;
-    private long end;
-    private boolean isPositioned;
-
-    /**
-     * Reads the frames of consecutive events.
-     *
-     * @param from the number of the first event. If it is not stored, the next stored one is used.
-     * @param limit no event with this number or a higher one is read.
-     * @param enough no further event is read after this many bytes.
-     * @return the total length of the frames in bytes, or 0 if there are none.
-     * @throws IllegalStateException if a file cannot be read.
-     */
-    int read(final long from, final long limit, final MutableDirectBuffer to, final int enough) {
-      try {
-        if (tailer == null) {
-          tailer = queue.createTailer();
-          tailer.singleThreadedCheckDisabled(true);
-        }
-        final int length = isPositioned && from == end ? readOn(limit, to, enough) : 0;
-        if (length > 0 && first == from) {
-          return length;
-        }
-        isPositioned = false;
-        return moveTo(tailer, from) ? readOn(limit, to, enough) : 0;
-      } catch (final Exception | AssertionError e) {
-        close();
-        throw unreadable(e);
-      }
-    }
-
-    /** Returns the number of the first event of the last read. */
-    long first() {
-      return first;
-    }
-
-    /** Returns the number after the last event of the last read. */
-    long end() {
-      return end;
-    }
-
-    /** Releases the mapped file. A later read maps it again. */
-    @Override
-    public void close() {
-      Closeable.closeQuietly(tailer);
-      tailer = null;
-      isPositioned = false;
-    }
-
-    private int readOn(final long limit, final MutableDirectBuffer to, final int enough) {
-      int length = 0;
-      do {
-        try (DocumentContext context = tailer.readingDocument()) {
-          final int event = context.isPresent() ? reader.read(context.wire(), to, length) : 0;
-          isPositioned =
-              event > 0 && reader.number() < limit && (length == 0 || reader.number() == end);
-          if (isPositioned) {
-            if (length == 0) {
-              first = reader.number();
-            }
-            end = reader.number() + 1;
-            length += event;
-          }
-        }
-      } while (isPositioned && length < enough && end < limit);
-      return length;
-    }
+  EventCursor newCursor() {
+    return new EventCursor(settings.directory(), cycles, newDocument(), warnings);
   }
 
   @Override
   public void close() {
+    closeQueue();
+    syncer.close();
+  }
+
+  private void closeQueue() {
     Closeable.closeQuietly(appender, queue);
     // By default, Chronicle unmaps and closes files later, on a thread of its own.
     BackgroundResourceReleaser.releasePendingResources();
-  }
-
-  private boolean moveTo(final ExcerptTailer tailer, final long from) {
-    final Map.Entry<Long, Integer> file = cycles.floorEntry(from);
-    if (file != null && moveTo(tailer, file.getValue(), from - file.getKey())) {
-      return true;
-    }
-    final Map.Entry<Long, Integer> later = cycles.higherEntry(from);
-    return later != null && moveTo(tailer, later.getValue(), 0);
-  }
-
-  private static boolean moveTo(final ExcerptTailer tailer, final int cycle, final long index) {
-    return tailer.moveToIndex(EventFile.CYCLE.toIndex(cycle, index));
   }
 
   /**
@@ -459,9 +393,7 @@ final class EventQueue implements AutoCloseable {
     if (!Directories.exists(file) || Files.size(file) != Long.BYTES) {
       final byte[] fresh = new byte[Long.BYTES];
       new SecureRandom().nextBytes(fresh);
-      Files.write(file, fresh);
-      Disk.SYSTEM.sync(file);
-      Disk.SYSTEM.sync(file.toAbsolutePath().getParent());
+      Directories.replace(Disk.SYSTEM, file, new String(fresh, StandardCharsets.ISO_8859_1));
     }
     return ByteBuffer.wrap(Files.readAllBytes(file)).getLong();
   }
@@ -478,8 +410,11 @@ final class EventQueue implements AutoCloseable {
   }
 
   private IllegalStateException unreadable(final Throwable e) {
-    return new IllegalStateException(
-        "the events in " + settings.directory() + " cannot be read: " + e, e);
+    return unreadable(settings.directory(), e);
+  }
+
+  static IllegalStateException unreadable(final Path directory, final Throwable e) {
+    return new IllegalStateException("the events in " + directory + " cannot be read: " + e, e);
   }
 
   /**
@@ -546,6 +481,7 @@ final class EventQueue implements AutoCloseable {
     }
     final Map.Entry<Long, Integer> oldest = cycles.pollFirstEntry();
     earlierBytes -= diskBytes(oldest.getValue());
+    syncer.onDeleted(oldest.getValue());
     try {
       Files.deleteIfExists(EventFile.path(settings.directory(), oldest.getValue()));
     } catch (final IOException e) {

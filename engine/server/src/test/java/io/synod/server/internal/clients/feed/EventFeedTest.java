@@ -41,6 +41,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class EventFeedTest {
@@ -355,7 +357,9 @@ class EventFeedTest {
     final Disk copier =
         new Disk() {
           @Override
-          public void sync(final Path file, final FileChannel channel) {}
+          public void sync(final Path file, final FileChannel channel) throws IOException {
+            sync(file);
+          }
 
           @Override
           public void sync(final Path path) throws IOException {
@@ -382,6 +386,83 @@ class EventFeedTest {
       assertTrue(recovered.isInDoubt());
       assertEquals(MANY / 2 + 1, recovered.next());
     }
+  }
+
+  @Test
+  void shouldNeverRepeatAFailedSyncAndStoreTheEventsAgainAfterARestart() throws IOException {
+    final AtomicLong failures = new AtomicLong();
+    final Disk failing =
+        new Disk() {
+          @Override
+          public void sync(final Path file, final FileChannel channel) throws IOException {
+            sync(file);
+          }
+
+          @Override
+          public void sync(final Path path) throws IOException {
+            if (failures.getAndDecrement() > 0) {
+              throw new IOException("Input/output error");
+            }
+          }
+        };
+    try (EventFeed feed =
+        new EventFeed(
+            settings(),
+            port.listener,
+            admission,
+            FreeSpaceProbe.SYSTEM,
+            failing,
+            errorLog(this::log))) {
+      publish(feed.events(), 1, 100);
+      feed.events().sync();
+      publish(feed.events(), 101, 200);
+      failures.set(1);
+      assertThrows(UncheckedIOException.class, feed.events()::sync);
+
+      publish(feed.events(), 201, 300);
+      assertThrows(UncheckedIOException.class, feed.events()::sync);
+      assertTrue(feed.problem().contains("restart the node"), feed::problem);
+      assertTrue(feed.events().isIncomplete(300));
+    }
+
+    // The node replays its log from the first snapshot, and relies on no later event in the file.
+    try (EventFeed feed = feed(settings(), FreeSpaceProbe.SYSTEM)) {
+      feed.onPublished(100);
+      publish(feed.events(), 101, 150);
+      feed.events().sync();
+      assertEquals("", feed.problem());
+    }
+    assertEquals(LongStream.rangeClosed(1, 150).boxed().toList(), tail());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldDropAHistoryOnlyIfARollbackHasMadeTheStateForgetIt(final boolean isForgotten)
+      throws IOException {
+    final Histories first = Histories.NONE.withFoundingId(TestPort.HISTORY);
+    final Histories second = first.next(1, 2);
+    try (EventFeed feed = feed(settings(), FreeSpaceProbe.SYSTEM)) {
+      feed.events().onHistories(second, 0);
+      publish(feed.events(), 1, 5);
+    }
+
+    final Histories current = isForgotten ? first : second;
+    try (EventFeed feed = feed(settings(), FreeSpaceProbe.SYSTEM)) {
+      feed.events().onHistories(first, 0);
+      await(feed.barrier()::isWanted);
+      assertEquals(second, new StoredHistories(directory, () -> TestPort.HISTORY).get());
+      while (feed.barrier().isWanted()) {
+        feed.barrier().doWork(() -> 1, 1, current, 5);
+      }
+      // The second event is stored in a cycle that has begun after the read.
+      for (int number = 6; number <= 7; number++) {
+        publish(feed.events(), number, number);
+        feed.events().sync();
+      }
+    }
+
+    assertEquals(current, new StoredHistories(directory, () -> TestPort.HISTORY).get());
+    assertEquals(LongStream.rangeClosed(1, 7).boxed().toList(), tail());
   }
 
   @Test

@@ -91,7 +91,7 @@ public final class EventQueueFuzzTarget implements FuzzTarget {
   }
 
   private int read(final EventQueue queue) {
-    try (EventQueue.Cursor cursor = queue.new Cursor()) {
+    try (EventCursor cursor = queue.newCursor()) {
       return cursor.read(1, Long.MAX_VALUE, answer, Integer.MAX_VALUE);
     } catch (final IllegalStateException unreadable) {
       return 0;

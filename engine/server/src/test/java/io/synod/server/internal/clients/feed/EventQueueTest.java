@@ -1,12 +1,17 @@
 package io.synod.server.internal.clients.feed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
+import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
+import io.synod.server.internal.storage.journal.BadSector;
+import io.synod.server.internal.storage.journal.UnusualProperties;
 import io.synod.test.ChildJvm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +31,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import net.openhft.chronicle.queue.ChronicleQueue;
 import net.openhft.chronicle.queue.ExcerptTailer;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.queue.impl.table.SingleTableStore;
 import net.openhft.chronicle.wire.Wires;
 import org.agrona.BitUtil;
@@ -95,6 +102,59 @@ class EventQueueTest {
     final String printed =
         new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertTrue(printed.contains("next=11"), printed);
+  }
+
+  @Test
+  void shouldIgnoreTheDefaultsOfTheProcess(@TempDir final Path temp) throws Exception {
+    final List<String> command =
+        ChildJvm.command(UnusualProperties.OPTIONS, FeedChild.class, directory.toString());
+    for (int run = 1; run <= 2; run++) {
+      final String printed = ChildJvm.run(command, temp);
+      assertTrue(printed.contains("read=" + 5 * run), printed);
+    }
+    assertEquals(numbers(1, 10), tail());
+  }
+
+  @Test
+  @SuppressWarnings("try")
+  void shouldSkipOnlyTheEventsNearABadSectorAndKeepThemInTheFile() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 100, 1000);
+    }
+    final int inEvent20 = firstEventFrame(head(directory)) + 21_000;
+    EventQueue.doubt(directory);
+    final List<String> warnings = new ArrayList<>();
+
+    try (BadSector bad = new BadSector(files().get(0), inEvent20);
+        EventQueue queue =
+            new EventQueue(settings(directory), FreeSpaceProbe.SYSTEM, warnings::add)) {
+      assertEquals(101, queue.next());
+      queue.open(101);
+      final int before = read(queue, 1).size();
+      assertTrue(before >= 16 && before < 20, "before=" + before);
+      assertEquals(numbers(33, 100), read(queue, before + 1));
+      assertTrue(warnings.toString().contains("unreadable in"), warnings::toString);
+    }
+
+    try (EventQueue queue = open()) {
+      assertEquals(numbers(1, 100), read(queue, 1));
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try")
+  void shouldNotDiscardEventsIfTheEndOfTheirFileIsUnreadable() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 100, 1000);
+    }
+    try (BadSector bad = new BadSector(files().get(0), endOfEvents())) {
+      final Exception refusal = assertThrows(IllegalStateException.class, this::open);
+      assertTrue(refusal.getMessage().contains("the disk cannot read"), refusal::toString);
+    }
+
+    try (EventQueue queue = open()) {
+      assertEquals(numbers(1, 100), read(queue, 1));
+    }
   }
 
   @Test
@@ -348,6 +408,106 @@ class EventQueueTest {
     }
   }
 
+  @Test
+  void shouldRollBeforeTheIndexOfAFileIsFull() throws IOException {
+    try (EventQueue queue =
+        new EventQueue(settings(directory), FreeSpaceProbe.SYSTEM, warning -> {}, 100)) {
+      append(queue, 1, 200, 3);
+      assertEquals(2, files().size());
+      append(queue, 201, 1, 3);
+      assertEquals(3, files().size());
+      assertEquals(numbers(1, 201), read(queue, 1));
+    }
+  }
+
+  @Test
+  void shouldFindEventsThroughEveryIndexWithoutReadingEarlierOnes() throws IOException {
+    final int count = 70_000;
+    final FeedSettings large = settings(directory, 8 * MAX_BYTES);
+    try (EventQueue queue = new EventQueue(large, FreeSpaceProbe.SYSTEM, warning -> {})) {
+      append(queue, 1, count, 3);
+      overwrite(firstEventFrame(head(directory)), ByteBuffer.allocate(Integer.BYTES));
+
+      assertEquals(17, read(queue, 1).get(0));
+      for (long from = 17; from <= count; from += from < 100 ? 1 : 997) {
+        assertEquals(from, read(queue, from).get(0));
+      }
+    }
+  }
+
+  @Test
+  void shouldNotFindTruncatedEventsThroughTheIndex() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 100, 10);
+    }
+    EventQueue.doubt(directory);
+
+    try (EventQueue queue = open()) {
+      queue.open(17);
+      append(queue, 201, 10, 10);
+      for (int from = 17; from <= 100; from++) {
+        assertEquals(numbers(201, 210), read(queue, from));
+      }
+    }
+  }
+
+  @Test
+  void shouldRewriteItsFilesIfTheProcessDiedDuringASync() throws IOException {
+    final Disk dying =
+        new Disk() {
+          @Override
+          public void sync(final Path file, final FileChannel channel) {
+            sync(file);
+          }
+
+          @Override
+          public void sync(final Path path) {
+            throw new IllegalStateException("killed");
+          }
+        };
+    try (EventQueue queue = open()) {
+      append(queue, 1, 10, 10);
+      assertThrows(IllegalStateException.class, () -> queue.syncer().sync(dying));
+    }
+    final FileTime old = FileTime.fromMillis(0);
+    final Path file = files().get(0);
+    overwrite(endOfEvents(), ByteBuffer.wrap(new byte[] {0, 0, 0, (byte) 0xC0}));
+    Files.setLastModifiedTime(file, old);
+
+    try (EventQueue queue = open()) {
+      assertFalse(queue.isInDoubt());
+      assertEquals(numbers(1, 10), read(queue, 1));
+      assertNotEquals(old, Files.getLastModifiedTime(file));
+    }
+  }
+
+  private int endOfEvents() throws IOException {
+    final ByteBuffer file = head(directory);
+    int frame = 0;
+    while (file.getInt(frame) != 0) {
+      frame = frameAfter(file, frame);
+    }
+    return frame;
+  }
+
+  @Test
+  void shouldReplaceMetadataWithAnotherEpoch() {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 10, 10);
+    }
+    assertTrue(directory.resolve("metadata.cq4t").toFile().delete());
+    SingleChronicleQueueBuilder.binary(directory)
+        .rollCycle(EventFile.CYCLE)
+        .epoch(3_600_000)
+        .build()
+        .close();
+
+    try (EventQueue queue = open()) {
+      append(queue, 11, 10, 10);
+      assertEquals(numbers(1, 20), read(queue, 1));
+    }
+  }
+
   private void overwrite(final int offset, final ByteBuffer bytes) throws IOException {
     try (FileChannel channel = FileChannel.open(files().get(0), StandardOpenOption.WRITE)) {
       channel.write(bytes, offset);
@@ -413,7 +573,7 @@ class EventQueueTest {
         CLUSTER_ID, directory, maxBytes, 0, 8, new FeedMembers(1, Map.of(), Map.of()));
   }
 
-  private void append(final EventQueue queue, final long from, final int count, final int length) {
+  void append(final EventQueue queue, final long from, final int count, final int length) {
     final byte[] payload = new byte[length];
     for (long number = from; number < from + count; number++) {
       Arrays.fill(payload, (byte) (1 + number % 100));
@@ -430,9 +590,9 @@ class EventQueueTest {
     queue.append(message);
   }
 
-  private List<Long> read(final EventQueue queue, final long from) {
+  List<Long> read(final EventQueue queue, final long from) {
     final List<Long> numbers = new ArrayList<>();
-    try (EventQueue.Cursor cursor = queue.new Cursor()) {
+    try (EventCursor cursor = queue.newCursor()) {
       final int length = cursor.read(from, queue.next(), answer, FeedFrame.PAGE_LENGTH);
       for (int at = 0; at < length; at += message.length()) {
         assertTrue(message.wrap(answer, at, length - at) > 0);
