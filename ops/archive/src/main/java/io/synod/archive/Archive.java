@@ -6,23 +6,20 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -289,14 +286,7 @@ public final class Archive implements AutoCloseable {
 
   private static OutputStream create(final Path file) {
     try {
-      return Channels.newOutputStream(
-          Files.newByteChannel(
-              file,
-              Set.of(
-                  StandardOpenOption.CREATE,
-                  StandardOpenOption.TRUNCATE_EXISTING,
-                  StandardOpenOption.WRITE),
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+      return PacedWriter.create(file);
     } catch (final IOException e) {
       throw new ArchiveException(
           Kind.FATAL, "cannot write " + file + ": " + Directories.reason(e), e);

@@ -1,15 +1,12 @@
 package io.synod.archive;
 
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import io.synod.archive.ArchiveException.Kind;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -45,10 +42,10 @@ class DirectoryStore implements ObjectStore {
       Directories.create(Disk.SYSTEM, file.getParent());
       sweep();
       final Path partial = Files.createTempFile(root, PARTIAL, "");
-      try (FileChannel channel = FileChannel.open(partial, WRITE);
+      try (PacedWriter output = PacedWriter.create(partial);
           InputStream input = content.open()) {
-        input.transferTo(Channels.newOutputStream(channel));
-        channel.force(true);
+        input.transferTo(output);
+        output.sync();
         publish(partial, file);
       } finally {
         Files.deleteIfExists(partial);

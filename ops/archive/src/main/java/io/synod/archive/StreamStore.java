@@ -1,6 +1,7 @@
 package io.synod.archive;
 
 import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,7 +43,9 @@ final class StreamStore extends DirectoryStore {
         }
         final Path file = store.directory.resolve(entry.getName());
         Files.createDirectories(file.getParent());
-        Files.copy(zip, file);
+        try (OutputStream output = PacedWriter.create(file)) {
+          zip.transferTo(output);
+        }
       }
       // The writer of a pipe fails if the rest is not read.
       input.transferTo(OutputStream.nullOutputStream());

@@ -13,6 +13,7 @@ import io.synod.server.internal.node.export.ExportMessage.ReadValues;
 import io.synod.server.internal.node.export.ExportMessage.ValueRun;
 import io.synod.server.internal.node.export.MemberWatch.Node;
 import io.synod.server.internal.peers.control.ControlMessage.Description;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import io.synod.server.internal.storage.snapshot.SnapshotException;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.io.IOException;
@@ -333,7 +334,7 @@ public final class ExportClient implements AutoCloseable {
       final Source source, final long minInstance, final Path file, final LongConsumer progress)
       throws IOException {
     try (ExportConnection from = source.node.connect();
-        OutputStream out = Files.newOutputStream(file)) {
+        OutputStream out = PacedWriter.create(file)) {
       from.send(new ReadSnapshot(minInstance));
       long received = 0;
       long fileLength = 0;

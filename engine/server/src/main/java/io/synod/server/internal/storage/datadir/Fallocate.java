@@ -20,6 +20,7 @@ public final class Fallocate {
   private static final int ZERO_RANGE = 16;
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
+  private static final int FADV_DONTNEED = 4;
 
   private static final int AT_FDCWD = -100;
   private static final int STATX_BLOCKS = 0x400;
@@ -98,6 +99,14 @@ public final class Fallocate {
     }
   }
 
+  /** Drops the clean pages of a file from the page cache, so that reads show what the disk has. */
+  public static void evict(final Path file) throws IOException {
+    final Libc libc = NativeLibraries.load();
+    final int descriptor = open(file, Libc.O_RDONLY);
+    libc.posix_fadvise(descriptor, 0, 0, FADV_DONTNEED);
+    libc.close(descriptor);
+  }
+
   /** Returns the length of a file's blocks, or the file's own length if the host does not tell. */
   static long allocatedBytes(final Path file) {
     final ByteBuffer statx = ByteBuffer.allocate(STATX_LENGTH).order(ByteOrder.nativeOrder());
@@ -139,7 +148,7 @@ public final class Fallocate {
     }
   }
 
-  private static int open(final Path file, final int how) throws IOException {
+  static int open(final Path file, final int how) throws IOException {
     final int descriptor = NativeLibraries.load().open(file.toString(), how);
     if (descriptor < 0) {
       throw new IOException(

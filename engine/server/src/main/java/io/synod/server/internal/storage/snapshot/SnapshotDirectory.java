@@ -222,9 +222,18 @@ public final class SnapshotDirectory {
       final SnapshotMetadata head,
       final Consumer<SnapshotOutput> state,
       final Consumer<SnapshotOutput> sessions) {
+    write(head, true, state, sessions);
+  }
+
+  /** Unless it is paced, this only fills the page cache, which {@link #admit} then writes back. */
+  void write(
+      final SnapshotMetadata head,
+      final boolean isPaced,
+      final Consumer<SnapshotOutput> state,
+      final Consumer<SnapshotOutput> sessions) {
     boolean isWritten = false;
     try {
-      SnapshotWriter.write(disk, outgoing(), head, state, sessions);
+      SnapshotWriter.write(disk, outgoing(), head, isPaced, state, sessions);
       isWritten = true;
     } catch (final IOException ex) {
       throw failed(outgoing(), ex);
@@ -260,6 +269,7 @@ public final class SnapshotDirectory {
    */
   public SnapshotMetadata admit(final Path part, final long instance) {
     try {
+      disk.writeBack(part);
       disk.sync(part);
       final SnapshotMetadata head = SnapshotReader.verify(disk, part, clusterId);
       if (head.instance() != instance) {

@@ -4,7 +4,9 @@ import io.synod.server.internal.runtime.ThreadSupervisor;
 import io.synod.server.internal.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import io.synod.server.internal.storage.journal.HistoryDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -23,10 +25,32 @@ import java.util.stream.Stream;
 @FunctionalInterface
 public interface SnapshotDisk {
   /** The host's file system. */
-  SnapshotDisk SYSTEM = Disk.SYSTEM::sync;
+  SnapshotDisk SYSTEM =
+      new SnapshotDisk() {
+        @Override
+        public void sync(final Path path) throws IOException {
+          Disk.SYSTEM.sync(path);
+        }
+
+        @Override
+        public void sync(final Path file, final SeekableByteChannel channel) throws IOException {
+          Disk.SYSTEM.sync(file, (FileChannel) channel);
+        }
+      };
 
   /** Makes the content of a file, or the names in a directory, durable. */
   void sync(Path path) throws IOException;
+
+  /** Makes the bytes durable that were written to a channel from {@link #open}. */
+  default void sync(final Path file, final SeekableByteChannel channel) throws IOException {
+    sync(file);
+  }
+
+  /** Starts to make a file durable without stalling other writes. A sync must follow. */
+  default void writeBack(final Path file) throws IOException {}
+
+  /** Makes later reads of a file show what the disk has, if a sync has lost some of its pages. */
+  default void evict(final Path file) throws IOException {}
 
   default SeekableByteChannel open(final Path file, final OpenOption... options)
       throws IOException {
@@ -88,6 +112,21 @@ public interface SnapshotDisk {
       @Override
       public void sync(final Path path) throws IOException {
         syncs.sync(path);
+      }
+
+      @Override
+      public void sync(final Path file, final SeekableByteChannel channel) throws IOException {
+        syncs.sync(file, channel);
+      }
+
+      @Override
+      public void writeBack(final Path file) throws IOException {
+        PacedWriter.writeBack(file);
+      }
+
+      @Override
+      public void evict(final Path file) throws IOException {
+        Fallocate.evict(file);
       }
 
       @Override

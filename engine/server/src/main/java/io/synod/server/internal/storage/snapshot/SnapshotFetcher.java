@@ -3,6 +3,7 @@ package io.synod.server.internal.storage.snapshot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.SnapshotSender;
 import io.synod.server.internal.runtime.Worker;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -81,7 +82,7 @@ final class SnapshotFetcher implements AutoCloseable {
   private ByteBuffer filling;
 
   /** Only the worker uses this, until the worker has ended. */
-  private SeekableByteChannel channel;
+  private PacedWriter writer;
 
   /** A task for the worker, which may block on the disk and fail. */
   @FunctionalInterface
@@ -233,7 +234,7 @@ final class SnapshotFetcher implements AutoCloseable {
   /** Closes the file. The worker must have ended. */
   @Override
   public void close() {
-    CloseHelper.quietClose(channel);
+    CloseHelper.quietClose(writer);
   }
 
   private boolean mayAskAhead() {
@@ -300,7 +301,7 @@ final class SnapshotFetcher implements AutoCloseable {
             worker.complete(() -> onFailed(transferId, "the transfer was interrupted"));
           } catch (final IOException e) {
             // Delete the file. The disk may be full, and the journal needs the remaining space.
-            CloseHelper.quietCloseAll(channel, () -> disk.delete(file));
+            CloseHelper.quietCloseAll(writer, () -> disk.delete(file));
             worker.complete(
                 () -> onFailed(transferId, "the file cannot be written: " + e.getMessage()));
           }
@@ -310,11 +311,17 @@ final class SnapshotFetcher implements AutoCloseable {
 
   private void check(final long transferId, final long offered, final long length)
       throws IOException {
-    CloseHelper.quietClose(channel);
+    CloseHelper.quietClose(writer);
+    if (disk.exists(file)) {
+      // A sync may have failed just before a crash. The page cache would still show the lost bytes.
+      disk.evict(file);
+    }
     final SnapshotPart part = owner.intactPart(file);
     final long held = part.instance() == offered && part.length() < length ? part.length() : 0;
-    channel = disk.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    channel.truncate(held);
+    final SeekableByteChannel channel =
+        disk.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    writer = new PacedWriter(channel, () -> disk.sync(file, channel), true);
+    channel.truncate(held).position(held);
     checkSpace(length - held);
     worker.complete(() -> onChecked(transferId, held));
   }
@@ -330,15 +337,12 @@ final class SnapshotFetcher implements AutoCloseable {
       throws IOException {
     final long through = position + bytes.remaining();
     disk.makeRoom(bytes.remaining());
-    channel.position(position);
-    while (bytes.hasRemaining()) {
-      channel.write(bytes);
-    }
+    writer.write(bytes);
     worker.complete(() -> onWritten(transferId, bytes, through));
   }
 
   private void finish(final long transferId, final long finished) {
-    CloseHelper.quietClose(channel);
+    CloseHelper.quietClose(writer);
     owner.admit(file, finished);
     worker.complete(() -> onFinished(transferId, finished));
   }

@@ -361,6 +361,7 @@ final class SnapshotSaver {
   private void write(final StateMachine machine, final long instance, final boolean isThrottled) {
     directory.write(
         metadata(machine, instance),
+        isThrottled,
         output -> UserCode.saveSnapshot(machine, task.paced(output, isThrottled)),
         output -> applier.systemState().save(task.paced(output, isThrottled)));
   }

@@ -5,6 +5,7 @@ import io.synod.codec.snapshot.MessageHeaderEncoder;
 import io.synod.codec.snapshot.Section;
 import io.synod.codec.snapshot.SnapshotChunkEncoder;
 import io.synod.codec.snapshot.SnapshotEndEncoder;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -29,7 +30,7 @@ final class SnapshotWriter implements SnapshotOutput {
   private static final int SMALL_STATE_LENGTH = 8 * 1024;
 
   private final SnapshotDisk disk;
-  private final SeekableByteChannel channel;
+  private final PacedWriter file;
   private final ByteBuffer bytes = ByteBuffer.allocate(CHUNK_HEAD_LENGTH);
   private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
   private ByteBuffer chunk = ByteBuffer.allocate(SMALL_STATE_LENGTH);
@@ -41,15 +42,16 @@ final class SnapshotWriter implements SnapshotOutput {
   private long position;
 
   private SnapshotWriter(
-      final SnapshotDisk disk, final SeekableByteChannel channel, final int applicationVersion) {
+      final SnapshotDisk disk, final PacedWriter file, final int applicationVersion) {
     this.disk = disk;
-    this.channel = channel;
+    this.file = file;
     this.applicationVersion = applicationVersion;
   }
 
   /**
-   * Writes a snapshot, replacing any existing file. It does not sync the file.
+   * Writes a snapshot, replacing any existing file. It does not sync the end of the file.
    *
+   * @param isPaced false to sync nothing, which is much faster.
    * @param state writes the state machine's bytes.
    * @param sessions writes the system state: sessions, timers and the event sequence.
    */
@@ -57,6 +59,7 @@ final class SnapshotWriter implements SnapshotOutput {
       final SnapshotDisk disk,
       final Path file,
       final SnapshotMetadata head,
+      final boolean isPaced,
       final Consumer<SnapshotOutput> state,
       final Consumer<SnapshotOutput> sessions)
       throws IOException {
@@ -67,7 +70,10 @@ final class SnapshotWriter implements SnapshotOutput {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      final SnapshotWriter writer = new SnapshotWriter(disk, channel, head.applicationVersion());
+      // The throttle of a follower's save already rests for as long as each sync took.
+      final PacedWriter paced =
+          new PacedWriter(channel, isPaced ? () -> disk.sync(file, channel) : () -> {}, false);
+      final SnapshotWriter writer = new SnapshotWriter(disk, paced, head.applicationVersion());
       writer.append(ByteBuffer.wrap(SnapshotHeaders.encode(head)));
       state.accept(writer);
       writer.flush();
@@ -151,8 +157,7 @@ final class SnapshotWriter implements SnapshotOutput {
 
   private void append(final ByteBuffer part) throws IOException {
     content.update(part.duplicate());
-    while (part.hasRemaining()) {
-      position += channel.write(part);
-    }
+    position += part.remaining();
+    file.write(part);
   }
 }

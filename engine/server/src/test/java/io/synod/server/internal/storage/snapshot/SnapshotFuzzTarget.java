@@ -40,7 +40,7 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
     final Consumer<SnapshotOutput> part =
         output -> output.write(new UnsafeBuffer(new byte[9]), 0, 9);
     Files.deleteIfExists(file);
-    SnapshotWriter.write(SnapshotDisk.SYSTEM, file, HEAD, part, part);
+    SnapshotWriter.write(SnapshotDisk.SYSTEM, file, HEAD, true, part, part);
     return List.of(Files.readAllBytes(file));
   }
 
