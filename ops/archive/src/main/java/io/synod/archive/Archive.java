@@ -48,6 +48,9 @@ public final class Archive implements AutoCloseable {
   private final Configuration origin;
   private final List<Long> revoked;
 
+  /** The name of the last mark that {@link #markEnd} has stored, or null. */
+  private volatile String endMark;
+
   Archive(
       final ObjectStore store,
       final long clusterId,
@@ -400,12 +403,18 @@ public final class Archive implements AutoCloseable {
   void markEnd(final long instance) {
     final Mark mark = new Mark(Catalog.Type.END, instance, instance);
     mark.put(store);
-    for (final String name : store.list(Catalog.FOLDER, Catalog.FOLDER + "end-")) {
+    // A listing may have to step over the delete markers of all earlier marks, so it is done once.
+    final String previous = endMark;
+    for (final String name :
+        previous == null
+            ? store.list(Catalog.FOLDER, Catalog.FOLDER + "end-")
+            : List.of(previous)) {
       if (name.compareTo(mark.name()) >= 0) {
         break;
       }
-      store.delete(name);
+      store.discard(name);
     }
+    endMark = mark.name();
   }
 
   /** Lists the chunks that end after an instance, by their first instance. */

@@ -19,6 +19,12 @@ final class Catalog {
   /** Followed by the id of a snapshot that was stored. */
   static final String SNAPSHOT = FOLDER + "snapshot-";
 
+  /**
+   * The marks before this name are listed only on demand. In a versioned bucket, that listing may
+   * have to step over a delete marker for every earlier end.
+   */
+  private static final String AFTER_ENDS = FOLDER + "f";
+
   private static final Pattern NAME =
       Pattern.compile(FOLDER + "(start|end|gap|acknowledged)-(0\\d{18})-(0\\d{18})");
 
@@ -54,23 +60,28 @@ final class Catalog {
       new TreeSet<>(
           Comparator.comparingLong(SnapshotEntry::instance).thenComparing(SnapshotEntry::checksum));
   private final List<Mark> marks = new ArrayList<>();
+  private final Archive archive;
+  private boolean hasAllMarks;
 
   Catalog(final Archive archive) {
-    for (final String name : archive.store().list(FOLDER, "")) {
-      final Matcher m = NAME.matcher(name);
-      if (m.matches()) {
-        final Type type = Type.valueOf(m.group(1).toUpperCase(Locale.ROOT));
-        marks.add(new Mark(type, Long.parseLong(m.group(2)), Long.parseLong(m.group(3))));
-      } else if (name.startsWith(SNAPSHOT)) {
-        add(archive, name, SNAPSHOT);
-      }
-    }
+    this.archive = archive;
+    archive.store().list(FOLDER, AFTER_ENDS).forEach(this::addMark);
     for (final String name : archive.store().list(SnapshotEntry.FOLDER, "")) {
-      add(archive, name, SnapshotEntry.FOLDER);
+      add(name, SnapshotEntry.FOLDER);
     }
   }
 
-  private void add(final Archive archive, final String name, final String prefix) {
+  private void addMark(final String name) {
+    final Matcher m = NAME.matcher(name);
+    if (m.matches()) {
+      final Type type = Type.valueOf(m.group(1).toUpperCase(Locale.ROOT));
+      marks.add(new Mark(type, Long.parseLong(m.group(2)), Long.parseLong(m.group(3))));
+    } else if (name.startsWith(SNAPSHOT)) {
+      add(name, SNAPSHOT);
+    }
+  }
+
+  private void add(final String name, final String prefix) {
     final SnapshotEntry entry = SnapshotEntry.parse(name.substring(prefix.length()));
     if (entry != null) {
       archive.checkOwner(name, entry.clusterId());
@@ -89,6 +100,15 @@ final class Catalog {
   }
 
   List<Mark> marks(final Type type) {
+    if (!hasAllMarks && (type == Type.END || type == Type.ACKNOWLEDGED)) {
+      for (final String name : archive.store().list(FOLDER, "")) {
+        if (name.compareTo(AFTER_ENDS) > 0) {
+          break;
+        }
+        addMark(name);
+      }
+      hasAllMarks = true;
+    }
     return marks.stream().filter(mark -> mark.type() == type).toList();
   }
 

@@ -102,7 +102,7 @@ final class ChunkMerger {
       if (entry.first() > result.first()
           || entry.last() < result.last()
           || entry.name().compareTo(result.name()) > 0) {
-        archive.store().delete(entry.name());
+        archive.store().discard(entry.name());
       }
     }
   }

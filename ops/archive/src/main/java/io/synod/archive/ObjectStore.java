@@ -90,6 +90,14 @@ interface ObjectStore extends AutoCloseable {
   /** Deletes an object if it exists. */
   void delete(String name);
 
+  /**
+   * Deletes an object whose whole content a newer one holds. A store that keeps deleted objects
+   * need not keep this one.
+   */
+  default void discard(final String name) {
+    delete(name);
+  }
+
   /** Returns the path or the URL of an object, for messages. */
   String locate(String name);
 

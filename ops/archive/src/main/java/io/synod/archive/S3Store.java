@@ -30,6 +30,7 @@ import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -62,6 +63,11 @@ final class S3Store implements ObjectStore {
   private final S3Client client;
   private volatile String ifNoneMatch = "*";
   private volatile boolean hasAnswered;
+
+  /** Whether the bucket has given an object from this store a version. */
+  private volatile boolean isVersioned;
+
+  private volatile boolean mayDeleteVersions = true;
 
   S3Store(final String location, final StoreOptions options) {
     final String[] parts = location.substring(SCHEME.length()).split("/+", 2);
@@ -133,15 +139,17 @@ final class S3Store implements ObjectStore {
         putInParts(prefix + name, length, input, condition);
       } else {
         final byte[] bytes = input.readAllBytes();
-        client.putObject(
-            r ->
-                r.bucket(bucket)
-                    .key(prefix + name)
-                    .ifNoneMatch(condition)
-                    .contentMD5(md5(bytes))
-                    .serverSideEncryption(options.encryption())
-                    .ssekmsKeyId(options.kmsKey()),
-            RequestBody.fromBytes(bytes));
+        final PutObjectResponse response =
+            client.putObject(
+                r ->
+                    r.bucket(bucket)
+                        .key(prefix + name)
+                        .ifNoneMatch(condition)
+                        .contentMD5(md5(bytes))
+                        .serverSideEncryption(options.encryption())
+                        .ssekmsKeyId(options.kmsKey()),
+                RequestBody.fromBytes(bytes));
+        isVersioned = response.versionId() != null;
       }
     } catch (final S3Exception e) {
       if (e.statusCode() == NOT_IMPLEMENTED && condition != null) {
@@ -242,6 +250,40 @@ final class S3Store implements ObjectStore {
   @Override
   public void delete(final String name) {
     send("delete", name, () -> client.deleteObject(r -> r.bucket(bucket).key(prefix + name)));
+  }
+
+  /** In a versioned bucket, a plain deletion would keep the object and add a delete marker. */
+  @Override
+  public void discard(final String name) {
+    if (!isVersioned || !mayDeleteVersions || !send("delete", name, () -> deleteVersion(name))) {
+      delete(name);
+    }
+  }
+
+  /** Returns false if the bucket's policy or an object lock forbids this. */
+  private boolean deleteVersion(final String name) {
+    try {
+      final String version =
+          client.headObject(r -> r.bucket(bucket).key(prefix + name)).versionId();
+      client.deleteObject(r -> r.bucket(bucket).key(prefix + name).versionId(version));
+      return true;
+    } catch (final S3Exception e) {
+      if (e.statusCode() == NOT_FOUND) {
+        // Another archiver was faster.
+        return true;
+      }
+      if (failure("delete", name, e).kind() != Kind.FATAL) {
+        throw e;
+      }
+      mayDeleteVersions = false;
+      LOG.warn(
+          "{} keeps versions and refuses to delete one, so each merged chunk and each old mark"
+              + " leaves a delete marker: allow s3:DeleteObjectVersion, or let the bucket expire"
+              + " noncurrent versions and delete markers ({})",
+          locate(""),
+          e.getMessage());
+      return false;
+    }
   }
 
   @Override

@@ -72,6 +72,25 @@ class S3StoreTest {
     }
   }
 
+  @Test
+  void shouldLeaveNoOldVersionsInAVersionedBucket() {
+    try (S3Client client = server.client()) {
+      client.createBucket(r -> r.bucket("versioned"));
+      client.putBucketVersioning(
+          r -> r.bucket("versioned").versioningConfiguration(c -> c.status("Enabled")));
+      try (Archive archive = Histories.create(ObjectStore.at("s3://versioned", server.options()))) {
+        write(archive, 1, 10, 5, 0);
+        write(archive, 11, 20, 5, 0);
+        merge(archive, 20);
+        assertReads(archive, 0, 20);
+      }
+
+      final var listing = client.listObjectVersions(r -> r.bucket("versioned"));
+      assertEquals(List.of(), listing.deleteMarkers());
+      assertEquals(3, listing.versions().size(), listing::toString);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 100_000, 40 << 20})
   void shouldNeverReplaceAnObjectOfOneOrSeveralParts(final int length) {
