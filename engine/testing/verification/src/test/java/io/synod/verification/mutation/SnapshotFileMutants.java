@@ -10,6 +10,16 @@ final class SnapshotFileMutants {
       List.of(
           mutant("snapshot renamed before its fsync", "a file is synced before it gets its name")
               .edit("SnapshotDirectory", "      disk.sync(part);\n", ""),
+          mutant("failed sync of a piece repeated", "a failed fsync is final")
+              .failsTest(
+                  "server.internal.storage.snapshot.SnapshotDirectoryTest",
+                  "shouldDiscardASnapshotAfterAFailedSyncThatTheStateMachineIgnores")
+              .edit("PacedWriter", "if (failure != null) {", "if (false) {"),
+          mutant("transfer resumed from the page cache", "a failed fsync is final")
+              .failsTest(
+                  "server.internal.storage.snapshot.SnapshotTransferTest",
+                  "shouldNotResumeAfterBytesThatAFailedSyncHasLost")
+              .edit("SnapshotFetcher", "disk.evict(file);", ""),
           mutant("name of a snapshot not synced", "the log is truncated only at a durable snapshot")
               .edit(
                   "SnapshotDirectory",

@@ -25,8 +25,8 @@ import java.util.concurrent.locks.LockSupport;
  * the next sync would succeed although the piece is lost.
  */
 public final class PacedWriter extends OutputStream {
-  /** A cloud volume of 125 MB/s writes this many bytes in 8 ms. */
-  public static final int PIECE_LENGTH = 1024 * 1024;
+  /** A cloud volume of 125 MB/s writes this many bytes in 17 ms. */
+  public static final int PIECE_LENGTH = 2 * 1024 * 1024;
 
   /** A disk that has hung for a moment must not delay the file for as long again. */
   private static final long MAX_REST_NS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.snapshot;
 
+import static io.synod.server.internal.storage.datadir.PacedWriter.PIECE_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -344,6 +345,65 @@ class SnapshotDirectoryTest {
 
     assertTrue(again.findNewest(warnings::add));
     assertEquals(List.of(temp.resolve("snapshots")), synced);
+  }
+
+  @Test
+  void shouldSyncALargeSnapshotInPieces() {
+    final List<Long> lengths = new ArrayList<>();
+    final SnapshotDirectory snapshots =
+        new SnapshotDirectory(temp, CLUSTER, 1, path -> lengths.add(Files.size(path)));
+    lengths.clear();
+
+    snapshots.write(head(9), state(bytes(2 * PIECE_LENGTH)), state(new byte[0]));
+
+    assertEquals(List.of((long) PIECE_LENGTH, 2L * PIECE_LENGTH), lengths);
+  }
+
+  @Test
+  void shouldWriteAHurriedSnapshotBackOnlyAfterTheStateIsReleased() {
+    final List<String> calls = new ArrayList<>();
+    final SnapshotDisk disk =
+        new SnapshotDisk() {
+          @Override
+          public void sync(final Path path) {
+            calls.add("sync");
+          }
+
+          @Override
+          public void writeBack(final Path file) {
+            calls.add("write back");
+          }
+        };
+    final SnapshotDirectory snapshots = new SnapshotDirectory(temp, CLUSTER, 1, disk);
+    calls.clear();
+
+    snapshots.write(head(9), false, state(bytes(2 * PIECE_LENGTH)), state(new byte[0]));
+    assertEquals(List.of(), calls);
+
+    snapshots.admit(snapshots.outgoing(), 9);
+    assertEquals(List.of("write back", "sync", "sync"), calls);
+  }
+
+  @Test
+  void shouldDiscardASnapshotAfterAFailedSyncThatTheStateMachineIgnores() {
+    final List<Path> failed = new ArrayList<>();
+    final SnapshotDisk disk =
+        path -> {
+          if (!path.equals(temp) && failed.isEmpty()) {
+            failed.add(path);
+            throw new IOException("expected");
+          }
+        };
+    final SnapshotDirectory snapshots = new SnapshotDirectory(temp, CLUSTER, 1, disk);
+    final Consumer<SnapshotOutput> careless =
+        output ->
+            assertThrows(
+                UncheckedIOException.class, () -> state(bytes(2 * PIECE_LENGTH)).accept(output));
+
+    assertThrows(
+        SnapshotException.class, () -> snapshots.write(head(9), careless, state(new byte[0])));
+
+    assertEquals(0, temp.toFile().list().length);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.synod.server.internal.storage.snapshot;
 
+import static io.synod.server.internal.storage.datadir.PacedWriter.PIECE_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,9 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +69,7 @@ class SnapshotTransferTest {
   private int refused;
   private long total;
   private long fetched;
+  private SnapshotDisk targetDisk = SnapshotDisk.SYSTEM;
   private long nowNs = System.nanoTime();
 
   @BeforeEach
@@ -101,6 +105,57 @@ class SnapshotTransferTest {
     drive(() -> fetched == INSTANCE);
 
     assertEquals(total, sentBy[1] + sentBy[2]);
+    assertSame();
+  }
+
+  @Test
+  void shouldSyncTheFileInPieces() {
+    final List<Long> lengths = new CopyOnWriteArrayList<>();
+    targetDisk = path -> lengths.add(Files.size(path));
+    start();
+
+    fetcher.look(nowNs += RETRY_NS);
+    drive(() -> fetched == INSTANCE);
+
+    assertEquals(
+        LongStream.rangeClosed(1, total / PIECE_LENGTH).map(i -> i * PIECE_LENGTH).boxed().toList(),
+        lengths);
+  }
+
+  /** The file stays, as it does if the process dies right after the sync. */
+  @Test
+  void shouldNotResumeAfterBytesThatAFailedSyncHasLost() throws IOException {
+    final AtomicBoolean hasFailed = new AtomicBoolean();
+    final AtomicBoolean hasEvicted = new AtomicBoolean();
+    targetDisk =
+        new SnapshotDisk() {
+          @Override
+          public void sync(final Path path) throws IOException {
+            if (!hasFailed.getAndSet(true)) {
+              throw new IOException("expected");
+            }
+          }
+
+          @Override
+          public void delete(final Path file) {}
+
+          @Override
+          public void evict(final Path file) throws IOException {
+            Files.write(file, new byte[PIECE_LENGTH]);
+            hasEvicted.set(true);
+          }
+        };
+    start();
+    fetcher.look(nowNs += RETRY_NS);
+    drive(() -> !failures.isEmpty());
+
+    drive(
+        () -> {
+          fetcher.look(nowNs);
+          return fetched == INSTANCE;
+        });
+
+    assertTrue(hasEvicted.get());
     assertSame();
   }
 
@@ -326,12 +381,7 @@ class SnapshotTransferTest {
     target = new SnapshotDirectory(temp.resolve("target"), CLUSTER, 1);
     fetcher =
         new SnapshotFetcher(
-            settings(3),
-            SnapshotDisk.SYSTEM,
-            new ToServers(),
-            worker,
-            target.incoming(),
-            new Wanting());
+            settings(3), targetDisk, new ToServers(), worker, target.incoming(), new Wanting());
   }
 
   private SnapshotSettings settings(final int nodeId) {
