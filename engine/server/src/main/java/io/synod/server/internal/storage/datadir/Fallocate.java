@@ -64,7 +64,8 @@ public final class Fallocate {
    * @throws IOException if the file cannot be opened.
    */
   static boolean zero(final Path file, final long length) throws IOException {
-    return call(file, ZERO_RANGE, 0, length);
+    // The call would allocate the hole at the end of a segment, which is a quarter of its length.
+    return call(file, ZERO_RANGE, 0, Math.min(length, endOfData(file)));
   }
 
   /**
