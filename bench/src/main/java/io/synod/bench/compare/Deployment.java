@@ -92,7 +92,7 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
         setup.isDurable() ? "durable" : "replicated",
         // The nodes share a disk, and the new node of a large state must need a snapshot.
         "history.max.bytes",
-        setup.stateMb() > 0 ? "1" : "256MiB",
+        setup.stateMb() > 0 ? "1MiB" : "256MiB",
         "mtu",
         Integer.toString(tuning.mtu()),
         "idle.strategy",

@@ -52,8 +52,8 @@ class KeptHistoryTest {
 
   @Test
   void shouldBeginWithAnInstalledSnapshot() {
-    try (TestCluster cluster = start("1", "server", "server", "server")) {
-      final int away = missSnapshots(cluster, 4);
+    try (TestCluster cluster = start("1MiB", "server", "server", "server")) {
+      final int away = missSnapshots(cluster, 12);
       cluster.await("the gap", () -> historyStart(cluster, away) > 0);
       restart(cluster, away);
       cluster.await("the gap after a restart", () -> historyStart(cluster, away) > 0);

@@ -147,7 +147,10 @@ class NodeContextTest {
         "term.length=3145728 | must be a power of two",
         "mtu=992 | must be from 1024 to 65504",
         "mtu=many | must be a whole number",
-        "disk.reserve.bytes=-1 | must be at least 0",
+        "disk.reserve.bytes=-1 | must be 0 or at least 65536 bytes",
+        "disk.reserve.bytes=256 | must be 0 or at least 65536 bytes: add a unit",
+        "snapshot.interval.bytes=1024 | must be 0 or at least 65536 bytes: add a unit",
+        "history.max.bytes=50 | must be 0 or at least 1048576 bytes: add a unit",
         "bootstrap=yes | must be true or false",
         "data.dir= | must not be empty",
         "lease.ms=201 | must be at most election.timeout.ms=200",
@@ -190,7 +193,7 @@ class NodeContextTest {
     final NodeContext context =
         valid()
             .snapshotIntervalBytes(1_000_000)
-            .set("history.max.bytes", 1)
+            .set("history.max.bytes", "1MiB")
             .set("segment.length", 65_536);
     assertContains(
         problems(context.set("journal.max.bytes", 3_131_071)),

@@ -234,7 +234,7 @@ class SnapshotTest {
         context ->
             context
                 .set("segment.length", SEGMENT_LENGTH)
-                .set("history.max.bytes", 1)
+                .set("history.max.bytes", "1MiB")
                 .maxCommandLength(2_048)
                 .snapshotIntervalBytes(INTERVAL),
         roles);

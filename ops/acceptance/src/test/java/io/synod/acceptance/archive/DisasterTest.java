@@ -263,7 +263,7 @@ class DisasterTest {
             "snapshot.interval.bytes",
             "256KiB",
             "history.max.bytes",
-            "1",
+            "1MiB",
             // The expiry of a restored session would change the state hash.
             "session.timeout.ms",
             "10m",

@@ -258,7 +258,8 @@ public final class ArchiveCommand {
         paramLabel = "DURATION",
         required = true,
         converter = DurationConverter.OrZero.class,
-        description = "How far back a restore must remain possible, such as 90d.")
+        description =
+            "How far back a restore must remain possible, such as 90d. It is 0 or at least 1h.")
     private Duration keep;
 
     @Option(names = "--dry-run", description = "Only print where the archive would begin.")
@@ -267,6 +268,11 @@ public final class ArchiveCommand {
     @Override
     int run(final Archive archive, final PrintWriter out) {
       checkWritable();
+      if (!keep.isZero() && keep.toHours() == 0) {
+        throw new UserException(
+            "--keep is less than an hour, so nearly the whole archive would be deleted: give the"
+                + " time in hours or days, such as 90d, or use 0 to keep only the newest snapshot");
+      }
       final long limitMs = Math.max(0, System.currentTimeMillis() - keep.toMillis());
       final SnapshotEntry base = Retention.baseFor(archive, Duration.ofMillis(limitMs).toNanos());
       if (base == null) {

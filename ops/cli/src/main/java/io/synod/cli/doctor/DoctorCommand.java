@@ -10,6 +10,7 @@ import io.synod.cli.Table;
 import io.synod.cli.UserException;
 import io.synod.net.tls.OpenSsl;
 import io.synod.server.common.IdleStrategyType;
+import io.synod.server.internal.config.DataVolume;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.runtime.HostLimits;
 import io.synod.server.internal.storage.datadir.JournalException;
@@ -92,6 +93,9 @@ public final class DoctorCommand implements Callable<Integer> {
     findings.add(HostProbes.pauses(SPIN_NS));
     findings.add(HostChecks.interrupts(system.interrupts() - interrupts));
     findings.add(fileSystem(directory.toAbsolutePath()));
+    if (node != null) {
+      findings.add(HostChecks.volume(DataVolume.of(directory), node));
+    }
     findings.add(HostProbes.fsyncs(directory.toAbsolutePath()));
     if (node != null) {
       findings.replaceAll(each -> adjustForSettings(each, node));

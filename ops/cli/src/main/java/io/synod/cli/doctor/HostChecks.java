@@ -1,5 +1,7 @@
 package io.synod.cli.doctor;
 
+import io.synod.server.internal.config.DataVolume;
+import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.peers.transport.TransportSettings;
 import java.util.List;
 import java.util.Set;
@@ -279,6 +281,10 @@ final class HostChecks {
           type,
           "put data.dir on a disk: a reboot erases this file system and the votes in it");
     }
+    final String problem = new DataVolume(0, type).typeProblem();
+    if (!problem.isEmpty()) {
+      return Finding.change("file system", type, problem);
+    }
     final Matcher version = VERSION.matcher(kernel);
     final int number =
         version.lookingAt()
@@ -291,6 +297,18 @@ final class HostChecks {
         type + ", Linux " + kernel,
         "put data.dir on XFS with Linux 6.6 or later, or on ext4 with 6.16: their 2 MiB"
             + " page-cache folios save most of the page faults of journal appends");
+  }
+
+  /** Checks the size of the data directory's volume, and shows the budgets that follow from it. */
+  static Finding volume(final DataVolume volume, final NodeConfig node) {
+    final NodeConfig fitted = volume.fit(node);
+    final String problem = volume.sizeProblem(fitted);
+    return Finding.of(
+        "volume",
+        problem.isEmpty(),
+        "%d MiB, for segment.length=%d and disk.reserve.bytes=%d"
+            .formatted(volume.bytes() >> 20, fitted.segmentLength(), fitted.diskReserveBytes()),
+        problem);
   }
 
   /**

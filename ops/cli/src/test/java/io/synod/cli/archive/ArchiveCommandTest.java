@@ -97,6 +97,7 @@ class ArchiveCommandTest {
       archiver.awaitEnd(60);
     }
     assertContains("nothing to delete", synod(0, "archive prune --keep=7d " + archive));
+    assertContains("less than an hour", synod(1, "archive prune --keep=90 " + archive));
     assertContains("would begin", synod(0, "archive prune --keep=0 --dry-run " + archive));
     assertContains("from instance 0", synod(0, "archive list " + archive));
     assertContains("the archive begins", synod(0, "archive prune --keep=0 " + archive));

@@ -160,6 +160,7 @@ class DoctorCommandTest {
     assertEquals(Verdict.GOOD, HostChecks.fileSystem("ext4", "6.16.1-generic").verdict());
     assertEquals(Verdict.CHANGE, HostChecks.fileSystem("ext4", "6.8.0").verdict());
     assertEquals(Verdict.CHANGE, HostChecks.fileSystem("tmpfs", "6.18.0").verdict());
+    assertTrue(HostChecks.fileSystem("btrfs", "6.18.0").advice().contains("a full disk"));
   }
 
   @Test

@@ -1,13 +1,11 @@
 package io.synod.server.internal.config;
 
-import io.synod.server.internal.runtime.HostLimits;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The values of the setting {@code history.max.bytes}. */
 final class HistoryBudget {
   static final String AUTO = "auto";
+  static final long MIN_BYTES = 1L << 20;
 
   private static final int FILE_SYSTEM_DIVISOR = 4;
 
@@ -19,7 +17,7 @@ final class HistoryBudget {
   /** Returns the requirement that a text violates, or null. */
   static String check(final String text) {
     try {
-      return text.equals(AUTO) || parse(text) >= 0 ? null : "must be at least 0, or auto";
+      return text.equals(AUTO) ? null : Setting.checkBudget(parse(text), MIN_BYTES);
     } catch (final IllegalArgumentException e) {
       return e.getMessage() + ", or auto";
     }
@@ -34,16 +32,9 @@ final class HistoryBudget {
     if (!text.equals(AUTO)) {
       return parse(text);
     }
-    final Path existing = HostLimits.nearestExisting(directory);
-    final long share = Math.max(1, existing.toFile().getTotalSpace() / FILE_SYSTEM_DIVISOR);
-    try {
-      return Files.getFileStore(existing).type().equals("tmpfs")
-          ? Math.min(share, MAX_IN_MEMORY_BYTES)
-          : share;
-    } catch (final IOException e) {
-      // A chroot may hide the mount point.
-      return share;
-    }
+    final DataVolume volume = DataVolume.of(directory);
+    final long share = Math.max(1, volume.bytes() / FILE_SYSTEM_DIVISOR);
+    return volume.type().equals("tmpfs") ? Math.min(share, MAX_IN_MEMORY_BYTES) : share;
   }
 
   private static long parse(final String text) {

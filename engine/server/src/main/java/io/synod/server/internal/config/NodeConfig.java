@@ -240,7 +240,7 @@ public final class NodeConfig {
     return new NodeIdentity(clusterId(), origin.member(nodeId()), origin, origin);
   }
 
-  private boolean hasData() {
+  boolean hasData() {
     final String path = get(NodeSettings.DATA_DIR);
     return path != null
         && Setting.checkPath(path) == null
@@ -267,7 +267,7 @@ public final class NodeConfig {
     warmUpWorkload = other.warmUpWorkload;
   }
 
-  private <T> NodeConfig with(final Setting<T> setting, final T value) {
+  <T> NodeConfig with(final Setting<T> setting, final T value) {
     final NodeConfig copy = new NodeConfig(this);
     copy.values.put(setting.name(), value);
     return copy;

@@ -1,5 +1,6 @@
 package io.synod.server.internal.config;
 
+import static io.synod.server.internal.config.Setting.budget;
 import static io.synod.server.internal.config.Setting.choice;
 import static io.synod.server.internal.config.Setting.flag;
 import static io.synod.server.internal.config.Setting.number;
@@ -311,13 +312,14 @@ public final class NodeSettings {
   public static final Setting<Long> SEGMENT_LENGTH =
       add(
           number("segment.length", "bytes", 256 * MIB, 64 * KIB, 1024 * MIB),
-          "The length of a journal segment file.");
+          "The length of a journal segment file. The default is lowered to fit a small volume.");
 
   public static final Setting<Long> DISK_RESERVE_BYTES =
       add(
-          number("disk.reserve.bytes", "bytes", 256 * MIB, 0, Long.MAX_VALUE),
+          budget("disk.reserve.bytes", 256 * MIB, 64 * KIB),
           "The disk space that the node leaves free. If the next journal segment does not"
-              + " fit, the node stops voting until space is available.");
+              + " fit, the node stops voting until space is available. The default is lowered to fit"
+              + " a small volume.");
 
   public static final Setting<Long> JOURNAL_MAX_BYTES =
       add(
@@ -328,9 +330,11 @@ public final class NodeSettings {
 
   public static final Setting<Long> SNAPSHOT_INTERVAL_BYTES =
       add(
-          number("snapshot.interval.bytes", "bytes", 1024 * MIB, 0, Long.MAX_VALUE),
+          budget("snapshot.interval.bytes", 1024 * MIB, 64 * KIB),
           "The growth of the log that triggers a snapshot, or 0 for no such trigger. Nodes"
               + " with the same value stagger their snapshots. A rolling restart changes it safely."
+              + " The default is lowered to fit a small volume, and a node that is short of space"
+              + " takes its snapshots earlier."
               + " For an Aeron Cluster service the default is 0, in every profile.");
 
   public static final Setting<Long> SNAPSHOT_INTERVAL_MS =
@@ -341,7 +345,10 @@ public final class NodeSettings {
   public static final Setting<String> HISTORY_MAX_BYTES =
       add(
           Setting.text(
-              "history.max.bytes", "bytes, or auto", HistoryBudget.AUTO, HistoryBudget::check),
+              "history.max.bytes",
+              "bytes, 0 or at least " + HistoryBudget.MIN_BYTES + ", or auto",
+              HistoryBudget.AUTO,
+              HistoryBudget::check),
           "The disk space for older snapshots and log, from which corrected code can rebuild the"
               + " state and a lagging member can catch up. They yield if anything else needs the"
               + " space. The two newest snapshots and their log do not count. If 0, the node keeps"

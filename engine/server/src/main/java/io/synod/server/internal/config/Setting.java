@@ -45,6 +45,23 @@ public record Setting<T>(
         "");
   }
 
+  /** A number of bytes that is 0, or not so small that its unit has surely been forgotten. */
+  static Setting<Long> budget(final String name, final long defaultValue, final long min) {
+    return new Setting<>(
+        name,
+        "bytes, 0 or at least " + min,
+        defaultValue,
+        numberParser("bytes"),
+        value -> checkBudget(value, min),
+        "");
+  }
+
+  static String checkBudget(final long bytes, final long min) {
+    return bytes == 0 || bytes >= min
+        ? null
+        : "must be 0 or at least " + min + " bytes: add a unit, such as MiB or GiB";
+  }
+
   static Setting<Long> powerOfTwo(
       final String name,
       final String unit,

@@ -2,6 +2,7 @@ package io.synod.server.internal.node.host;
 
 import io.synod.api.StateMachine;
 import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.config.DataVolume;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.OverruledSettings;
 import io.synod.server.internal.config.WarmUpMode;
@@ -23,6 +24,7 @@ import io.synod.server.internal.storage.journal.JournalSettings;
 import io.synod.server.internal.storage.journal.RecoveryProgress;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
@@ -62,6 +64,7 @@ public final class NodeLauncher {
       agent = new NodeAgent(config, stateMachine, journals, listener, logger, this::warmUp);
       services.reportNotReady(config, RECOVERING);
       logStart();
+      warnOfVolume();
       NodeWarnings.atStart(PackageSettings.health(config)).forEach(logger::onWarning);
       OverruledSettings.find(config, config.latestConfiguration()).forEach(logger::onWarning);
     } catch (final Throwable e) {
@@ -219,6 +222,13 @@ public final class NodeLauncher {
         config.dataDirectory());
   }
 
+  private void warnOfVolume() {
+    final DataVolume volume = DataVolume.of(config.dataDirectory());
+    Stream.of(volume.sizeProblem(config), volume.typeProblem())
+        .filter(problem -> !problem.isEmpty())
+        .forEach(problem -> logger.onWarning("has an unsuitable disk; " + problem));
+  }
+
   /** Checks the admin settings, or turns HTTP off if the module that serves it cannot run. */
   private NodeConfig withAvailableHttp(final NodeConfig config) {
     final AdminProvider provider = AdminProvider.find().orElse(null);
@@ -243,16 +253,19 @@ public final class NodeLauncher {
   }
 
   /**
-   * Takes the application's name, its version and its snapshot interval from the state machine,
-   * unless they are set.
+   * Takes the application's name, its version and its snapshot interval from the state machine, and
+   * its budgets from the volume, unless they are set.
    */
   private static NodeConfig withDefaultsOf(final StateMachine machine, final NodeConfig validated) {
     final SupportedVersions versions = SupportedVersions.of(machine);
+    final DataVolume volume = DataVolume.of(validated.dataDirectory());
     final NodeConfig config =
-        validated
+        volume
+            .fit(validated)
             .withDefaultsOf(machine.declaration().snapshotPolicy())
             .withDefaultApplicationName(NodeConfig.applicationNameOf(machine.getClass()))
             .withDefaultApplicationVersion(versions.max());
+    volume.checkNewNode(config);
     if (config.bootstrap() && config.hasIdentity() && config.self().member().isLearner()) {
       final int version = config.configuration().agreed().applicationVersion();
       if (!versions.contains(version)) {

@@ -6,6 +6,7 @@ import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.VoteStore;
+import io.synod.server.internal.config.DataVolume;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeIdentity;
 import io.synod.server.internal.config.NodeSettings;
@@ -75,7 +76,8 @@ public final class RestoredData {
     final SnapshotMetadata origin = source.end();
     check(config, origin.clusterId());
     final NodeConfig named =
-        config
+        DataVolume.of(config.dataDirectory())
+            .fit(config)
             .withDefaultApplicationName(origin.application())
             .withDefaultApplicationVersion(origin.applicationVersion());
     checkVersions(named, origin);
@@ -114,6 +116,8 @@ public final class RestoredData {
               + " is the id of the cluster that is restored, whose restarted clients would mistake the new cluster for their own: set another id for all nodes and clients, such as cluster.id="
               + (formerClusterId + 1));
     }
+    final DataVolume volume = DataVolume.of(directory);
+    volume.checkNewNode(volume.fit(config));
     // Certificates are checked against each other and not against cluster.id, so they stay valid.
     final String address = config.ownEndpoint().toString();
     if (config.tls() != null && !config.tls().own().name().equalsIgnoreCase(address)) {

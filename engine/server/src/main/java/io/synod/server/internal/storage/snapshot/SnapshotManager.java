@@ -449,7 +449,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     final long bytes = settings.intervalBytes();
     final long ns = settings.intervalNs();
     return (bytes > 0 && compactor.bytesSinceNewest() >= bytes)
-        || (ns > 0 && nowNs - storedNs >= ns);
+        || (ns > 0 && nowNs - storedNs >= ns)
+        || (settings.hasInterval() && store.isShortOfSpace());
   }
 
   /**

@@ -27,6 +27,9 @@ final class SnapshotSaver {
   /** A node that lags by more instances postpones its snapshot. */
   private static final long MAX_LAG = 4096;
 
+  /** Turns for lack of space are at least this fraction of the journal's length apart. */
+  private static final int MIN_GROWTH_DIVISOR = 16;
+
   /**
    * The stages of a turn.
    *
@@ -96,6 +99,13 @@ final class SnapshotSaver {
   private CompletableFuture<Long> rescue;
 
   private long rescuedAt = -1;
+
+  /** The length of the log at the last turn, save or copy. */
+  private long logBytesAtTurn;
+
+  /** What has caused the current turn, for the log. */
+  private String trigger = "";
+
   private long nowNs;
   private long saveStartNs;
 
@@ -140,6 +150,7 @@ final class SnapshotSaver {
     isAlone = learners.size() == 1 && index == 0;
     schedule.divide(Math.max(1, learners.size()), index < 0 ? Integer.MAX_VALUE : index);
     schedule.start(logBytes, applier.clusterTimeNs());
+    logBytesAtTurn = logBytes;
   }
 
   void tick(final long nowNs) {
@@ -153,7 +164,7 @@ final class SnapshotSaver {
       reschedule(schedule.logBytes());
     }
     if (isOwnTurn && state != State.SAVING && instance > owner.newest()) {
-      state = wantsCopy() ? State.OVERDUE : State.DUE;
+      beginTurn(schedule.trigger());
       takeIfDue();
     }
   }
@@ -161,6 +172,7 @@ final class SnapshotSaver {
   /** Ends the turn, because a newer snapshot has arrived from a peer. */
   void onCopied() {
     warning = "";
+    logBytesAtTurn = schedule.logBytes();
     if (state != State.SAVING) {
       state = State.IDLE;
     }
@@ -188,6 +200,9 @@ final class SnapshotSaver {
     final CompletableFuture<Long> request = isBusy() ? null : requests.get();
     if (request != null) {
       serve(request, "on request");
+    }
+    if (state != State.SAVING && needsExtraTurn()) {
+      beginTurn("because its journal is short of space");
     }
     takeIfDue();
   }
@@ -248,6 +263,25 @@ final class SnapshotSaver {
         settings.clusterId(), settings.application(), instance, machine, applier);
   }
 
+  private void beginTurn(final String cause) {
+    state = wantsCopy() ? State.OVERDUE : State.DUE;
+    trigger = cause;
+    logBytesAtTurn = schedule.logBytes();
+  }
+
+  /**
+   * Whether the space may run out before the regular turns let the node compact its journal, which
+   * takes two snapshots. A snapshot is not worth its space if it is longer than the log that it
+   * releases.
+   */
+  private boolean needsExtraTurn() {
+    final long growth = schedule.logBytes() - logBytesAtTurn;
+    return settings.hasInterval()
+        && growth > Math.max(owner.newestLength(), store.maxBytes() / MIN_GROWTH_DIVISOR)
+        && growth > store.spareBytes() / 2
+        && store.isShortOfSpace();
+  }
+
   private boolean isBusy() {
     return state == State.SAVING || task.isInProgress() || replay.phase().isChecking();
   }
@@ -299,7 +333,7 @@ final class SnapshotSaver {
       // A leader that gets no copy lets its log grow, and pauses its clients only as a last resort.
       state = State.COPYING;
     } else if (maySave()) {
-      take(schedule.trigger());
+      take(trigger);
     }
   }
 
@@ -348,6 +382,7 @@ final class SnapshotSaver {
     logger.onInfo(Kind.SNAPSHOT, "is taking a snapshot at instance {} {}", instance, cause);
     replay.onSaving();
     state = State.SAVING;
+    logBytesAtTurn = schedule.logBytes();
     saveStartNs = nowNs;
     lastSaveNs = 0;
     // Clients wait for the leader's snapshot, so it runs at full speed.

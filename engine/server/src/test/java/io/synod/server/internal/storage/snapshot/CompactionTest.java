@@ -128,6 +128,33 @@ class CompactionTest {
     assertTrue(intervals <= 2, () -> "intervals=" + intervals);
   }
 
+  @Test
+  void shouldCompactBeforeItsTurnIfTheSpaceRunsShort() {
+    start(SERVERS, 1L << 30, 2, 6);
+    for (long instance = 1; instance * VALUE_LENGTH < 20 * SEGMENT_LENGTH; instance++) {
+      journal.doSlowWork(nowNs += LONG_NS);
+      follow(instance);
+      assertEquals(instance, replica.status().appliedThrough());
+      spareBytes = journal.spareBytes();
+      snapshots.onApplied(instance, VALUE_LENGTH);
+      snapshots.doSlowWork(nowNs);
+      work(ofState);
+      work(ofFiles);
+    }
+  }
+
+  @Test
+  void shouldLookForACopyOnAWitnessIfTheSpaceRunsShort() {
+    start(WITH_WITNESS, 1L << 30, 2, 0);
+    follow(1);
+    pass(RETRY_NS);
+    assertFalse(isAsked);
+
+    spareBytes = 1;
+    pass(RETRY_NS);
+    assertTrue(isAsked);
+  }
+
   /** There is no leader in that state, and only a snapshot can free space. */
   @Test
   void shouldFreeSpaceOnASnapshotRequestIfAllNodesAreFull() {
