@@ -240,8 +240,14 @@ final class S3Store implements ObjectStore {
                 r.bucket(bucket)
                     .prefix(prefix + folder)
                     .startAfter(after.isEmpty() ? null : prefix + after))) {
-      if (!page.contents().isEmpty()) {
-        return page.contents().stream().map(o -> o.key().substring(prefix.length())).toList();
+      // In a versioned bucket SeaweedFS repeats the name after which it should start.
+      final List<String> names =
+          page.contents().stream()
+              .map(o -> o.key().substring(prefix.length()))
+              .filter(name -> !name.equals(after))
+              .toList();
+      if (!names.isEmpty()) {
+        return names;
       }
     }
     return List.of();

@@ -24,8 +24,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Writes an archive to a model of a versioned bucket, whose listings step over delete markers. */
+@Timeout(60)
 class VersionedBucketTest {
   private static final Map<String, String> PROPERTIES =
       Map.of("aws.accessKeyId", "a", "aws.secretAccessKey", "b");
@@ -140,7 +142,8 @@ class VersionedBucketTest {
         listedMarkers.incrementAndGet();
       }
     }
-    return objects.tailMap(after, false).keySet().stream()
+    // SeaweedFS includes the name itself.
+    return objects.tailMap(after, true).keySet().stream()
         .filter(name -> name.startsWith(prefix))
         .map(name -> "<Contents><Key>" + name + "</Key></Contents>")
         .collect(Collectors.joining("", "<ListBucketResult>", "</ListBucketResult>"))
