@@ -1,5 +1,8 @@
 package io.synod.server.internal.config;
 
+import io.synod.server.internal.runtime.HostLimits;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The values of the setting {@code history.max.bytes}. */
@@ -32,9 +35,16 @@ final class HistoryBudget {
     if (!text.equals(AUTO)) {
       return parse(text);
     }
-    final DataVolume volume = DataVolume.of(directory);
-    final long share = Math.max(1, volume.bytes() / FILE_SYSTEM_DIVISOR);
-    return volume.type().equals("tmpfs") ? Math.min(share, MAX_IN_MEMORY_BYTES) : share;
+    final Path existing = HostLimits.nearestExisting(directory);
+    final long share = Math.max(1, existing.toFile().getTotalSpace() / FILE_SYSTEM_DIVISOR);
+    try {
+      return Files.getFileStore(existing).type().equals("tmpfs")
+          ? Math.min(share, MAX_IN_MEMORY_BYTES)
+          : share;
+    } catch (final IOException e) {
+      // A chroot may hide the mount point.
+      return share;
+    }
   }
 
   private static long parse(final String text) {
