@@ -6,23 +6,20 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.server.internal.node.startup.Founding;
 import io.synod.server.internal.storage.datadir.Directories;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,6 +47,9 @@ public final class Archive implements AutoCloseable {
   private final String application;
   private final Configuration origin;
   private final List<Long> revoked;
+
+  /** The name of the last mark that {@link #markEnd} has stored, or null. */
+  private volatile String endMark;
 
   Archive(
       final ObjectStore store,
@@ -289,14 +289,7 @@ public final class Archive implements AutoCloseable {
 
   private static OutputStream create(final Path file) {
     try {
-      return Channels.newOutputStream(
-          Files.newByteChannel(
-              file,
-              Set.of(
-                  StandardOpenOption.CREATE,
-                  StandardOpenOption.TRUNCATE_EXISTING,
-                  StandardOpenOption.WRITE),
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+      return PacedWriter.create(file);
     } catch (final IOException e) {
       throw new ArchiveException(
           Kind.FATAL, "cannot write " + file + ": " + Directories.reason(e), e);
@@ -410,12 +403,18 @@ public final class Archive implements AutoCloseable {
   void markEnd(final long instance) {
     final Mark mark = new Mark(Catalog.Type.END, instance, instance);
     mark.put(store);
-    for (final String name : store.list(Catalog.FOLDER, Catalog.FOLDER + "end-")) {
+    // A listing may have to step over the delete markers of all earlier marks, so it is done once.
+    final String previous = endMark;
+    for (final String name :
+        previous == null
+            ? store.list(Catalog.FOLDER, Catalog.FOLDER + "end-")
+            : List.of(previous)) {
       if (name.compareTo(mark.name()) >= 0) {
         break;
       }
-      store.delete(name);
+      store.discard(name);
     }
+    endMark = mark.name();
   }
 
   /** Lists the chunks that end after an instance, by their first instance. */

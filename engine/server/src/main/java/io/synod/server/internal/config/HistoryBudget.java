@@ -8,6 +8,7 @@ import java.nio.file.Path;
 /** The values of the setting {@code history.max.bytes}. */
 final class HistoryBudget {
   static final String AUTO = "auto";
+  static final long MIN_BYTES = 1L << 20;
 
   private static final int FILE_SYSTEM_DIVISOR = 4;
 
@@ -19,7 +20,7 @@ final class HistoryBudget {
   /** Returns the requirement that a text violates, or null. */
   static String check(final String text) {
     try {
-      return text.equals(AUTO) || parse(text) >= 0 ? null : "must be at least 0, or auto";
+      return text.equals(AUTO) ? null : Setting.checkBudget(parse(text), MIN_BYTES);
     } catch (final IllegalArgumentException e) {
       return e.getMessage() + ", or auto";
     }

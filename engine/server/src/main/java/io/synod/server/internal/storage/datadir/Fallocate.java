@@ -20,6 +20,7 @@ public final class Fallocate {
   private static final int ZERO_RANGE = 16;
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
+  private static final int FADV_DONTNEED = 4;
 
   private static final int AT_FDCWD = -100;
   private static final int STATX_BLOCKS = 0x400;
@@ -63,7 +64,8 @@ public final class Fallocate {
    * @throws IOException if the file cannot be opened.
    */
   static boolean zero(final Path file, final long length) throws IOException {
-    return call(file, ZERO_RANGE, 0, length);
+    // The call would allocate the hole at the end of a segment, which is a quarter of its length.
+    return call(file, ZERO_RANGE, 0, Math.min(length, endOfData(file)));
   }
 
   /**
@@ -96,6 +98,14 @@ public final class Fallocate {
     } finally {
       libc.close(descriptor);
     }
+  }
+
+  /** Drops the clean pages of a file from the page cache, so that reads show what the disk has. */
+  public static void evict(final Path file) throws IOException {
+    final Libc libc = NativeLibraries.load();
+    final int descriptor = open(file, Libc.O_RDONLY);
+    libc.posix_fadvise(descriptor, 0, 0, FADV_DONTNEED);
+    libc.close(descriptor);
   }
 
   /** Returns the length of a file's blocks, or the file's own length if the host does not tell. */
@@ -139,7 +149,7 @@ public final class Fallocate {
     }
   }
 
-  private static int open(final Path file, final int how) throws IOException {
+  static int open(final Path file, final int how) throws IOException {
     final int descriptor = NativeLibraries.load().open(file.toString(), how);
     if (descriptor < 0) {
       throw new IOException(
