@@ -6,17 +6,16 @@ import io.aeron.archive.CatalogView;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.MappedByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.MutableReference;
@@ -40,6 +39,7 @@ record ArchiveRecording(
     int segmentLength,
     int termLength,
     int mtu) {
+  private static final int READ_LENGTH = 64 * 1024;
 
   /** Receives a reassembled message at index 0 of a buffer, and the position after it. */
   @FunctionalInterface
@@ -164,43 +164,36 @@ record ArchiveRecording(
       final Path file, final long base, final long from, final Assembler assembler)
       throws IOException {
     requireIntact(Files.exists(file), file, from);
-    try (FileChannel channel = FileChannel.open(file)) {
-      final MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
-      try {
-        return readFrames(new UnsafeBuffer(mapped), file, base, from, assembler);
-      } finally {
-        BufferUtil.free(mapped);
-      }
-    }
-  }
-
-  private long readFrames(
-      final UnsafeBuffer segment,
-      final Path file,
-      final long base,
-      final long from,
-      final Assembler assembler)
-      throws IOException {
-    final DataHeaderFlyweight frame = new DataHeaderFlyweight();
+    final long size = Files.size(file);
+    final byte[] header = new byte[HEADER_LENGTH];
+    final DataHeaderFlyweight frame = new DataHeaderFlyweight(new UnsafeBuffer(header));
     final long end = stop < 0 ? base + segmentLength : Math.min(stop, base + segmentLength);
     long position = from;
-    while (position < end && assembler.wantsFrameAt(position)) {
-      final int offset = (int) (position - base);
-      requireIntact(offset + HEADER_LENGTH <= segment.capacity(), file, position);
-      frame.wrap(segment, offset, HEADER_LENGTH);
-      final int length = frame.frameLength();
-      if (length == 0 && stop < 0) {
-        break;
-      }
-      requireIntact(
-          length >= HEADER_LENGTH
-              && length <= segment.capacity() - offset
-              && frame.termOffset() == (position & (termLength - 1)),
-          file,
-          position);
-      position += BitUtil.align(length, FrameDescriptor.FRAME_ALIGNMENT);
-      if (frame.headerType() == DataHeaderFlyweight.HDR_TYPE_DATA) {
-        assembler.onFrame(frame, segment, offset + HEADER_LENGTH, position);
+    // A mapping would turn a bad sector into SIGBUS, and a stream turns it into an exception.
+    try (DataInputStream input =
+        new DataInputStream(new BufferedInputStream(Files.newInputStream(file), READ_LENGTH))) {
+      long read = base;
+      while (position < end && assembler.wantsFrameAt(position)) {
+        final long remaining = size - (position - base);
+        requireIntact(remaining >= HEADER_LENGTH, file, position);
+        input.skipNBytes(position - read);
+        input.readFully(header);
+        read = position + HEADER_LENGTH;
+        final int length = frame.frameLength();
+        if (length == 0 && stop < 0) {
+          break;
+        }
+        requireIntact(
+            length >= HEADER_LENGTH
+                && length <= remaining
+                && frame.termOffset() == (position & (termLength - 1)),
+            file,
+            position);
+        position += BitUtil.align(length, FrameDescriptor.FRAME_ALIGNMENT);
+        if (frame.headerType() == DataHeaderFlyweight.HDR_TYPE_DATA) {
+          assembler.onFrame(frame, input, position);
+          read += length - HEADER_LENGTH;
+        }
       }
     }
     return position;
@@ -233,16 +226,15 @@ record ArchiveRecording(
     }
 
     void onFrame(
-        final DataHeaderFlyweight frame,
-        final DirectBuffer segment,
-        final int offset,
-        final long position) {
+        final DataHeaderFlyweight frame, final DataInputStream payload, final long position)
+        throws IOException {
       final int payloadLength = frame.frameLength() - HEADER_LENGTH;
       if ((frame.flags() & DataHeaderFlyweight.BEGIN_FLAG) != 0) {
         // A leader may have failed in the middle of the previous message.
         length = 0;
       }
-      message.putBytes(length, segment, offset, payloadLength);
+      message.checkLimit(length + payloadLength);
+      payload.readFully(message.byteArray(), length, payloadLength);
       length += payloadLength;
       if ((frame.flags() & DataHeaderFlyweight.END_FLAG) != 0) {
         handler.onMessage(message, length, frame.reservedValue(), position);
