@@ -495,6 +495,7 @@ public final class Journal implements LogStore, AutoCloseable {
       wantNext();
     }
     final TruncationMark mark = retained.mark(state.promised, state.gapThrough());
+    maps.releaseBefore(mark.firstSegment());
     return new Truncation(
         host.disk(),
         settings.directory(),

@@ -107,6 +107,15 @@ public final class SegmentMaps implements AutoCloseable {
     lastUsed[oldest] = ++uses;
   }
 
+  /** Unmaps the segments before a number. A deleted file keeps its blocks while it is mapped. */
+  void releaseBefore(final long number) {
+    for (int i = 0; i < CAPACITY; i++) {
+      if (numbers[i] < number) {
+        release(i);
+      }
+    }
+  }
+
   @Override
   public void close() {
     for (int i = 0; i < CAPACITY; i++) {

@@ -1,6 +1,7 @@
 package io.synod.server.internal.node.host;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.SynodClient;
@@ -108,6 +109,17 @@ class UnusualHostTest {
     assertTrue(output.contains(DONE), output);
   }
 
+  @Test
+  @Tag("slow")
+  void shouldFitTheDefaultsToASmallVolumeAndRefuseATinyOne() throws Exception {
+    final String mounts =
+        "mkdir small tiny && mount -t tmpfs -o size=64m small small"
+            + " && mount -t tmpfs -o size=16m tiny tiny";
+    final String output = run(SmallVolumes.class, mounts);
+
+    assertTrue(output.contains(DONE), output);
+  }
+
   /** Runs a main class, after shell commands in a private mount namespace if there are any. */
   private String run(final Class<?> main, final String mounts, final String... flags)
       throws IOException, InterruptedException {
@@ -160,6 +172,31 @@ class UnusualHostTest {
         cluster.await("a full segment", () -> cluster.node(1).notReadyReason().isEmpty());
         cluster.connect(cluster.clientContext(1));
         cluster.await("a session", () -> cluster.metric(1, Metric.SESSIONS) == 1);
+      }
+      System.out.println(DONE);
+    }
+  }
+
+  /** Commits twice as many bytes as the volume holds. */
+  static final class SmallVolumes {
+    private SmallVolumes() {}
+
+    public static void main(final String[] arguments) {
+      final Path tiny = Path.of(arguments[0], "tiny");
+      try (TestCluster cluster = new TestCluster(tiny, BASE_PORT, "server")) {
+        final String problem =
+            assertThrows(IllegalArgumentException.class, () -> cluster.startAll(1)).getMessage();
+        assertTrue(problem.contains("enlarge the volume"), problem);
+      }
+      final Path small = Path.of(arguments[0], "small");
+      try (TestCluster cluster = TestCluster.ofServers(small, BASE_PORT, 1)) {
+        final SynodClient client = cluster.connect(cluster.clientContext(1));
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[32 * 1024]);
+        for (int i = 1; i <= 4096; i++) {
+          final int count = i;
+          cluster.await("an offer", () -> client.offer(command, 0, command.capacity()) > 0);
+          cluster.await("a commit", () -> cluster.machine(1).commands() == count);
+        }
       }
       System.out.println(DONE);
     }
