@@ -280,8 +280,7 @@ public final class SnapshotDirectory {
                 + instance);
       }
       final long length = length(part);
-      disk.move(part, file(instance));
-      disk.sync(directory);
+      publish(part, instance);
       verified.removeIf(each -> each.instance() == instance);
       verified.add(head);
       verified.sort(Comparator.comparingLong(SnapshotMetadata::instance));
@@ -318,6 +317,20 @@ public final class SnapshotDirectory {
   /** Returns the length in bytes of the newest verified snapshot. */
   long newestLength() {
     return newestLength;
+  }
+
+  /** A name whose sync has failed must not stay, because the next start would believe it. */
+  private void publish(final Path part, final long instance) throws IOException {
+    final boolean isNew = !disk.exists(file(instance));
+    disk.move(part, file(instance));
+    try {
+      disk.sync(directory);
+    } catch (final IOException ex) {
+      if (isNew) {
+        CloseHelper.quietClose(() -> disk.delete(file(instance)));
+      }
+      throw ex;
+    }
   }
 
   private long length(final Path file) throws IOException {

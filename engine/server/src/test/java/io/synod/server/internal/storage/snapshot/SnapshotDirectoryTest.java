@@ -298,6 +298,11 @@ class SnapshotDirectoryTest {
         SnapshotPart.NONE,
         SnapshotReader.intactPart(SnapshotDisk.SYSTEM, snapshots.incoming(), CLUSTER));
     assertEquals(0, snapshots.coveredThrough());
+
+    Files.copy(source.file(9), snapshots.incoming());
+    failing.add(temp.resolve("snapshots"));
+    assertThrows(SnapshotException.class, () -> snapshots.admit(snapshots.incoming(), 9));
+    assertTrue(Files.notExists(snapshots.file(9)), "its name may not be durable");
   }
 
   /** Otherwise the node would not learn of the new snapshot, and would offer a deleted one. */
