@@ -23,8 +23,8 @@ final class SnapshotFileMutants {
           mutant("name of a snapshot not synced", "the log is truncated only at a durable snapshot")
               .edit(
                   "SnapshotDirectory",
-                  "      disk.sync(directory);\n      verified.removeIf",
-                  "      verified.removeIf"),
+                  "publish(part, instance);",
+                  "disk.move(part, file(instance));"),
           mutant(
                   "snapshot not read back",
                   "the log is truncated only below a snapshot that was verified")

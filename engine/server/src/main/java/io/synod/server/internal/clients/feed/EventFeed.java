@@ -319,7 +319,14 @@ public final class EventFeed implements AutoCloseable {
     if (order != null) {
       worker.join();
     }
-    CloseHelper.closeAll(server, requests, queue, spill);
+    CloseHelper.closeAll(server, requests, this::syncAtEnd, queue, spill);
+  }
+
+  private void syncAtEnd() {
+    if (queue != null && problem.isEmpty()) {
+      // After a failure, the next start puts the queue in doubt.
+      CloseHelper.quietClose(() -> queue.closeSynced(disk));
+    }
   }
 
   /** A feed that has failed or has no disk space cannot take the place of another, either. */

@@ -346,6 +346,18 @@ final class EventQueue implements AutoCloseable {
     syncer.close();
   }
 
+  /**
+   * Closes the queue and syncs it. Its files then need no page cache, so the next start need not
+   * know whether the volume has stayed mounted.
+   */
+  void closeSynced(final Disk disk) throws IOException {
+    if (!isInDoubt()) {
+      closeQueue();
+      syncer.sync(disk);
+      Files.writeString(settings.directory().resolve(BOOT), Host.systemBootId());
+    }
+  }
+
   private void closeQueue() {
     Closeable.closeQuietly(appender, queue);
     // By default, Chronicle unmaps and closes files later, on a thread of its own.

@@ -3,6 +3,7 @@ package io.synod.server.internal.clients.feed;
 import io.synod.server.internal.runtime.UninterruptibleFiles;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import io.synod.server.internal.storage.journal.SegmentRewriter;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -105,9 +106,23 @@ final class EventSyncer implements AutoCloseable {
     channels.keySet().forEach(this::onDeleted);
   }
 
+  /**
+   * All events since the last snapshot may be unwritten, and one fsync of them would stall votes.
+   */
+  private static void writeBack(final Path file) throws IOException {
+    try {
+      PacedWriter.writeBack(file);
+    } catch (final IOException e) {
+      if (!Files.notExists(file)) {
+        throw e;
+      }
+    }
+  }
+
   private void sync(final Disk disk, final int cycle) throws IOException {
     final Path file = EventFile.path(directory, cycle);
     final boolean mayGrow = cycle >= newest;
+    writeBack(file);
     // The channel is taken out, because closing it would make the appending thread wait.
     final FileChannel channel = channels.remove(cycle);
     if (channel == null) {

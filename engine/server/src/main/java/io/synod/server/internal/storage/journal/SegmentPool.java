@@ -25,6 +25,9 @@ final class SegmentPool {
   private static final String SUFFIX = ".spare";
   private static final int METADATA_LENGTH = 128 * 1024;
 
+  /** Chronicle's smallest block can make the file of a short segment this much longer. */
+  private static final int MAX_PADDING = 8 * 1024 * 1024;
+
   private final Disk disk;
   private final Path directory;
   private final int allocated;
@@ -71,7 +74,9 @@ final class SegmentPool {
     }
     boolean isKept = false;
     try {
-      if (Files.size(segment) >= allocated) {
+      final long size = Files.size(segment);
+      // After segment.length was lowered, a much longer file would waste its space for ever.
+      if (size >= allocated && size <= 2L * allocated + MAX_PADDING) {
         Files.move(segment, spare, StandardCopyOption.ATOMIC_MOVE);
         // A power loss must not bring the old name back once the records are gone.
         disk.sync(segment.getParent());

@@ -558,6 +558,20 @@ class EventQueueTest {
   }
 
   @Test
+  void shouldNotDependOnTheMountAfterASyncedClose() throws IOException {
+    try (EventQueue queue = open()) {
+      append(queue, 1, 10, 10);
+      queue.closeSynced(Disk.SYSTEM);
+    }
+    final Path boot = directory.resolve("boot");
+    Files.writeString(boot, Files.readString(boot).replaceFirst(" .*", " another-mount"));
+
+    try (EventQueue queue = open()) {
+      assertFalse(queue.isInDoubt());
+    }
+  }
+
+  @Test
   void shouldNotTakeAFileThatItCannotExamineForMissing() throws IOException {
     try (EventQueue queue = open()) {
       append(queue, 1, 10, 10);

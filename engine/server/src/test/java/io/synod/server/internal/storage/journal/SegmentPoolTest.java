@@ -1,6 +1,7 @@
 package io.synod.server.internal.storage.journal;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,13 @@ class SegmentPoolTest {
   @TempDir private Path data;
 
   /** Recovery would find old records beyond the new length, and refuse them as out of sequence. */
+  @Test
+  void shouldRefuseAFileOfAMuchLongerSegment() throws IOException {
+    final SegmentPool pool = new SegmentPool(Disk.SYSTEM, data, ALLOCATED, 1);
+
+    assertFalse(pool.offer(Files.write(data.resolve("old.cq4"), new byte[16 << 20])));
+  }
+
   @Test
   void shouldLeaveNothingOfALongerSegment() throws IOException {
     final SegmentPool pool = new SegmentPool(Disk.SYSTEM, data, ALLOCATED, 1);
