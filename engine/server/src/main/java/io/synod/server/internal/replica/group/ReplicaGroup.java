@@ -178,7 +178,6 @@ public final class ReplicaGroup implements AutoCloseable {
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, quarantine, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
-
     clusterClock =
         new ClusterClock(
             peerClocks, config.maxClockSkewNs(), applier::clusterTimeNs, logger::onWarning);
@@ -189,9 +188,6 @@ public final class ReplicaGroup implements AutoCloseable {
             applier.systemState().timers(), applier.timerLimit(), proposer, clusterClock);
     minority = new MinorityCheck(nodeId, replica, encoder::dissent);
     lifecycle = createLifecycle();
-    if (!config.isRoleDependent()) {
-      lifecycle.dissentListener(value -> minority.onOwnDissent(value, applier.instance()));
-    }
     divergence = createDivergenceDetector(members, encoder, listener);
     replay = new ReplayGuard(replica, store, applier, divergence, env.code(), minority, config);
     snapshots = createSnapshotManager(stateMachine, env);
@@ -690,15 +686,20 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   private LifecycleInvoker createLifecycle() {
-    return new LifecycleInvoker(
-        applier.code(),
-        nodeId,
-        isLearner,
-        () ->
-            Math.min(
-                config.frontend().maxCommandLength(),
-                replica.status().configuration().agreed().maxCommandLength()),
-        proposer::appendLeaderMessage);
+    final LifecycleInvoker created =
+        new LifecycleInvoker(
+            applier.code(),
+            nodeId,
+            isLearner,
+            () ->
+                Math.min(
+                    config.frontend().maxCommandLength(),
+                    replica.status().configuration().agreed().maxCommandLength()),
+            proposer::appendLeaderMessage);
+    if (!config.isRoleDependent()) {
+      created.dissentListener(value -> minority.onOwnDissent(value, applier.instance()));
+    }
+    return created;
   }
 
   private CommandProposer createProposer() {
