@@ -59,7 +59,8 @@ public record ReplayStart(Path file, SnapshotMetadata head, Consumer<String> mis
     err.println(
         "starting after instance "
             + start.instance()
-            + ": the source has no earlier state. If that snapshot is faulty, use a source with more history");
+            + ": the source has no earlier state. If that snapshot is faulty, use a source with more history."
+            + " In a data directory, synod journal verify shows whether older log is damaged");
     return start;
   }
 
