@@ -8,7 +8,7 @@ public enum DropReason {
   MALFORMED,
   /** The message's schema version is older than this build supports. */
   UNSUPPORTED_VERSION,
-  /** The message has a type that a later version has added. */
+  /** The message has a type that another version has added or retired. */
   UNKNOWN_TYPE,
   /** The message belongs to another cluster. */
   FOREIGN_CLUSTER,

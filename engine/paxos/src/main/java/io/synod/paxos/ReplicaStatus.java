@@ -60,10 +60,6 @@ public final class ReplicaStatus {
     return state.transitions.isTransferringLeadership();
   }
 
-  /** Returns true if this leader takes no values, because it is about to propose a change. */
-  public boolean isDrainingForChange() {
-    return state.transitions.isDrainingForChange();
-  }
 
   /** Returns true if this node may lead, and can exchange messages with enough acceptors. */
   public boolean canWinElection() {

@@ -68,9 +68,6 @@ final class RoleTransitions {
     return isDraining || transfer.isActive();
   }
 
-  boolean isDrainingForChange() {
-    return isDraining;
-  }
 
   /** See {@link Replica#drain}. */
   void drain(final boolean value) {

@@ -1,5 +1,6 @@
 package io.synod.server;
 
+import io.synod.client.QueryResult;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -104,44 +105,44 @@ class SlowCallbackTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldLoseOnlyOneNodeToASeriesOfHangingQueries(final boolean isInAuthoriser) {
+  void shouldAnswerOnTheOtherNodesWhileAQueryHangsAFollower(final boolean isInAuthoriser) {
     final CompletableFuture<Void> release = new CompletableFuture<>();
     final Runnable hang =
         () -> {
-          slowCalls.incrementAndGet();
-          release.join();
+          if (slowCalls.incrementAndGet() == 1) {
+            release.join();
+          }
         };
-    try (TestCluster cluster = cluster(ELECTION_TIMEOUT_MS);
-        AsyncClient client = AsyncClient.launch(cluster.clientContext(1, 2, 3))) {
+    try (TestCluster cluster = cluster(60_000)) {
+      final int leader = cluster.awaitLeader();
+      final int hung = leader % 3 + 1;
       if (isInAuthoriser) {
         whenAuthorising = hang;
       } else {
-        IntStream.of(1, 2, 3).forEach(id -> cluster.machine(id).whenAsked(hang));
+        cluster.machine(hung).whenAsked(hang);
       }
-      try {
-        for (int attempt = 0; attempt < 5; attempt++) {
-          request.putInt(0, attempt);
-          assertQuarantined(client);
+      final SynodClient culprit = cluster.connect(cluster.clientContext(hung).readOnly(true));
+      try (AsyncClient writer = AsyncClient.launch(cluster.clientContext(leader));
+          AsyncClient reader =
+              AsyncClient.launch(cluster.clientContext(hung % 3 + 1).readOnly(true))) {
+        cluster.await(
+            "an accepted offer",
+            () -> culprit.offerQuery(request, 0, 8, ReadConsistency.STALE) > 0);
+        cluster.await("the hang", () -> slowCalls.get() == 1);
+
+        final long before = writer.query(request, 0, 8, ReadConsistency.STALE, PATIENCE).instance();
+        writer.call(request, 0, 8, PATIENCE);
+        for (final AsyncClient client : List.of(writer, reader)) {
+          final QueryResult result =
+              client.query(request, 0, 8, ReadConsistency.LINEARIZABLE, PATIENCE);
+          assertTrue(result.instance() > before);
         }
-        try (AsyncClient other = AsyncClient.launch(cluster.clientContext(1, 2, 3))) {
-          request.putInt(0, -1);
-          assertQuarantined(other);
-        }
-        client.call(request, 0, 8, PATIENCE);
-        assertEquals(1, slowCalls.get());
       } finally {
         release.complete(null);
       }
     }
   }
 
-  private void assertQuarantined(final AsyncClient client) {
-    final RejectedException rejection =
-        assertThrows(
-            RejectedException.class,
-            () -> client.query(request, 0, 8, ReadConsistency.STALE, PATIENCE));
-    assertTrue(rejection.getMessage().contains("quarantine"), rejection::getMessage);
-  }
 
   private String authorise(final Authoriser.Operation operation) {
     if (operation == Authoriser.Operation.QUERY) {

@@ -1,5 +1,6 @@
 package io.synod.server.compatibility;
 
+import java.util.Set;
 import io.synod.server.compatibility.SbeSchema.Block;
 import io.synod.server.compatibility.SbeSchema.Field;
 import java.util.ArrayList;
@@ -7,6 +8,13 @@ import java.util.List;
 
 /** Finds the differences between two versions of a schema that would break a reader of either. */
 final class ExtensionRules {
+  /**
+   * A node ignores a peer's message of an unknown type, so one that needs no answer can be retired.
+   * These are the names of such messages, of their samples and of the enums that only they used.
+   */
+  static final Set<String> RETIRED =
+      Set.of("SlowQuery", "SLOW_QUERY", "QueryState", "QueryPermit", "QUERY_PERMIT", "PermitStep");
+
   private final List<String> violations = new ArrayList<>();
   private final SbeSchema frozen;
   private final SbeSchema current;
@@ -32,13 +40,13 @@ final class ExtensionRules {
       }
     }
     for (final String constant : frozen.constants()) {
-      require(current.constants().contains(constant), constant + " is missing");
+      require(current.constants().contains(constant) || RETIRED.contains(constant.substring(0, constant.indexOf('.'))), constant + " is missing");
     }
     frozen
         .messages()
         .forEach(
             (id, message) ->
-                require(current.messages().containsKey(id), message.name() + " is missing"));
+                require(current.messages().containsKey(id) != RETIRED.contains(message.name()), message.name() + (RETIRED.contains(message.name()) ? " has a reused id" : " is missing")));
     current
         .messages()
         .forEach(

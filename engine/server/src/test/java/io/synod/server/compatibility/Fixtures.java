@@ -84,6 +84,7 @@ record Fixtures(Path directory) {
     final Map<String, byte[]> samples = new TreeMap<>();
     load(schema + ".hex")
         .forEach((name, hex) -> samples.put((String) name, HexFormat.of().parseHex((String) hex)));
+    samples.keySet().removeAll(ExtensionRules.RETIRED);
     return samples;
   }
 

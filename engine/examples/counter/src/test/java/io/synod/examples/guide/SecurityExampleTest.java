@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.Authoriser;
 import io.synod.api.Authoriser.Operation;
 import io.synod.client.ClientContext;
+import io.synod.client.ReadConsistency;
 import io.synod.client.RejectedException;
 import io.synod.client.SynodClient;
 import io.synod.examples.echo.EchoMachine;
@@ -63,6 +65,40 @@ class SecurityExampleTest {
           rejection::getMessage);
       assertEquals("", node.failure());
     }
+  }
+
+  @Test
+  void shouldRefuseUntrustedQueriesOnAVoter() {
+    final NodeContext context =
+        new NodeContext()
+            .clusterId(1)
+            .nodeId(1)
+            .members("1=" + ENDPOINT)
+            .dataDirectory(directory.resolve("data"))
+            .bootstrap(true)
+            .set("http.port", "off")
+            .set("segment.length", 1 << 20)
+            .authoriser(untrustedQueriesOnlyIf(false));
+
+    final UnsafeBuffer query = new UnsafeBuffer(new byte[] {42});
+    try (SynodNode node = SynodNode.launch(context, new EchoMachine());
+        SynodClient ann =
+            SynodClient.connect(new ClientContext().clusterId(1).ingressEndpoints(ENDPOINT))) {
+      final RejectedException rejection =
+          assertThrows(
+              RejectedException.class,
+              () -> ann.query(query, 0, 1, ReadConsistency.STALE, TIMEOUT));
+      assertTrue(rejection.getMessage().contains("to an observer"), rejection::getMessage);
+      assertEquals(42, ann.call(query, 0, 1, TIMEOUT).getByte(0));
+      assertEquals("", node.failure());
+    }
+  }
+
+  static Authoriser untrustedQueriesOnlyIf(boolean isObserver) {
+    return (operation, principal, buffer, offset, length) ->
+        operation == Operation.QUERY && !isObserver && !principal.equals("gateway")
+            ? "send queries to an observer"
+            : null;
   }
 
   private static SynodClient connect(final Path clientDirectory) {

@@ -3,7 +3,6 @@ package io.synod.server.internal.statemachine;
 import io.synod.codec.client.QueryConsistency;
 import io.synod.net.protocol.BufferBudget;
 import io.synod.paxos.Replica;
-import io.synod.server.internal.statemachine.QueryQuarantine.Verdict;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -64,8 +63,6 @@ public final class QueryApplier {
     /** Stale queries need no leader, so they must not wait behind these. */
     private final QueryQueue unconfirmed;
 
-    /** Identifies the client to the quarantine of every node. */
-    private long identity;
 
     /**
      * Creates a client without queries.
@@ -80,14 +77,9 @@ public final class QueryApplier {
       unconfirmed = new QueryQueue(this, budget);
     }
 
-    /** Sets the numbers that the client states on all its connections. */
-    public void identify(final long clientId, final long nonce) {
-      identity = Hash.add(Hash.add(principal.hashCode(), clientId), nonce);
-    }
 
     /**
-     * Sets the check that precedes each query. It is the user's code and can hang too, so it runs
-     * only when the query itself may run.
+     * Sets the check that precedes each query.
      */
     public void check(final Check value) {
       check = value;
@@ -105,10 +97,6 @@ public final class QueryApplier {
       unconfirmed.clear();
     }
 
-    /** The same bytes may mean something else for another principal. */
-    long hashOf(final DirectBuffer query, final int offset, final int length) {
-      return Hash.add(principal.hashCode(), query, offset, length);
-    }
   }
 
   /** These limits bound a duty cycle's queries, for which heartbeats and all commands must wait. */
@@ -124,7 +112,6 @@ public final class QueryApplier {
   private final int queryCapacity;
   private final QueryInvoker invoker;
   private final TimeShare time;
-  private final QueryQuarantine quarantine;
 
   /** The queues that may have queries. The first has the next turn. */
   private final ArrayDeque<QueryQueue> rotation = new ArrayDeque<>();
@@ -151,13 +138,11 @@ public final class QueryApplier {
       final Replica replica,
       final NanoClock clock,
       final BooleanSupplier isStateBusy,
-      final QueryQuarantine quarantine,
       final int maxQueryLength) {
     this.sink = sink;
     this.replica = replica;
     this.clock = clock;
     this.isStateBusy = isStateBusy;
-    this.quarantine = quarantine;
     this.maxQueryLength = maxQueryLength;
     queryCapacity = maxQueryLength;
     invoker = new QueryInvoker(applier);
@@ -233,7 +218,6 @@ public final class QueryApplier {
 
   /** Answers the queries that are ready, for one time slice, and returns their number. */
   public int doWork() {
-    quarantine.doWork();
     time.beginSlice(TIME_SLICE_NS);
     int count = 0;
     for (int turns = rotation.size(); turns > 0 && hasTimeAfter(count); turns--) {
@@ -259,27 +243,10 @@ public final class QueryApplier {
         && sink.hasCapacity(queue.client.id);
   }
 
-  /** Returns false if the first query must wait, in quarantine or after a slow check. */
-  private boolean tryAnswer(final QueryQueue queue) {
-    final Verdict verdict = quarantine.begin(queue.client.identity, queue.hash());
-    if (verdict == Verdict.WAIT) {
-      return false;
-    }
-    if (verdict == Verdict.REJECT) {
-      invoker.reject(QueryQuarantine.REJECTION);
-    } else {
-      final boolean hasOutcome = checkAndRun(queue);
-      quarantine.end(hasOutcome && invoker.isRejected());
-      if (!hasOutcome) {
-        return false;
-      }
-    }
-    send(queue.client.id, queue.removeFirst());
-    return true;
-  }
+
 
   /** Returns false if the query has passed its check, which has used up the time slice. */
-  private boolean checkAndRun(final QueryQueue queue) {
+  private boolean tryAnswer(final QueryQueue queue) {
     final String rejection = queue.checkFirst();
     if (rejection != null) {
       invoker.reject(rejection);
@@ -288,6 +255,7 @@ public final class QueryApplier {
     } else {
       queue.runFirst(invoker, replica.status().appliedThrough());
     }
+    send(queue.client.id, queue.removeFirst());
     return true;
   }
 

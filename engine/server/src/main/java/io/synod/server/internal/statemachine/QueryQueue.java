@@ -8,9 +8,8 @@ import org.agrona.DirectBuffer;
 final class QueryQueue {
   private static final int NUMBER_OFFSET = 0;
   private static final int ROUND_OFFSET = 8;
-  private static final int HASH_OFFSET = 16;
-  private static final int LENGTH_OFFSET = 24;
-  private static final int HEADER_LENGTH = 28;
+  private static final int LENGTH_OFFSET = 16;
+  private static final int HEADER_LENGTH = 20;
 
   /** Further queries wait in the client's socket. */
   private static final int MAX_BYTES = 64 << 10;
@@ -50,7 +49,6 @@ final class QueryQueue {
     final int index = bytes.claim(HEADER_LENGTH + length);
     bytes.buffer().putLong(index + NUMBER_OFFSET, number);
     bytes.buffer().putLong(index + ROUND_OFFSET, round);
-    bytes.buffer().putLong(index + HASH_OFFSET, client.hashOf(query, offset, length));
     bytes.buffer().putInt(index + LENGTH_OFFSET, length);
     bytes.buffer().putBytes(index + HEADER_LENGTH, query, offset, length);
   }
@@ -60,10 +58,6 @@ final class QueryQueue {
     return bytes.buffer().getLong(bytes.head() + ROUND_OFFSET);
   }
 
-  /** Returns a hash of the first query and its principal. */
-  long hash() {
-    return bytes.buffer().getLong(bytes.head() + HASH_OFFSET);
-  }
 
   /** Checks the first query unless it has passed already, and returns its rejection or null. */
   String checkFirst() {

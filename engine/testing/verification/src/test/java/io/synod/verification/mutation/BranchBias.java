@@ -69,16 +69,12 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
                   Fault.PARTITION,
                   Fault.PAUSE,
                   Fault.SHUTDOWN)
-              .reach("QuorumReserve.isStillLost", "ReplayGuard.onSaving"),
+              .reach("ReplayGuard.onSaving"),
           with(Fault.SLOW_SERIES)
               .reach(
                   "TimeShare",
                   "SlownessMeter",
-                  "QueryQuarantine",
-                  "QueryPermit",
-                  "QuorumReserve",
-                  "QueryApplier.tryAnswer",
-                  "QueryApplier.checkAndRun"),
+                  "QueryApplier.tryAnswer"),
           with(Fault.SLOW_CALLBACK).reach("CallbackWatchdog"),
           with(Fault.THROWING_CALLBACK, Fault.CLIENT_CUT)
               .reach("CallbackFailures", "FAILURE_RESENT"),

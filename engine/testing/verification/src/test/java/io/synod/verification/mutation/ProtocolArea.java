@@ -144,17 +144,12 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
               List.of(
                   "CallbackWatchdog",
                   "CallbackFailures",
-                  "QueryQuarantine",
-                  "QueryPermit",
-                  "QuorumReserve",
                   "TimeShare",
                   "SlownessMeter",
                   "CommandWindow"),
               Map.of(
                   "CallbackWatchdog.excuse:",
-                  "only the host paces bursts",
-                  "QueryQuarantine.repeatAnnouncement:",
-                  "a run ends less than a minute after its last slow query")),
+                  "only the host paces bursts")),
           new ProtocolArea(
               "reads",
               List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),

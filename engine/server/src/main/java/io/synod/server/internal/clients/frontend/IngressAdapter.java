@@ -400,7 +400,6 @@ final class IngressAdapter implements FrameChannel.Handler {
     }
     hasConnected = true;
     counts.connectRequests++;
-    connection.queries.identify(connect.clientId(), connect.nonce());
     connection.queries.check(checks.ofQueries(connection));
     connection.quota.onRequests(1, clock.nanoTime());
     admission.onConnect(

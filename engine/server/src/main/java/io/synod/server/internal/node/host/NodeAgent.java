@@ -725,11 +725,6 @@ public final class NodeAgent implements Agent {
       return thread.getStackTrace();
     }
 
-    @Override
-    public double allocatedHeaps() {
-      final long bytes = allocation.getThreadAllocatedBytes(thread.getId());
-      return (double) bytes / Runtime.getRuntime().maxMemory();
-    }
   }
 
   private final class NodeAccess implements MemberAccess {

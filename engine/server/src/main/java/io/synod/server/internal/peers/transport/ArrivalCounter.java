@@ -71,7 +71,7 @@ final class ArrivalCounter implements DecoderListener {
           case UNKNOWN_TYPE ->
               "ignored a message of type "
                   + found
-                  + ", which only a newer build knows; this is expected during an upgrade";
+                  + ", which this build does not know; this is expected during an upgrade";
           case FOREIGN_GROUP ->
               "dropped a message for group " + found + ", which this node does not run";
           case FOREIGN_CLUSTER ->

@@ -18,7 +18,6 @@ import io.synod.codec.peer.PreVoteDecoder;
 import io.synod.codec.peer.PreVoteReplyDecoder;
 import io.synod.codec.peer.PrepareDecoder;
 import io.synod.codec.peer.PromiseDecoder;
-import io.synod.codec.peer.QueryPermitDecoder;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
 import io.synod.codec.peer.RejectDecoder;
@@ -26,7 +25,6 @@ import io.synod.codec.peer.RequestCheckpointDecoder;
 import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
-import io.synod.codec.peer.SlowQueryDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
@@ -89,10 +87,6 @@ public enum MessageKind {
       PortUnreachableDecoder.TEMPLATE_ID, PortUnreachableDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The sender's answers differ from the leader's. */
   DISSENT(DissentDecoder.TEMPLATE_ID, DissentDecoder.BLOCK_LENGTH, Tail.NONE),
-  /** Puts a slow query in quarantine. */
-  SLOW_QUERY(SlowQueryDecoder.TEMPLATE_ID, SlowQueryDecoder.BLOCK_LENGTH, Tail.NONE),
-  /** Asks for the consent to run queries, or answers such a request. */
-  QUERY_PERMIT(QueryPermitDecoder.TEMPLATE_ID, QueryPermitDecoder.BLOCK_LENGTH, Tail.NONE),
   /** The latest configuration that the sender knows. */
   LATEST_CONFIGURATION(
       LatestConfigurationDecoder.TEMPLATE_ID, LatestConfigurationDecoder.BLOCK_LENGTH, Tail.VALUE);

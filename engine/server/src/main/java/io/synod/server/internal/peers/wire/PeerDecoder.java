@@ -18,13 +18,10 @@ import io.synod.codec.peer.LearnDecoder;
 import io.synod.codec.peer.MemberProbeDecoder;
 import io.synod.codec.peer.MemberReportDecoder;
 import io.synod.codec.peer.MessageHeaderDecoder;
-import io.synod.codec.peer.PermitStep;
 import io.synod.codec.peer.PreVoteDecoder;
 import io.synod.codec.peer.PreVoteReplyDecoder;
 import io.synod.codec.peer.PrepareDecoder;
 import io.synod.codec.peer.PromiseDecoder;
-import io.synod.codec.peer.QueryPermitDecoder;
-import io.synod.codec.peer.QueryState;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
 import io.synod.codec.peer.RejectDecoder;
@@ -33,7 +30,6 @@ import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
 import io.synod.codec.peer.SenderDecoder;
-import io.synod.codec.peer.SlowQueryDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
@@ -48,7 +44,6 @@ import io.synod.paxos.PeerSender;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.VoteRanges;
-import io.synod.server.internal.statemachine.SlowQuery;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -125,15 +120,10 @@ public final class PeerDecoder {
   private final MemberProbeDecoder memberProbe = new MemberProbeDecoder();
   private final MemberReportDecoder memberReport = new MemberReportDecoder();
   private final DissentDecoder dissent = new DissentDecoder();
-  private final SlowQueryDecoder slowQuery = new SlowQueryDecoder();
-  private final QueryPermitDecoder queryPermit = new QueryPermitDecoder();
   private final VoteRanges ranges = new VoteRanges();
   private MemberHandler members = MemberHandler.NONE;
 
   private IntConsumer portHandler = from -> {};
-  private ObjIntConsumer<SlowQuery> slowQueries = (query, from) -> {};
-  private PermitHandler permits = (from, step, ticket) -> {};
-  private Runnable changes = () -> {};
   private Durability agreedDurability;
   private int latestNumber;
 
@@ -197,24 +187,8 @@ public final class PeerDecoder {
     unsafePromises = value;
   }
 
-  /** Sets the handler for a slow query and its node's id. They are ignored by default. */
-  public void slowQueryHandler(final ObjIntConsumer<SlowQuery> value) {
-    slowQueries = value;
-  }
 
-  /** Sets the handler for the messages of the query permit, which are ignored by default. */
-  public void permitHandler(final PermitHandler value) {
-    permits = value;
-  }
 
-  /**
-   * Sets the handler for the signs of a membership change that this node does not know yet. It runs
-   * before a draining leader's probe is handled, and before a message of the query permit from a
-   * peer that knows a later configuration.
-   */
-  public void changeHandler(final Runnable value) {
-    changes = value;
-  }
 
   /** Replaces the fingerprint that messages must have. */
   public void fingerprint(final int value) {
@@ -368,8 +342,6 @@ public final class PeerDecoder {
       case MEMBER_REPORT -> onMemberReport(from, buffer, body);
       case PORT_UNREACHABLE -> onPortUnreachable(from);
       case DISSENT -> onDissent(from, buffer, body);
-      case SLOW_QUERY -> onSlowQuery(from, buffer, body);
-      case QUERY_PERMIT -> onQueryPermit(from, buffer, body);
       case STATE_HASH -> onStateHash(from, buffer, body);
       case REQUEST_CHECKPOINT -> onRequestCheckpoint(from, buffer, body);
 
@@ -691,12 +663,6 @@ public final class PeerDecoder {
 
   private boolean onMemberProbe(final int from, final DirectBuffer buffer, final int body) {
     memberProbe.wrap(buffer, body, blockLength, version);
-    if (memberProbe.drainingRaw() > Flag.YES.value()) {
-      return false;
-    }
-    if (memberProbe.draining() == Flag.YES) {
-      changes.run();
-    }
     members.onMemberProbe(from, memberProbe.nonce());
     return true;
   }
@@ -712,40 +678,7 @@ public final class PeerDecoder {
     return true;
   }
 
-  private boolean onSlowQuery(final int from, final DirectBuffer buffer, final int body) {
-    slowQuery.wrap(buffer, body, blockLength, version);
-    if (slowQuery.stateRaw() > QueryState.ENDED.value()) {
-      return false;
-    }
-    final SlowQuery.State state =
-        switch (slowQuery.state()) {
-          case RUNNING -> SlowQuery.State.RUNNING;
-          case RUNAWAY -> SlowQuery.State.RUNAWAY;
-          default -> SlowQuery.State.ENDED;
-        };
-    slowQueries.accept(
-        new SlowQuery(
-            slowQuery.client(),
-            slowQuery.query(),
-            state,
-            TimeUnit.MILLISECONDS.toNanos(slowQuery.ageMs()),
-            TimeUnit.MILLISECONDS.toNanos(slowQuery.remainingMs())),
-        from);
-    return true;
-  }
 
-  private boolean onQueryPermit(final int from, final DirectBuffer buffer, final int body) {
-    queryPermit.wrap(buffer, body, blockLength, version);
-    final long ticket = queryPermit.ticket();
-    if (ticket < 1 || ticket > MAX_INSTANCE || queryPermit.stepRaw() > PermitStep.REFUSAL.value()) {
-      return false;
-    }
-    if (sender.configuration() > latestNumber) {
-      changes.run();
-    }
-    permits.onQueryPermit(from, queryPermit.step(), ticket);
-    return true;
-  }
 
   private boolean onMemberReport(final int from, final DirectBuffer buffer, final int body) {
     final MemberReportDecoder report = memberReport.wrap(buffer, body, blockLength, version);

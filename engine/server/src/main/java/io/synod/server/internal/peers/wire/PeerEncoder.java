@@ -17,14 +17,11 @@ import io.synod.codec.peer.LearnEncoder;
 import io.synod.codec.peer.MemberProbeEncoder;
 import io.synod.codec.peer.MemberReportEncoder;
 import io.synod.codec.peer.MessageHeaderEncoder;
-import io.synod.codec.peer.PermitStep;
 import io.synod.codec.peer.PortUnreachableEncoder;
 import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
 import io.synod.codec.peer.PrepareEncoder;
 import io.synod.codec.peer.PromiseEncoder;
-import io.synod.codec.peer.QueryPermitEncoder;
-import io.synod.codec.peer.QueryState;
 import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexEncoder;
 import io.synod.codec.peer.ReadIndexRequestEncoder;
@@ -34,7 +31,6 @@ import io.synod.codec.peer.ResendEncoder;
 import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
 import io.synod.codec.peer.SenderEncoder;
-import io.synod.codec.peer.SlowQueryEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
 import io.synod.codec.peer.StateHashEncoder;
 import io.synod.codec.peer.VotedValueEncoder;
@@ -46,7 +42,6 @@ import io.synod.paxos.SnapshotSender;
 import io.synod.paxos.StateHashSender;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.VoteRanges;
-import io.synod.server.internal.statemachine.SlowQuery;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -88,8 +83,6 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   private final MemberProbeEncoder memberProbe = new MemberProbeEncoder();
   private final PortUnreachableEncoder portUnreachable = new PortUnreachableEncoder();
   private final DissentEncoder dissent = new DissentEncoder();
-  private final SlowQueryEncoder slowQuery = new SlowQueryEncoder();
-  private final QueryPermitEncoder queryPermit = new QueryPermitEncoder();
   private final MemberReportEncoder memberReport = new MemberReportEncoder();
 
   private final PeerOutput output;
@@ -493,14 +486,14 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
   }
 
   /** Asks a node for its {@link MemberReport}. */
-  public boolean memberProbe(final int to, final long nonce, final boolean isDraining) {
+  public boolean memberProbe(final int to, final long nonce) {
     if (!claim(to, MessageKind.MEMBER_PROBE)) {
       return false;
     }
     memberProbe
         .wrapAndApplyHeader(buffer, offset, header)
         .nonce(nonce)
-        .draining(isDraining ? Flag.YES : Flag.NO);
+        .draining(Flag.NO);
     return commit();
   }
 
@@ -525,35 +518,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
     return commit();
   }
 
-  /** Announces a slow query, or its end. */
-  public boolean slowQuery(final int to, final SlowQuery query) {
-    if (!claim(to, MessageKind.SLOW_QUERY)) {
-      return false;
-    }
-    final QueryState state =
-        switch (query.state()) {
-          case RUNNING -> QueryState.RUNNING;
-          case RUNAWAY -> QueryState.RUNAWAY;
-          case ENDED -> QueryState.ENDED;
-        };
-    slowQuery
-        .wrapAndApplyHeader(buffer, offset, header)
-        .client(query.client())
-        .query(query.query())
-        .ageMs(toUnsignedMs(query.ageNs()))
-        .remainingMs(toUnsignedMs(query.remainingNs()))
-        .state(state);
-    return commit();
-  }
 
-  /** Sends a message to the {@link PermitHandler} of a node. */
-  public boolean queryPermit(final int to, final PermitStep step, final long ticket) {
-    if (!claim(to, MessageKind.QUERY_PERMIT)) {
-      return false;
-    }
-    queryPermit.wrapAndApplyHeader(buffer, offset, header).ticket(ticket).step(step);
-    return commit();
-  }
 
   /** Answers the probe with the given nonce. */
   public boolean memberReport(final int to, final long nonce, final MemberReport report) {
@@ -690,9 +655,6 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
     return true;
   }
 
-  private static long toUnsignedMs(final long ns) {
-    return Math.min(TimeUnit.NANOSECONDS.toMillis(ns), SlowQueryEncoder.ageMsMaxValue());
-  }
 
   private static PeerStream streamOf(final int to, final MessageKind kind) {
     if (to == ALL) {

@@ -4,7 +4,6 @@ import io.synod.paxos.Replica;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.statemachine.CallbackGate;
-import io.synod.server.internal.statemachine.QueryQuarantine;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -12,8 +11,7 @@ import java.util.concurrent.TimeoutException;
  * Keeps a node alive in the eyes of its peers and clients while slow callbacks hold up its duty
  * cycle. An election would not help, because the next leader would run the same command or be sent
  * the same query. A single callback that exceeds {@code callback.timeout.ms} counts as hung, and
- * the node then falls silent. The watchdog also reports slow queries to the {@link
- * QueryQuarantine}.
+ * the node then falls silent.
  *
  * <p>One thread other than the node's calls {@link #check} every few milliseconds.
  */
@@ -28,14 +26,7 @@ public final class CallbackWatchdog {
 
   private static final long TRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Hardly any application gives up on a query and repeats it elsewhere within this time. */
-  private static final long SLOW_QUERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /**
-   * A query that has allocated this part of the heap is a runaway. A state within its declared
-   * limit leaves a fifth of the heap, so the long collections have yet to begin.
-   */
-  private static final double RUNAWAY_HEAP_SHARE = 1.0 / 16;
 
   /** The node's host. Its methods are called while the watchdog has borrowed the engine. */
   public interface Host {
@@ -45,20 +36,16 @@ public final class CallbackWatchdog {
     /** Returns the stack of the node's thread. */
     StackTraceElement[] stackTrace();
 
-    /** Returns all that the node's thread has allocated, as a multiple of the maximum heap. */
-    double allocatedHeaps();
   }
 
   private final CallbackGate gate;
   private final Replica replica;
   private final ClientFrontend frontend;
-  private final QueryQuarantine quarantine;
   private final ErrorLogger logger;
   private final long slowNs;
   private final long timeoutNs;
   private long call;
   private long callStartNs;
-  private double callStartHeaps;
   private long ageNs;
   private long clientsToldNs;
 
@@ -67,12 +54,10 @@ public final class CallbackWatchdog {
       final CallbackGate gate,
       final Replica replica,
       final ClientFrontend frontend,
-      final QueryQuarantine quarantine,
       final ErrorLogger logger) {
     this.gate = gate;
     this.replica = replica;
     this.frontend = frontend;
-    this.quarantine = quarantine;
     this.logger = logger;
     slowNs = Math.min(SLOW_NS, config.replica().heartbeatIntervalNs());
     timeoutNs = config.callbackTimeoutNs();
@@ -89,9 +74,6 @@ public final class CallbackWatchdog {
     }
     try {
       measure(nowNs, host);
-      if (quarantine.servesQuery(gate.callback())) {
-        watchQuery(host);
-      }
       if (ageNs < timeoutNs) {
         keepAlive(nowNs);
       }
@@ -112,7 +94,6 @@ public final class CallbackWatchdog {
     final long previousAgeNs = ageNs;
     if (call != gate.calls()) {
       callStartNs = nowNs;
-      callStartHeaps = host.allocatedHeaps();
       call = gate.calls();
     }
     ageNs = nowNs - callStartNs;
@@ -123,13 +104,6 @@ public final class CallbackWatchdog {
     }
   }
 
-  private void watchQuery(final Host host) {
-    final boolean isRunaway =
-        ageNs >= timeoutNs || host.allocatedHeaps() - callStartHeaps >= RUNAWAY_HEAP_SHARE;
-    if (isRunaway || ageNs >= SLOW_QUERY_NS) {
-      quarantine.onSlowQuery(ageNs, isRunaway);
-    }
-  }
 
   private void keepAlive(final long nowNs) {
     replica.keepAlive();

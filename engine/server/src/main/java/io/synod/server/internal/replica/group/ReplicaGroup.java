@@ -43,9 +43,7 @@ import io.synod.server.internal.statemachine.HashMismatch;
 import io.synod.server.internal.statemachine.LifecycleInvoker;
 import io.synod.server.internal.statemachine.PeerClocks;
 import io.synod.server.internal.statemachine.QueryApplier;
-import io.synod.server.internal.statemachine.QueryQuarantine;
 import io.synod.server.internal.statemachine.ReplayPhase;
-import io.synod.server.internal.statemachine.SlowQuery;
 import io.synod.server.internal.statemachine.TimeShare;
 import io.synod.server.internal.statemachine.TimerService;
 import io.synod.server.internal.storage.journal.LogStore;
@@ -105,9 +103,6 @@ public final class ReplicaGroup implements AutoCloseable {
   private final SnapshotManager snapshots;
   private final LogReaders logReaders;
   private final ArchiveProgress archive;
-  private final QueryQuarantine quarantine;
-  private final QueryPermit permit;
-  private final QuorumReserve reserve;
   private final MemberSurvey survey;
   private final QueryApplier queries;
   private final ReplayGuard replay;
@@ -172,10 +167,7 @@ public final class ReplicaGroup implements AutoCloseable {
     applier = createApplier(stateMachine, env);
     time = applier.code().time();
     slowness = new SlownessMeter(time, clock.nanoTime());
-    permit = new QueryPermit(nodeId, replica.status()::configuration, clock, encoder::queryPermit);
-    reserve = createReserve();
-    quarantine = createQuarantine();
-    watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, quarantine, logger);
+    watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
     clusterClock =
@@ -263,12 +255,10 @@ public final class ReplicaGroup implements AutoCloseable {
   public int doWork(final long nowNs) {
     final int leaderId = replica.status().leaderId();
     slowness.onCycle(nowNs);
-    permit.onCycle(nowNs);
     time.onCycle(nowNs, leaderId == Replica.NO_LEADER || transfer.isUnderWay());
     frontend.tick(nowNs, leaderId);
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
-    permit.onPolled(work);
     hashes.doWork();
     if (!snapshots.isSnapshotInProgress()) {
       // The leader's own messages precede those of its clients, which therefore cannot starve them.
@@ -312,8 +302,6 @@ public final class ReplicaGroup implements AutoCloseable {
     clusterClock.doWork();
     replica.reachesQuorum(peerClocks.reachesQuorum());
     crashes.doSlowWork(nowNs);
-    permit.doSlowWork(nowNs);
-    reserve.doSlowWork(nowNs, survey);
     roles.update();
     port.doSlowWork(nowNs);
     health.isPortUnreachable(port.isUnreachable());
@@ -467,9 +455,6 @@ public final class ReplicaGroup implements AutoCloseable {
     return membership;
   }
 
-  public QueryQuarantine quarantine() {
-    return quarantine;
-  }
 
   /** Returns the node as its state machine sees it. */
   public LocalNode localNode() {
@@ -576,13 +561,6 @@ public final class ReplicaGroup implements AutoCloseable {
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
 
-  private void announceSlowQuery(final SlowQuery query) {
-    for (final Member member : replica.status().latestConfiguration().members()) {
-      if (member.id() != nodeId) {
-        encoder.slowQuery(member.id(), query);
-      }
-    }
-  }
 
   /** An archiver never reads from a witness, which therefore keeps no log for it. */
   private long archivedThrough() {
@@ -721,24 +699,10 @@ public final class ReplicaGroup implements AutoCloseable {
         replica,
         env.clock(),
         this::isStateBusy,
-        quarantine,
         config.frontend().maxCommandLength());
   }
 
-  private QuorumReserve createReserve() {
-    return new QuorumReserve(
-        config.replica(),
-        config.callbackTimeoutNs(),
-        replica.status(),
-        clock,
-        permit,
-        id -> health.contact().isDown(id));
-  }
 
-  private QueryQuarantine createQuarantine() {
-    return new QueryQuarantine(
-        nodeId, config.callbackTimeoutNs(), clock, this::announceSlowQuery, reserve);
-  }
 
   private PortCheck createPortCheck(final ClientTransport clients) {
     final PortCheck check =
@@ -843,11 +807,8 @@ public final class ReplicaGroup implements AutoCloseable {
             hashes,
             this::onClockProbe,
             peers.decoderListener());
-    created.slowQueryHandler(quarantine::onAnnounced);
-    created.permitHandler(permit);
     created.dissentHandler(minority);
     created.unsafePromiseHandler(history::onUnsafePromise);
-    created.changeHandler(reserve::expectChange);
     return created;
   }
 

@@ -67,7 +67,7 @@ public final class MemberSurvey implements MemberHandler {
     received.values().removeIf(each -> round.nonce() - each.round().nonce() >= ROUNDS);
     for (final Member member : replica.latestConfiguration().members()) {
       if (member.id() != nodeId) {
-        encoder.memberProbe(member.id(), round.nonce(), replica.isDrainingForChange());
+        encoder.memberProbe(member.id(), round.nonce());
       }
     }
     onMemberReport(nodeId, round.nonce(), ownReport.get());

@@ -1,6 +1,5 @@
 package io.synod.server.internal.peers.wire;
 
-import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.ClockHandler;
 import io.synod.paxos.Configuration;
@@ -9,7 +8,6 @@ import io.synod.paxos.PeerSender;
 import io.synod.paxos.SnapshotHandler;
 import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.VoteRanges;
-import io.synod.server.internal.statemachine.SlowQuery;
 import org.agrona.DirectBuffer;
 
 /**
@@ -60,13 +58,7 @@ public final class CheckingHandler
     check(from, true);
   }
 
-  void onSlowQuery(final SlowQuery query, final int from) {
-    check(from, query.ageNs() >= 0 && query.remainingNs() >= 0);
-  }
 
-  void onQueryPermit(final int from, final PermitStep step, final long ticket) {
-    check(from, ticket > 0 && step != PermitStep.NULL_VAL);
-  }
 
   void onDissent(final int from, final long dissent, final long appliedThrough) {
     check(from, true);

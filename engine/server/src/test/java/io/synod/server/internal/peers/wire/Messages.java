@@ -16,14 +16,11 @@ import io.synod.codec.peer.LearnEncoder;
 import io.synod.codec.peer.MemberProbeEncoder;
 import io.synod.codec.peer.MemberReportEncoder;
 import io.synod.codec.peer.MessageHeaderEncoder;
-import io.synod.codec.peer.PermitStep;
 import io.synod.codec.peer.PortUnreachableEncoder;
 import io.synod.codec.peer.PreVoteEncoder;
 import io.synod.codec.peer.PreVoteReplyEncoder;
 import io.synod.codec.peer.PrepareEncoder;
 import io.synod.codec.peer.PromiseEncoder;
-import io.synod.codec.peer.QueryPermitEncoder;
-import io.synod.codec.peer.QueryState;
 import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexEncoder;
 import io.synod.codec.peer.ReadIndexRequestEncoder;
@@ -33,7 +30,6 @@ import io.synod.codec.peer.ResendEncoder;
 import io.synod.codec.peer.ResignEncoder;
 import io.synod.codec.peer.RetainLogEncoder;
 import io.synod.codec.peer.SenderEncoder;
-import io.synod.codec.peer.SlowQueryEncoder;
 import io.synod.codec.peer.SnapshotChunkEncoder;
 import io.synod.codec.peer.StateHashEncoder;
 import io.synod.codec.peer.VotedValueEncoder;
@@ -200,7 +196,7 @@ public final class Messages {
               new MemberProbeEncoder()
                   .wrapAndApplyHeader(buffer, 0, header)
                   .nonce(-8)
-                  .draining(Flag.YES)
+                  .draining(Flag.NO)
                   .encodedLength();
           case MEMBER_REPORT -> memberReport();
           case PORT_UNREACHABLE ->
@@ -210,18 +206,6 @@ public final class Messages {
                   .wrapAndApplyHeader(buffer, 0, header)
                   .dissent(-3)
                   .appliedThrough(4)
-                  .encodedLength();
-          case SLOW_QUERY -> {
-            final var message = new SlowQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
-            message.client(-3).query(4).ageMs(5).remainingMs(6);
-            message.state(QueryState.RUNAWAY);
-            yield message.encodedLength();
-          }
-          case QUERY_PERMIT ->
-              new QueryPermitEncoder()
-                  .wrapAndApplyHeader(buffer, 0, header)
-                  .ticket(7)
-                  .step(PermitStep.CONSENT)
                   .encodedLength();
           case REQUEST_CHECKPOINT ->
               new RequestCheckpointEncoder()

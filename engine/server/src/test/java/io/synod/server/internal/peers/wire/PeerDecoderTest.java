@@ -60,8 +60,6 @@ class PeerDecoderTest {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
     decoder.dissentHandler(handler::onDissent);
-    decoder.slowQueryHandler(handler::onSlowQuery);
-    decoder.permitHandler(handler::onQueryPermit);
   }
 
   @ParameterizedTest

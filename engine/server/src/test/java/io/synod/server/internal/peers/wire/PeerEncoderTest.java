@@ -7,12 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.codec.peer.Durability;
-import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.VoteRanges;
-import io.synod.server.internal.statemachine.SlowQuery;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -117,8 +115,6 @@ class PeerEncoderTest {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
     decoder.dissentHandler(handler::onDissent);
-    decoder.slowQueryHandler(handler::onSlowQuery);
-    decoder.permitHandler(handler::onQueryPermit);
     decoder.onMessage(0, buffer, offset, length);
     assertEquals(1, handler.calls());
     assertEquals(1, listener.allReceived());
@@ -162,13 +158,10 @@ class PeerEncoderTest {
       case FETCH_SNAPSHOT -> encoder.fetchSnapshot(2, 3, 12);
       case SNAPSHOT_CHUNK -> encoder.snapshotChunk(2, 3, 12, 40, zeros, 3, 28);
       case CLOCK_PROBE -> encoder.clockProbe(2, true, -5, 3);
-      case MEMBER_PROBE -> encoder.memberProbe(2, -8, true);
+      case MEMBER_PROBE -> encoder.memberProbe(2, -8);
       case MEMBER_REPORT -> encoder.memberReport(2, -8, Messages.REPORT);
       case PORT_UNREACHABLE -> encoder.portUnreachable(2);
       case DISSENT -> encoder.dissent(2, -3, 4);
-      case SLOW_QUERY ->
-          encoder.slowQuery(2, new SlowQuery(-3, 4, SlowQuery.State.RUNAWAY, 5_000_000, 6_000_000));
-      case QUERY_PERMIT -> encoder.queryPermit(2, PermitStep.CONSENT, 7);
       case REQUEST_CHECKPOINT -> encoder.requestCheckpoint(2, 3);
       case STATE_HASH -> encoder.stateHash(2, 3, -5, 7, 1, new StateOrigin(2, -9, true));
     };

@@ -39,8 +39,6 @@ public final class PeerFuzzTarget implements FuzzTarget {
     decoder.memberHandler(handler);
     decoder.portUnreachableHandler(handler::onPortUnreachable);
     decoder.dissentHandler(handler::onDissent);
-    decoder.slowQueryHandler(handler::onSlowQuery);
-    decoder.permitHandler(handler::onQueryPermit);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.synod.simulator.internal.cluster;
 
-import io.synod.codec.peer.PermitStep;
 import io.synod.paxos.Ballot;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.VoteRanges;
@@ -272,12 +271,6 @@ public sealed interface Message {
 
   /** Says that the sender's answers differ from the leader's. */
   record Dissent() implements Message {}
-
-  /** Puts a query of the sender in quarantine, or ends that. */
-  public record SlowQuery(long ageMs, long remainingMs) implements Message {}
-
-  /** Asks for the consent to run queries, or answers such a request. */
-  public record QueryPermit(PermitStep step, long ticket) implements Message {}
 
   /** Answers a {@link MemberProbe}. The fields that no checker reads are omitted. */
   record MemberReport(long nonce, int configuration, long storedThrough) implements Message {}

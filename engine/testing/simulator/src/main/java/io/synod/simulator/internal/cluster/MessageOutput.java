@@ -16,7 +16,6 @@ import io.synod.codec.peer.PreVoteDecoder;
 import io.synod.codec.peer.PreVoteReplyDecoder;
 import io.synod.codec.peer.PrepareDecoder;
 import io.synod.codec.peer.PromiseDecoder;
-import io.synod.codec.peer.QueryPermitDecoder;
 import io.synod.codec.peer.RangeState;
 import io.synod.codec.peer.ReadIndexDecoder;
 import io.synod.codec.peer.ReadIndexRequestDecoder;
@@ -25,7 +24,6 @@ import io.synod.codec.peer.RequestCheckpointDecoder;
 import io.synod.codec.peer.ResendDecoder;
 import io.synod.codec.peer.ResignDecoder;
 import io.synod.codec.peer.RetainLogDecoder;
-import io.synod.codec.peer.SlowQueryDecoder;
 import io.synod.codec.peer.SnapshotChunkDecoder;
 import io.synod.codec.peer.StateHashDecoder;
 import io.synod.codec.peer.VotedValueDecoder;
@@ -173,14 +171,6 @@ public abstract class MessageOutput implements PeerOutput {
       }
       case PORT_UNREACHABLE -> new Message.PortUnreachable();
       case DISSENT -> new Message.Dissent();
-      case SLOW_QUERY -> {
-        final var m = new SlowQueryDecoder().wrapAndApplyHeader(buffer, 0, header);
-        yield new Message.SlowQuery(m.ageMs(), m.remainingMs());
-      }
-      case QUERY_PERMIT -> {
-        final var m = new QueryPermitDecoder().wrapAndApplyHeader(buffer, 0, header);
-        yield new Message.QueryPermit(m.step(), m.ticket());
-      }
       case LATEST_CONFIGURATION ->
           new Message.LatestConfiguration(ConfigurationCodec.decode(value));
       case CLOCK_PROBE -> {

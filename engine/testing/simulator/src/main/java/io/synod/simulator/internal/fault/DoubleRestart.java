@@ -56,7 +56,7 @@ final class DoubleRestart {
     read(node);
     network.clog((from, to, message) -> 0);
     if (restart(node)) {
-      network.filter((from, to, message) -> to != node.id() || isWithoutProgress(message));
+      network.filter((from, to, message) -> to != node.id() || message instanceof Message.Heartbeat);
       cluster.runFor(random.nextLong(plan.electionNs()));
       read(node);
     }
@@ -83,10 +83,6 @@ final class DoubleRestart {
     cluster.runFor(5 * plan.clientDelayNs() + plan.retryNs());
   }
 
-  /** Returns true for the messages that let a node answer queries, but teach it no value. */
-  private static boolean isWithoutProgress(final Message message) {
-    return message instanceof Message.Heartbeat || message instanceof Message.QueryPermit;
-  }
 
   private static boolean isAnswer(final SimulatedNode node, final int to, final Message message) {
     return to == node.id() && message instanceof Message.ReadIndex;

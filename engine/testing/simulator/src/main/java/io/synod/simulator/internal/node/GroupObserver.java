@@ -13,7 +13,6 @@ import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.statemachine.EventSink;
 import io.synod.server.internal.statemachine.PushSink;
 import io.synod.server.internal.statemachine.QueryApplier;
-import io.synod.server.internal.statemachine.QueryQuarantine;
 import io.synod.server.internal.statemachine.ReplySink;
 import io.synod.server.internal.statemachine.UserCode;
 import io.synod.server.internal.storage.snapshot.SnapshotReader;
@@ -54,7 +53,6 @@ final class GroupObserver implements Interceptor, EventSink {
   private final SimulatedMachine machine;
 
   private ReplicaGroup group;
-  private SimulatedWatchdog watchdog;
   private ServiceState state;
   private ReplyCacheCheck replyCache;
   private ReactionCheck reactions;
@@ -69,7 +67,6 @@ final class GroupObserver implements Interceptor, EventSink {
   private boolean hasApplied;
   private long chosenAtStart;
   private boolean isHashWrong;
-  private boolean hasLastQueryFailed;
 
   /** Creates an observer. Call {@link #attach} before the group starts. */
   GroupObserver(
@@ -89,7 +86,6 @@ final class GroupObserver implements Interceptor, EventSink {
     machine.hooks(watchdog::onCallback, this::onLoaded);
     machine.spendTimeWith(node::spend);
     this.group = group;
-    this.watchdog = watchdog;
     changedCode = new ChangedCode(node, group, machine, checker);
     state = new ServiceState(machine, group.applier());
     replyCache = new ReplyCacheCheck(node.id(), group.applier().sessions(), checker.executions());
@@ -111,8 +107,6 @@ final class GroupObserver implements Interceptor, EventSink {
 
   void onCycleStart(final long nowNs) {
     leadership.onCycleStart(nowNs);
-    // The time of a simulated query passes after its duty cycle, so it really returns only now.
-    group.quarantine().end(hasLastQueryFailed);
     slowInstances = 0;
   }
 
@@ -330,7 +324,6 @@ final class GroupObserver implements Interceptor, EventSink {
         if (isAnswered) {
           changedCode.onAnswer();
         }
-        hasLastQueryFailed = !isAnswered;
         checkAnswer(number, isAnswered, answer, length);
         target.onAnswer(asker, number, isAnswered, instance, answer, length);
       }
@@ -396,8 +389,7 @@ final class GroupObserver implements Interceptor, EventSink {
 
   private boolean isExpectedRejection(final String reason) {
     return REJECTION.matcher(reason).lookingAt()
-        || (reason.startsWith(THROTTLED) && machine.isThrottled())
-        || (reason.equals(QueryQuarantine.REJECTION) && watchdog.mayKnowSlowQuery());
+        || (reason.startsWith(THROTTLED) && machine.isThrottled());
   }
 
   private final class Replies implements ReplySink {

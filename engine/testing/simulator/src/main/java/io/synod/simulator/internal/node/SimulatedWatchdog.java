@@ -1,6 +1,5 @@
 package io.synod.simulator.internal.node;
 
-import io.synod.codec.peer.PermitStep;
 import io.synod.server.internal.replica.group.CallbackWatchdog;
 import io.synod.server.internal.statemachine.CallbackGate;
 import io.synod.simulator.SimulationFailure;
@@ -33,36 +32,23 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
   public static final long INTERVAL_NS = 4 * SimulationPlan.MILLISECOND;
 
   private static final double CHECKED_CALLBACKS = 0.1;
-  private static final int FILL_ELECTION_TIMEOUTS = 8;
 
   private final SimulatedNode node;
   private final CallbackWatchdog watchdog;
   private final SeededRandom random;
   private final boolean isEnabled;
-  private final long startNs;
   private Runnable delay = () -> {};
   private Message.Accepted lastAccepted;
-  private double heapsPerNs;
   private long checkedNs;
   private boolean isChecking;
   private boolean hasLoggedHang;
-  private boolean mayKnowSlowQuery;
 
   SimulatedWatchdog(
       final SimulatedNode node, final SimulationPlan plan, final CallbackWatchdog watchdog) {
     this.node = node;
     this.watchdog = watchdog;
-    startNs = node.monotonicNs();
     random = plan.random("watchdog " + node.id() + " " + node.incarnation());
     isEnabled = plan.has(Fault.SLOW_CALLBACK);
-    if (plan.oneIn(2, "allocating callbacks")) {
-      fillHeapIn(FILL_ELECTION_TIMEOUTS * plan.electionNs());
-    }
-  }
-
-  /** Makes the callbacks allocate so fast that they would fill the heap in the given time. */
-  public void fillHeapIn(final long durationNs) {
-    heapsPerNs = 1.0 / durationNs;
   }
 
   /** Sets an action that runs inside each callback. It may let simulated time pass. */
@@ -89,13 +75,6 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     return hasLoggedHang;
   }
 
-  /**
-   * Returns true if the node has announced a slow query or has heard of one, or if the watchdog has
-   * run while the node had no peer to which it could announce one.
-   */
-  boolean mayKnowSlowQuery() {
-    return mayKnowSlowQuery;
-  }
 
   /** The real thread can step in at any callback of a late cycle, whatever the node's state is. */
   void onCallback() {
@@ -127,18 +106,10 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     return new StackTraceElement[0];
   }
 
-  @Override
-  public double allocatedHeaps() {
-    return (node.monotonicNs() - startNs) * heapsPerNs;
-  }
 
   @Override
   public void onSend(final int to, final Message message, final boolean isSent) {
-    if (message instanceof Message.SlowQuery) {
-      mayKnowSlowQuery = true;
-    } else if (isRefusal(message) && !mayKnowSlowQuery) {
-      throw new SimulationFailure("the permit was refused without a slow query: node=" + node.id());
-    } else if (isChecking && !isKeepAlive(message)) {
+    if (isChecking && !isKeepAlive(message)) {
       throw new SimulationFailure(
           "a keep-alive may extend a lease or count as a vote: node=" + node.id() + " " + message);
     }
@@ -147,17 +118,9 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     }
   }
 
-  @Override
-  public void afterReceive(final int from, final Message message) {
-    mayKnowSlowQuery |= message instanceof Message.SlowQuery || isRefusal(message);
-  }
 
-  private static boolean isRefusal(final Message message) {
-    return message instanceof Message.QueryPermit permit && permit.step() == PermitStep.REFUSAL;
-  }
 
   private void check(final long stalledNs) {
-    mayKnowSlowQuery |= node.replica().status().latestConfiguration().members().size() == 1;
     isChecking = true;
     watchdog.check(node.monotonicNs(), stalledNs, this);
     isChecking = false;

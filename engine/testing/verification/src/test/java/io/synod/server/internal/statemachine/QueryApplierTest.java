@@ -61,7 +61,6 @@ class QueryApplierTest {
             leader,
             () -> cluster.nowNs() + pausedNs,
             () -> isSnapshotInProgress,
-            new QueryQuarantine(1, MS, cluster::nowNs, null, new AmpleReserve()),
             MAX_LENGTH);
     queries.start();
   }

@@ -1,5 +1,9 @@
 package io.synod.simulator.internal.run;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import io.synod.simulator.internal.run.SimulationRun;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.ValueSource;
 import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -40,7 +44,6 @@ class SlowServiceTest {
     leader = cluster.leader();
   }
 
-  /** One follower runs its queries while the other rests. */
   @Test
   void shouldFailOverDuringSlowQueriesOnBothFollowers() {
     for (final SimulatedNode node : followers()) {
@@ -143,75 +146,33 @@ class SlowServiceTest {
     assertTrue(scanner.answers() >= 20);
   }
 
-  @Test
-  void shouldConfineAHangingQueryToOneNode() {
-    final Scan endless = new Scan(3_600 * SECOND, false);
-    GroupProcess.of(leader).watchdog().fillHeapIn(3_600 * SECOND);
-    scan(leader, endless);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldDelayNoOtherNodeWhileAQueryHangsAFollower(final boolean isKilled) {
+    final SimulatedNode hung = followers().get(0);
+    scan(hung, new Scan(3_600 * SECOND, false));
     cluster.runFor(300 * MILLISECOND);
+    if (isKilled) {
+      cluster.crash(hung.id());
+    }
+    final List<ScanningClient> readers =
+        Stream.of(leader, followers().get(1))
+            .map(node -> scan(node, new Scan(MILLISECOND / 10, false)))
+            .toList();
 
-    scanFollowers(endless);
-    cluster.runFor(100 * SECOND);
-    final List<ScanningClient> retries = scanFollowers(endless);
-
-    commit();
-    cluster.runFor(SECOND);
-    retries.forEach(retry -> assertEquals(2, retry.answers()));
+    for (int i = 0; i < 100; i++) {
+      final long first = readers.get(0).answers();
+      final long second = readers.get(1).answers();
+      client.supply(1);
+      cluster.runFor(100 * MILLISECOND);
+      assertTrue(client.isDone());
+      assertTrue(readers.get(0).answers() > first && readers.get(1).answers() > second);
+    }
   }
 
-  /** The pause stands for a full collection, which begins long before the query counts as hung. */
-  @Test
-  void shouldConfineAQueryThatFillsTheHeapToOneNode() {
-    final Scan greedy = new Scan(3_600 * SECOND, true);
-    pauseLeaderIn(greedy);
 
-    scanFollowers(greedy);
-    cluster.runFor(3 * SECOND);
 
-    commit();
-  }
 
-  @Test
-  void shouldKeepARunawayInQuarantineUntilItsNodeIsBack() {
-    final Scan large = new Scan(600 * MILLISECOND, false);
-    pauseLeaderIn(large).close();
-    cluster.crash(leader.id());
-    cluster.runFor(70 * SECOND);
-    final ScanningClient early = scan(followers().get(0), large);
-    cluster.runFor(10 * SECOND);
-    assertEquals(2, early.answers(), "two rejections");
-
-    cluster.pause(leader.id(), false);
-    cluster.start(leader.id());
-    cluster.runFor(70 * SECOND);
-
-    final ScanningClient late = scan(followers().get(0), large);
-    assertTrue(cluster.runUntil(() -> late.answers() > 5, 20 * SECOND));
-  }
-
-  @Test
-  void shouldRepeatAQueryThatWasMerelySlowWhenItsNodeDied() {
-    GroupProcess.of(leader).watchdog().fillHeapIn(3_600 * SECOND);
-    scan(leader);
-    cluster.runFor(300 * MILLISECOND);
-    cluster.crash(leader.id());
-
-    final ScanningClient retry = scan(followers().get(0));
-
-    assertTrue(cluster.runUntil(() -> retry.answers() > 5, 20 * SECOND));
-  }
-
-  @Test
-  void shouldLetLargeScansTakeTurnsOnSeveralNodes() {
-    followers().forEach(node -> GroupProcess.of(node).watchdog().fillHeapIn(SECOND));
-    final ScanningClient first = scan(followers().get(0));
-    cluster.runFor(300 * MILLISECOND);
-    final ScanningClient second = scan(followers().get(1));
-
-    cluster.runFor(30 * SECOND);
-
-    assertTrue(first.answers() >= 20 && second.answers() >= 20);
-  }
 
   @Test
   void shouldBackOffIfTheSlownessFollowsTheLeadership() {
@@ -252,17 +213,7 @@ class SlowServiceTest {
     return new ScanningClient(run.clients().network(), node.id(), scan, ReadConsistency.STALE, 2);
   }
 
-  private List<ScanningClient> scanFollowers(final Scan scan) {
-    return followers().stream().map(node -> scan(node, scan)).toList();
-  }
 
-  private ScanningClient pauseLeaderIn(final Scan scan) {
-    GroupProcess.of(leader).watchdog().fillHeapIn(SECOND);
-    final ScanningClient scanner = scan(leader, scan);
-    cluster.runFor(200 * MILLISECOND);
-    cluster.pause(leader.id(), true);
-    return scanner;
-  }
 
   private void commit() {
     client.supply(3);

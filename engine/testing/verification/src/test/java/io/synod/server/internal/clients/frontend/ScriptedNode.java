@@ -22,11 +22,9 @@ import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.node.startup.PackageSettings;
-import io.synod.server.internal.statemachine.AmpleReserve;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.CommandProposer;
 import io.synod.server.internal.statemachine.QueryApplier;
-import io.synod.server.internal.statemachine.QueryQuarantine;
 import io.synod.simulator.internal.client.HostileClient;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -112,8 +110,6 @@ public final class ScriptedNode implements ReplicaListener {
             PackageSettings.frontend(config), this::poll, CommitTracer.UNTIMED, warnings::add);
     proposer = new CommandProposer(replica, () -> nowNs, 64, LENGTH, LENGTH);
     applier = new CommandApplier(machine, frontend.replies());
-    final QueryQuarantine quarantine =
-        new QueryQuarantine(1, Long.MAX_VALUE, () -> nowNs, null, new AmpleReserve());
     queries =
         new QueryApplier(
             frontend.answers(),
@@ -121,7 +117,6 @@ public final class ScriptedNode implements ReplicaListener {
             replica,
             () -> nowNs,
             () -> isSnapshotInProgress,
-            quarantine,
             LENGTH);
     frontend.start(applier, proposer, new Room(), queries, () -> nowNs, () -> isSnapshotInProgress);
     applier.code().time().clock(() -> nowNs);

@@ -63,7 +63,6 @@ class SlowRequestsTest {
     assertEquals(0, slowCalls);
   }
 
-  /** A check on arrival could hang a node that the quarantine must keep free. */
   @Test
   void shouldAuthoriseAQueryOnceAndOnlyWhenItMayRun() {
     node.isSnapshotInProgress = true;
