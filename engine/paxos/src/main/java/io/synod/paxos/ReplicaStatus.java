@@ -60,7 +60,6 @@ public final class ReplicaStatus {
     return state.transitions.isTransferringLeadership();
   }
 
-
   /** Returns true if this node may lead, and can exchange messages with enough acceptors. */
   public boolean canWinElection() {
     return state.own.isProposer() && !learner.isBarred() && learner.reachesQuorum();

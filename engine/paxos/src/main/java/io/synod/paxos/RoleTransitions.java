@@ -68,7 +68,6 @@ final class RoleTransitions {
     return isDraining || transfer.isActive();
   }
 
-
   /** See {@link Replica#drain}. */
   void drain(final boolean value) {
     isDraining = value && leading;

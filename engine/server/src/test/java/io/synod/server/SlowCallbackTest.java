@@ -1,14 +1,12 @@
 package io.synod.server;
 
-import io.synod.client.QueryResult;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Authoriser;
 import io.synod.api.ReadConsistency;
 import io.synod.client.AsyncClient;
-import io.synod.client.RejectedException;
+import io.synod.client.QueryResult;
 import io.synod.client.SynodClient;
 import io.synod.server.internal.node.host.InProcessCluster;
 import io.synod.server.internal.runtime.metrics.Metric;
@@ -21,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -142,7 +139,6 @@ class SlowCallbackTest {
       }
     }
   }
-
 
   private String authorise(final Authoriser.Operation operation) {
     if (operation == Authoriser.Operation.QUERY) {

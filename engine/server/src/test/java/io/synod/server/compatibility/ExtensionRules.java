@@ -1,10 +1,10 @@
 package io.synod.server.compatibility;
 
-import java.util.Set;
 import io.synod.server.compatibility.SbeSchema.Block;
 import io.synod.server.compatibility.SbeSchema.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Finds the differences between two versions of a schema that would break a reader of either. */
 final class ExtensionRules {
@@ -40,13 +40,19 @@ final class ExtensionRules {
       }
     }
     for (final String constant : frozen.constants()) {
-      require(current.constants().contains(constant) || RETIRED.contains(constant.substring(0, constant.indexOf('.'))), constant + " is missing");
+      require(
+          current.constants().contains(constant)
+              || RETIRED.contains(constant.substring(0, constant.indexOf('.'))),
+          constant + " is missing");
     }
     frozen
         .messages()
         .forEach(
             (id, message) ->
-                require(current.messages().containsKey(id) != RETIRED.contains(message.name()), message.name() + (RETIRED.contains(message.name()) ? " has a reused id" : " is missing")));
+                require(
+                    current.messages().containsKey(id) != RETIRED.contains(message.name()),
+                    message.name()
+                        + (RETIRED.contains(message.name()) ? " has a reused id" : " is missing")));
     current
         .messages()
         .forEach(

@@ -4,13 +4,11 @@ import io.synod.api.StateMachine;
 import io.synod.codec.frame.Bytes;
 import io.synod.paxos.Configuration;
 import io.synod.server.internal.statemachine.ApplicationMetrics;
-import io.synod.server.internal.statemachine.Callback;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.QueryInvoker;
 import io.synod.server.internal.statemachine.ReplySink;
 import io.synod.server.internal.statemachine.SnapshotBytes;
 import io.synod.server.internal.statemachine.SnapshotDigest;
-import io.synod.server.internal.statemachine.TimeShare;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -171,8 +169,7 @@ final class ReplayCheck {
     }
 
     void ask(final long instance, final String principal, final DirectBuffer query) {
-      queries.invoke(
-          new TimeShare.Party(Callback.QUERY), principal, instance, query, 0, query.capacity());
+      queries.invoke(principal, instance, query, 0, query.capacity());
       result = queries.isRejected() ? null : Bytes.copy(queries.buffer(), 0, queries.length());
     }
 

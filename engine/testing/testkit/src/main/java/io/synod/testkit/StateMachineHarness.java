@@ -31,7 +31,6 @@ import io.synod.server.internal.statemachine.SnapshotBytes;
 import io.synod.server.internal.statemachine.SnapshotDigest;
 import io.synod.server.internal.statemachine.SnapshotHash;
 import io.synod.server.internal.statemachine.SupportedVersions;
-import io.synod.server.internal.statemachine.TimeShare;
 import io.synod.server.internal.statemachine.Timers;
 import java.time.Duration;
 import java.time.Instant;
@@ -277,8 +276,7 @@ public final class StateMachineHarness<M extends StateMachine> {
     final String principal = session(sessionId).principal();
     checkLength(length);
     final long hash = SnapshotHash.of(machine, applicationVersion());
-    queries.invoke(
-        new TimeShare.Party(Callback.QUERY), principal, instance, buffer, offset, length);
+    queries.invoke(principal, instance, buffer, offset, length);
     replay.onQuery(instance, principal, copy(buffer, offset, length));
     if (SnapshotHash.of(machine, applicationVersion()) != hash) {
       throw new AssertionError(

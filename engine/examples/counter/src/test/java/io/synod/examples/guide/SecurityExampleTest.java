@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Authoriser;
 import io.synod.api.Authoriser.Operation;
+import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
-import io.synod.client.ReadConsistency;
 import io.synod.client.RejectedException;
 import io.synod.client.SynodClient;
 import io.synod.examples.echo.EchoMachine;

@@ -70,11 +70,6 @@ public final class CommandApplier {
   /** Whether the state machine supports the active version. */
   private boolean isSupported;
 
-  // The session whose consecutive commands are being timed.
-  private ClientSession timed;
-  private int timedCount;
-  private long timedSinceNs;
-
   private long instance;
   private long clusterTimeNs;
   private long logBytes;
@@ -165,7 +160,6 @@ public final class CommandApplier {
       applyChange(BatchReader.readChange(instance, buffer, offset, length));
     } else {
       reader.read(instance, buffer, offset, length, entries);
-      timeCommandsOf(null);
     }
     replies.onBatchApplied();
     if (checkpointInstance == instance) {
@@ -383,21 +377,6 @@ public final class CommandApplier {
     restore(next);
   }
 
-  /** Reads the clock only if the sender changes. The session is null if no command follows. */
-  private void timeCommandsOf(final ClientSession session) {
-    if (session == timed) {
-      return;
-    }
-    final long nowNs = code.time().nanoTime();
-    if (timed != null) {
-      sessionListener.onCommandsApplied(
-          timed.id(), timed.appliedThrough(), timedCount, nowNs - timedSinceNs);
-    }
-    timed = session;
-    timedSinceNs = nowNs;
-    timedCount = 0;
-  }
-
   private void enforceReplyLimit() {
     evicted += sessions.replyCache().enforceLimit();
   }
@@ -470,8 +449,6 @@ public final class CommandApplier {
         gaps++;
       } else {
         session.replies().confirm(sequence - session.window());
-        timeCommandsOf(session);
-        timedCount++;
         return session;
       }
       return null;
@@ -502,7 +479,6 @@ public final class CommandApplier {
         final int window,
         final int limit,
         final String principal) {
-      timeCommandsOf(null);
       advance(batchTimeNs);
       ClientSession session = sessions.findByClient(clientId, nonce);
       if (session == null && sessions.size() >= limit) {
@@ -533,7 +509,6 @@ public final class CommandApplier {
     @Override
     public void onSessionEvent(
         final long batchTimeNs, final EntryKind kind, final long sessionId, final long epoch) {
-      timeCommandsOf(null);
       advance(batchTimeNs);
       final ClientSession session = sessions.find(sessionId);
       if (session == null) {
@@ -562,7 +537,6 @@ public final class CommandApplier {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      timeCommandsOf(null);
       advance(batchTimeNs);
       invoker.onLeaderMessage(buffer, offset, length);
     }

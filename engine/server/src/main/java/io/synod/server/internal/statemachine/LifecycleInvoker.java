@@ -25,7 +25,6 @@ public final class LifecycleInvoker implements LocalNode {
   private final UserCode code;
   private final Lifecycle lifecycle;
   private final int nodeId;
-  private final TimeShare.Party party = new TimeShare.Party(Callback.LIFECYCLE);
   private final IntSupplier maxCommandLength;
   private final Log log;
   private final boolean isOnRequest;
@@ -101,12 +100,13 @@ public final class LifecycleInvoker implements LocalNode {
       return 0;
     }
     update(appliedThrough);
-    if (!code.time().mayCall(party)) {
+    final TimeSlices.Slice slice = code.time().background();
+    if (!slice.begin()) {
       return 0;
     }
     isWorking = true;
     try {
-      return code.doWork(party, lifecycle, nowNs);
+      return code.doWork(slice, lifecycle, nowNs);
     } finally {
       isWorking = false;
     }

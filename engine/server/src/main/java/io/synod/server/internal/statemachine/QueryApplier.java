@@ -4,7 +4,6 @@ import io.synod.codec.client.QueryConsistency;
 import io.synod.net.protocol.BufferBudget;
 import io.synod.paxos.Replica;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -45,14 +44,13 @@ public final class QueryApplier {
   /** Asks the application's throttle and authoriser about a query. */
   @FunctionalInterface
   public interface Check {
-    /** Returns the reason for rejecting the query, or null. Its time is charged to the party. */
-    String rejectionOf(TimeShare.Party party, DirectBuffer query, int offset, int length);
+    /** Returns the reason for rejecting the query, or null. */
+    String rejectionOf(DirectBuffer query, int offset, int length);
   }
 
   /** The queries of one connection. */
   public static final class Client {
     final String principal;
-    final TimeShare.Party party = new TimeShare.Party(Callback.QUERY);
 
     /** Null if the application allows every query. */
     Check check;
@@ -62,7 +60,6 @@ public final class QueryApplier {
 
     /** Stale queries need no leader, so they must not wait behind these. */
     private final QueryQueue unconfirmed;
-
 
     /**
      * Creates a client without queries.
@@ -77,10 +74,7 @@ public final class QueryApplier {
       unconfirmed = new QueryQueue(this, budget);
     }
 
-
-    /**
-     * Sets the check that precedes each query.
-     */
+    /** Sets the check that precedes each query. */
     public void check(final Check value) {
       check = value;
     }
@@ -96,13 +90,11 @@ public final class QueryApplier {
       ready.clear();
       unconfirmed.clear();
     }
-
   }
 
-  /** These limits bound a duty cycle's queries, for which heartbeats and all commands must wait. */
-  private static final long TIME_SLICE_NS = TimeUnit.MICROSECONDS.toNanos(100);
-
+  /** Bounds a duty cycle's queries even if the clock stands still. */
   private static final int ANSWER_LIMIT = 1024;
+
   private static final long NO_ROUND = 0;
 
   private final Sink sink;
@@ -111,7 +103,7 @@ public final class QueryApplier {
   private final BooleanSupplier isStateBusy;
   private final int queryCapacity;
   private final QueryInvoker invoker;
-  private final TimeShare time;
+  private final TimeSlices.Slice slice;
 
   /** The queues that may have queries. The first has the next turn. */
   private final ArrayDeque<QueryQueue> rotation = new ArrayDeque<>();
@@ -146,7 +138,7 @@ public final class QueryApplier {
     this.maxQueryLength = maxQueryLength;
     queryCapacity = maxQueryLength;
     invoker = new QueryInvoker(applier);
-    time = applier.code().time();
+    slice = applier.code().time().queries();
   }
 
   /** Sets the agreed limit on queries, in bytes. It cannot exceed the constructor's limit. */
@@ -218,7 +210,9 @@ public final class QueryApplier {
 
   /** Answers the queries that are ready, for one time slice, and returns their number. */
   public int doWork() {
-    time.beginSlice(TIME_SLICE_NS);
+    if (rotation.isEmpty() || !slice.begin()) {
+      return 0;
+    }
     int count = 0;
     for (int turns = rotation.size(); turns > 0 && hasTimeAfter(count); turns--) {
       final QueryQueue queue = rotation.remove();
@@ -232,25 +226,22 @@ public final class QueryApplier {
   }
 
   private boolean hasTimeAfter(final int count) {
-    return count < ANSWER_LIMIT && !time.isSliceOver();
+    return count < ANSWER_LIMIT && slice.mayCall();
   }
 
   private boolean mayAnswer(final QueryQueue queue) {
     return !queue.isEmpty()
         && queue.round() <= replica.reads().readable()
         && isReadable()
-        && time.mayCall(queue.client.party)
         && sink.hasCapacity(queue.client.id);
   }
-
-
 
   /** Returns false if the query has passed its check, which has used up the time slice. */
   private boolean tryAnswer(final QueryQueue queue) {
     final String rejection = queue.checkFirst();
     if (rejection != null) {
       invoker.reject(rejection);
-    } else if (time.isSliceOver()) {
+    } else if (!slice.mayCall()) {
       return false;
     } else {
       queue.runFirst(invoker, replica.status().appliedThrough());

@@ -27,9 +27,8 @@ public final class QueryInvoker implements QueryContext {
     this.applier = applier;
   }
 
-  /** Runs a query, and charges its time to a party. */
+  /** Runs a query. */
   public void invoke(
-      final TimeShare.Party party,
       final String sender,
       final long appliedThrough,
       final DirectBuffer buffer,
@@ -46,7 +45,7 @@ public final class QueryInvoker implements QueryContext {
       reject("this node has not caught up yet");
       return;
     }
-    final String failure = applier.code().onQuery(party, this, buffer, offset, queryLength);
+    final String failure = applier.code().onQuery(this, buffer, offset, queryLength);
     if (failure != null) {
       reject(failure);
     }

@@ -58,7 +58,6 @@ final class QueryQueue {
     return bytes.buffer().getLong(bytes.head() + ROUND_OFFSET);
   }
 
-
   /** Checks the first query unless it has passed already, and returns its rejection or null. */
   String checkFirst() {
     if (client.check == null || isFirstChecked) {
@@ -66,13 +65,12 @@ final class QueryQueue {
     }
     isFirstChecked = true;
     final int offset = bytes.head() + HEADER_LENGTH;
-    return client.check.rejectionOf(client.party, bytes.buffer(), offset, firstLength());
+    return client.check.rejectionOf(bytes.buffer(), offset, firstLength());
   }
 
   void runFirst(final QueryInvoker invoker, final long appliedThrough) {
     final int offset = bytes.head() + HEADER_LENGTH;
-    invoker.invoke(
-        client.party, client.principal, appliedThrough, bytes.buffer(), offset, firstLength());
+    invoker.invoke(client.principal, appliedThrough, bytes.buffer(), offset, firstLength());
   }
 
   /** Removes the first query, and returns its number. */

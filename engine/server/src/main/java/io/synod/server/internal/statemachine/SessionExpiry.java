@@ -37,7 +37,6 @@ public final class SessionExpiry {
   private final CommandProposer proposer;
   private final EpochNanoClock clock;
   private final Presence presence;
-  private final SessionWindow expiries;
   private final Consumer<ClientSession> scanner = this::scan;
   private final Consumer<ClientSession> counter = this::count;
   private final long intervalNs;
@@ -47,9 +46,6 @@ public final class SessionExpiry {
    * would otherwise serve the same first sessions for ever.
    */
   private final LongArrayQueue deferred = new LongArrayQueue();
-
-  /** The sessions that wait for their turn to expire. They must not hold up the keep-alives. */
-  private final LongArrayQueue expiring = new LongArrayQueue();
 
   // A ring of the latest stalls. A whole timeout has passed since any earlier one.
   private final long[] stallEndsNs = new long[SCANS_PER_TIMEOUT];
@@ -82,7 +78,6 @@ public final class SessionExpiry {
     this.proposer = proposer;
     this.clock = clock;
     this.presence = presence;
-    expiries = new SessionWindow(proposer, applier.code().time());
     intervalNs = timeoutNs / SCANS_PER_TIMEOUT;
   }
 
@@ -90,7 +85,6 @@ public final class SessionExpiry {
   public void onLeading(final long nowNs) {
     isLeading = true;
     deferred.clear();
-    expiring.clear();
     maxPresent = 0;
     inheritedThrough = proposer.lastInstance();
     timeoutStartNs = nowNs;
@@ -104,7 +98,7 @@ public final class SessionExpiry {
 
   /** Returns true if a scan is unfinished. Every duty cycle must then call {@link #doWork}. */
   public boolean isBackPressured() {
-    return isLeading && !(deferred.isEmpty() && expiring.isEmpty());
+    return isLeading && !deferred.isEmpty();
   }
 
   /** Returns the time between two scans, which is an eighth of the timeout. */
@@ -146,11 +140,9 @@ public final class SessionExpiry {
       extendForReconnects();
     }
     if (isDue && deferred.isEmpty()) {
-      expiring.clear();
       applier.sessions().forEach(scanner);
     } else {
-      resume(deferred);
-      resume(expiring);
+      resume();
     }
     return work;
   }
@@ -177,17 +169,17 @@ public final class SessionExpiry {
 
   private void scan(final ClientSession session) {
     if (!tryPropose(session)) {
-      (isDead(session) ? expiring : deferred).addLong(session.id());
+      deferred.addLong(session.id());
     }
   }
 
-  private void resume(final LongArrayQueue ids) {
-    while (!ids.isEmpty()) {
-      final ClientSession session = applier.sessions().find(ids.peekLong());
+  private void resume() {
+    while (!deferred.isEmpty()) {
+      final ClientSession session = applier.sessions().find(deferred.peekLong());
       if (session != null && !tryPropose(session)) {
         return;
       }
-      ids.pollLong();
+      deferred.pollLong();
     }
   }
 
@@ -217,7 +209,7 @@ public final class SessionExpiry {
     }
     final boolean isAppended;
     if (isDead(session)) {
-      isAppended = expiries.hasRoom() && expiries.countIf(proposer.expireSession(session.id()));
+      isAppended = proposer.expireSession(session.id());
     } else if (isPresent(session) && silentNs(session) < session.timeoutNs() / 2) {
       isAppended = proposer.keepAlive(session.id(), 0);
     } else {

@@ -18,13 +18,6 @@ public interface SessionListener {
    */
   default void onSessionKeepAlive(final ClientSession session, final long epoch) {}
 
-  /**
-   * Some commands, through a sequence number, have been applied or rejected, which took the given
-   * time.
-   */
-  default void onCommandsApplied(
-      final long sessionId, final long through, final int count, final long elapsedNs) {}
-
   /** A session has ended, or an entry has named a session that does not exist. */
   default void onSessionEnded(final long sessionId) {}
 }

@@ -36,8 +36,9 @@ import org.agrona.LangUtil;
  *   <li>A start, a stop, a save and a load fail as a whole, so their callers get what was thrown.
  * </ul>
  *
- * <p>Only the node's thread may call the instance methods. Those that take a party charge their
- * time to it in the {@link TimeShare}. The static methods serve the other threads and the tools.
+ * <p>Only the node's thread may call the instance methods. The calls that only this node makes are
+ * charged to one of the {@link TimeSlices}. The static methods serve the other threads and the
+ * tools.
  */
 public final class UserCode {
   /**
@@ -64,7 +65,7 @@ public final class UserCode {
   }
 
   private final CallbackGate gate = new CallbackGate();
-  private final TimeShare time = new TimeShare();
+  private final TimeSlices time = new TimeSlices();
   private final InputView input = new InputView();
   private final StateMachine machine;
   private final Declaration declaration;
@@ -86,7 +87,7 @@ public final class UserCode {
     return gate;
   }
 
-  public TimeShare time() {
+  public TimeSlices time() {
     return time;
   }
 
@@ -142,14 +143,11 @@ public final class UserCode {
   }
 
   Throwable onSessionOpened(final EventContext context, final ClientSession session) {
-    final long startNs = time.nanoTime();
     gate.enter(Callback.SESSION, session.principal());
     try {
       machine.onSessionOpened(context, session.id(), session.principal());
     } catch (final Throwable e) {
       return failOrStop(e, "opened session=" + session.id() + " instance=" + context.instance());
-    } finally {
-      time.onSessionCall(startNs);
     }
     exit();
     return null;
@@ -157,14 +155,11 @@ public final class UserCode {
 
   Throwable onSessionClosed(
       final EventContext context, final ClientSession session, final SessionCloseReason reason) {
-    final long startNs = time.nanoTime();
     gate.enter(Callback.SESSION, session.principal());
     try {
       machine.onSessionClosed(context, session.id(), reason);
     } catch (final Throwable e) {
       return failOrStop(e, "closed session=" + session.id() + " instance=" + context.instance());
-    } finally {
-      time.onSessionCall(startNs);
     }
     exit();
     return null;
@@ -195,13 +190,9 @@ public final class UserCode {
 
   /** Returns the reason for the query's rejection, or null if it has not thrown. */
   String onQuery(
-      final TimeShare.Party party,
-      final QueryContext context,
-      final DirectBuffer buffer,
-      final int offset,
-      final int length) {
+      final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
     final DirectBuffer bytes = input.wrap(buffer, offset, length);
-    enterTimed(Callback.QUERY, context.principal());
+    enterTimed(time.queries(), Callback.QUERY, context.principal());
     try {
       machine.onQuery(context, bytes, 0, length);
       return null;
@@ -209,13 +200,13 @@ public final class UserCode {
       fail(e, "bytes=" + length + " instance=" + context.instance());
       return messageOf(e);
     } finally {
-      exitTimed(party);
+      exitTimed(time.queries());
     }
   }
 
   /** Returns the reason why a request is forbidden, or null if it is allowed. */
   public String rejectionReason(
-      final TimeShare.Party party,
+      final TimeSlices.Slice slice,
       final Authoriser authoriser,
       final Authoriser.Operation operation,
       final String principal,
@@ -223,20 +214,20 @@ public final class UserCode {
       final int offset,
       final int length) {
     final DirectBuffer bytes = input.wrap(buffer, offset, length);
-    enterTimed(Callback.AUTHORISER, principal);
+    enterTimed(slice, Callback.AUTHORISER, principal);
     try {
       return authoriser.rejectionReason(operation, principal, bytes, 0, length);
     } catch (final Throwable e) {
       fail(e, "operation=" + operation + " bytes=" + length);
       return "the node's authoriser threw " + e.getClass().getName();
     } finally {
-      exitTimed(party);
+      exitTimed(slice);
     }
   }
 
   /** Returns the nanoseconds for which a request must wait, or {@link #THROTTLE_FAILED}. */
   public long delayNs(
-      final TimeShare.Party party,
+      final TimeSlices.Slice slice,
       final Throttle throttle,
       final Throttle.Request request,
       final String principal,
@@ -244,14 +235,14 @@ public final class UserCode {
       final int offset,
       final int length) {
     final DirectBuffer bytes = input.wrap(buffer, offset, length);
-    final long nowNs = enterTimed(Callback.THROTTLE, principal);
+    final long nowNs = enterTimed(slice, Callback.THROTTLE, principal);
     try {
       return Math.max(0, throttle.delayNs(request, principal, nowNs, bytes, 0, length));
     } catch (final Throwable e) {
       fail(e, "request=" + request + " bytes=" + length);
       return THROTTLE_FAILED;
     } finally {
-      exitTimed(party);
+      exitTimed(slice);
     }
   }
 
@@ -280,15 +271,15 @@ public final class UserCode {
     exit();
   }
 
-  int doWork(final TimeShare.Party party, final Lifecycle lifecycle, final long nowNs) {
-    enterTimed(Callback.LIFECYCLE, "");
+  int doWork(final TimeSlices.Slice slice, final Lifecycle lifecycle, final long nowNs) {
+    enterTimed(slice, Callback.LIFECYCLE, "");
     try {
       return Math.max(0, lifecycle.doWork(nowNs));
     } catch (final Throwable e) {
       failOrStop(e, "method=doWork");
       return 0;
     } finally {
-      exitTimed(party);
+      exitTimed(slice);
     }
   }
 
@@ -355,14 +346,15 @@ public final class UserCode {
   }
 
   /** Returns the current time. */
-  private long enterTimed(final Callback kind, final String principal) {
+  private long enterTimed(
+      final TimeSlices.Slice slice, final Callback kind, final String principal) {
     gate.enter(kind, principal);
-    return time.beginCall();
+    return slice.beginCall();
   }
 
-  private void exitTimed(final TimeShare.Party party) {
+  private void exitTimed(final TimeSlices.Slice slice) {
     exit();
-    time.endCall(party);
+    slice.endCall();
   }
 
   private void exit() {

@@ -280,7 +280,7 @@ class FaultyCallbackTest {
       final UnsafeBuffer direct = new UnsafeBuffer(ByteBuffer.allocateDirect(TEXT.capacity()));
       direct.putBytes(0, TEXT, 0, TEXT.capacity());
       final QueryInvoker invoker = new QueryInvoker(applier);
-      invoker.invoke(new TimeShare.Party(Callback.QUERY), "ann", applied, direct, 2, 3);
+      invoker.invoke("ann", applied, direct, 2, 3);
       return invoker;
     }
 

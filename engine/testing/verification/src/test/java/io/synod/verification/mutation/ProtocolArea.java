@@ -141,15 +141,8 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "JaCoCo does not count a call that throws")),
           new ProtocolArea(
               "slow and throwing callbacks",
-              List.of(
-                  "CallbackWatchdog",
-                  "CallbackFailures",
-                  "TimeShare",
-                  "SlownessMeter",
-                  "CommandWindow"),
-              Map.of(
-                  "CallbackWatchdog.excuse:",
-                  "only the host paces bursts")),
+              List.of("CallbackWatchdog", "CallbackFailures", "TimeSlices", "SlownessMeter"),
+              Map.of("CallbackWatchdog.excuse:", "only the host paces bursts")),
           new ProtocolArea(
               "reads",
               List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),

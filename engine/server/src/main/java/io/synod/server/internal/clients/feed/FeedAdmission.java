@@ -5,9 +5,7 @@ import io.synod.api.EventFilter;
 import io.synod.codec.frame.EventMessage;
 import io.synod.net.protocol.ClientName;
 import io.synod.net.tls.Identity;
-import io.synod.server.internal.statemachine.Callback;
 import io.synod.server.internal.statemachine.InputView;
-import io.synod.server.internal.statemachine.TimeShare;
 import io.synod.server.internal.statemachine.UserCode;
 import java.util.Optional;
 import java.util.Queue;
@@ -30,7 +28,6 @@ public final class FeedAdmission {
   private final Predicate<String> isReader;
   private final InputView input = new InputView();
   private final Predicate<Identity> isAccepted;
-  private final TimeShare.Party party = new TimeShare.Party(Callback.AUTHORISER);
   private final Queue<Consumer<UserCode>> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
 
   /** Spares the node's thread the queue's lock. */
@@ -57,7 +54,7 @@ public final class FeedAdmission {
 
   /** Makes at most one decision. Only the node's thread may call this. */
   public void doWork(final UserCode code) {
-    if (hasWaiting && code.time().mayCall(party)) {
+    if (hasWaiting && code.time().checks().begin()) {
       hasWaiting = false;
       final Consumer<UserCode> decision = waiting.poll();
       if (decision != null) {
@@ -145,6 +142,7 @@ public final class FeedAdmission {
   private Optional<String> authorise(final UserCode code, final String principal) {
     final DirectBuffer empty = new UnsafeBuffer(new byte[0]);
     return Optional.ofNullable(
-        code.rejectionReason(party, authoriser, Authoriser.Operation.FEED, principal, empty, 0, 0));
+        code.rejectionReason(
+            code.time().checks(), authoriser, Authoriser.Operation.FEED, principal, empty, 0, 0));
   }
 }

@@ -91,7 +91,6 @@ public final class ClientConnection {
   /** The name in the client's certificate, or null if it has none. */
   final String certifiedName;
 
-  final CommandWindow window = new CommandWindow();
   final RequestVerdict verdict = new RequestVerdict();
   final ReadPause pause;
 

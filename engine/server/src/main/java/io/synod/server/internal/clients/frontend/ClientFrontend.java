@@ -107,7 +107,7 @@ public final class ClientFrontend implements AutoCloseable {
             clock,
             counts,
             new RequestChecks(settings, applier.code(), isSnapshotInProgress, clock, counts),
-            applier.code().time());
+            applier.code().time().checks());
   }
 
   /** Returns the sink for the replies to commands. */

@@ -15,9 +15,7 @@ import io.synod.server.internal.clients.frontend.ClientConnection.Notice;
 import io.synod.server.internal.statemachine.CommandProposer;
 import io.synod.server.internal.statemachine.CommandRun;
 import io.synod.server.internal.statemachine.QueryApplier;
-import io.synod.server.internal.statemachine.SessionWindow;
-import io.synod.server.internal.statemachine.TimeShare;
-import java.util.concurrent.TimeUnit;
+import io.synod.server.internal.statemachine.TimeSlices;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -34,7 +32,6 @@ final class IngressAdapter implements FrameChannel.Handler {
   private static final int MAX_READS_PER_CYCLE = 32;
 
   private static final int MAX_FRAMES_PER_CYCLE = 1024;
-  private static final long CHECKS_PER_CYCLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** The few connections that are read ahead of the others must leave frames for those. */
   private static final int MAX_FRAMES_AHEAD = MAX_FRAMES_PER_CYCLE / 8;
@@ -58,8 +55,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   private final NanoClock clock;
   private final FrontendCounts counts;
   private final RequestChecks checks;
-  private final TimeShare time;
-  private final SessionWindow closes;
+  private final TimeSlices.Slice slice;
 
   /** The longest command that this node's buffers hold, and that any client was ever allowed. */
   private final int commandCapacity;
@@ -87,7 +83,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       final NanoClock clock,
       final FrontendCounts counts,
       final RequestChecks checks,
-      final TimeShare time) {
+      final TimeSlices.Slice slice) {
     this.connections = connections;
     this.limiter = limiter;
     this.admission = admission;
@@ -98,8 +94,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     this.clock = clock;
     this.counts = counts;
     this.checks = checks;
-    this.time = time;
-    closes = new SessionWindow(proposer, time);
+    this.slice = slice;
     commandCapacity = settings.maxCommandLength();
     maxCommandLength = commandCapacity;
   }
@@ -112,11 +107,11 @@ final class IngressAdapter implements FrameChannel.Handler {
 
   /** Reads the readable connections in turn, and returns the work count. */
   int poll() {
-    time.beginSlice(CHECKS_PER_CYCLE_NS);
+    slice.begin();
     int work = serveWaiting();
-    time.beginSlice(CHECKS_PER_CYCLE_NS);
+    slice.begin();
     int reads = Math.min(MAX_READS_PER_CYCLE, connections.reads.readableCount());
-    while (reads-- > 0 && work < MAX_FRAMES_PER_CYCLE && !time.isSliceOver()) {
+    while (reads-- > 0 && work < MAX_FRAMES_PER_CYCLE && !slice.isUsedUp()) {
       connection = connections.reads.takeReadable();
       if (connection.isLive()) {
         work += read();
@@ -141,10 +136,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   private int serveWaiting() {
     int work = 0;
     int turns = Math.min(MAX_READS_PER_CYCLE, connections.reads.waitingCount());
-    while (turns-- > 0
-        && work < MAX_FRAMES_PER_CYCLE / 2
-        && room.hasRoom()
-        && !time.isSliceOver()) {
+    while (turns-- > 0 && work < MAX_FRAMES_PER_CYCLE / 2 && room.hasRoom() && !slice.isUsedUp()) {
       connection = connections.reads.takeWaiting();
       turnBytes = room.turnBytes() - connection.turnDebt;
       if (turnBytes <= 0) {
@@ -197,7 +189,9 @@ final class IngressAdapter implements FrameChannel.Handler {
     final FrameChannel channel = connection.channel;
     hasConnected = false;
     final int work = channel.receive(this);
-    connection.isPaced &= channel.isBackPressured() && !connection.pause.isBehind(clock.nanoTime());
+    if (!channel.isBackPressured() || connection.pause.isBehind(clock.nanoTime())) {
+      connection.isPaced = false;
+    }
     connection.isFlooding = work > MAX_FRAMES_AHEAD;
     if (work == FrameChannel.END) {
       connections.close(connection);
@@ -264,10 +258,6 @@ final class IngressAdapter implements FrameChannel.Handler {
       // The client has been told so, and resends the commands after its next admission.
       return onAccepted(true, run.sequence());
     }
-    if (connection.window.followsGap(commands.sequence())) {
-      // The log would skip these commands, or apply them outside the window if the gap were filled.
-      return onAccepted(true, run.sequence());
-    }
     if (turnBytes <= 0 && !(connections.reads.waitingCount() == 0 && room.hasRoom())) {
       return awaitTurn();
     }
@@ -282,15 +272,14 @@ final class IngressAdapter implements FrameChannel.Handler {
         commands.confirmedThrough(),
         connection.acceptedThrough);
     final long first = run.sequence();
-    final long nowNs = clock.nanoTime();
-    final long allowance =
-        Math.min(connection.quota.allowance(nowNs), connection.window.allowance(first, nowNs));
+    final long allowance = connection.quota.allowance(clock.nanoTime());
     // A client resends its in-flight commands even if the limit has been lowered meanwhile.
     final boolean mayAllPass =
         checks.isEmpty() && run.maxLength() <= maxCommandLength && run.count() <= allowance;
     final boolean hasRoom = mayAllPass ? proposer.offer(run) : offerEach(allowance);
-    connection.window.onAccepted(run.sequence() - 1);
-    connection.isPaced |= hasRoom && !run.isEmpty();
+    if (hasRoom && !run.isEmpty()) {
+      connection.isPaced = true;
+    }
     counts.commands += run.sequence() - first;
     if (run.isEmpty()) {
       if (turnBytes > 0) {
@@ -428,8 +417,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean tryCloseSession(final ClientConnection ended) {
-    return closes.hasRoom()
-        && closes.countIf(proposer.closeSession(ended.sessionId, ended.request.epoch()));
+    return proposer.closeSession(ended.sessionId, ended.request.epoch());
   }
 
   /** If the numbers of a frame could overflow, its retry would resume at the wrong request. */

@@ -7,7 +7,7 @@ import io.synod.api.Throttle.Request;
 import io.synod.codec.client.RejectCode;
 import io.synod.server.internal.statemachine.CommandRun;
 import io.synod.server.internal.statemachine.QueryApplier;
-import io.synod.server.internal.statemachine.TimeShare;
+import io.synod.server.internal.statemachine.TimeSlices;
 import io.synod.server.internal.statemachine.UserCode;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
@@ -27,6 +27,8 @@ final class RequestChecks {
   private final Authoriser authoriser;
   private final Throttle throttle;
   private final UserCode code;
+  private final TimeSlices.Slice checks;
+  private final TimeSlices.Slice queries;
   private final BooleanSupplier isSnapshotInProgress;
   private final NanoClock clock;
   private final FrontendCounts counts;
@@ -40,6 +42,8 @@ final class RequestChecks {
     authoriser = settings.authoriser();
     throttle = settings.throttle();
     this.code = code;
+    checks = code.time().checks();
+    queries = code.time().queries();
     this.isSnapshotInProgress = isSnapshotInProgress;
     this.clock = clock;
     this.counts = counts;
@@ -56,18 +60,11 @@ final class RequestChecks {
     if (throttle == null || isSnapshotInProgress.getAsBoolean()) {
       return connection.verdict.decide(null);
     }
-    if (!mayAsk(connection)) {
+    if (!mayAsk()) {
       return false;
     }
     final long delayNs =
-        code.delayNs(
-            connection.verdict.party,
-            throttle,
-            Request.CONNECTION,
-            connection.principal,
-            empty,
-            0,
-            0);
+        code.delayNs(checks, throttle, Request.CONNECTION, connection.principal, empty, 0, 0);
     return delayNs == 0 ? connection.verdict.decide(null) : onThrottled(connection, delayNs);
   }
 
@@ -77,17 +74,16 @@ final class RequestChecks {
     if (isEmpty() || verdict.isPending()) {
       return true;
     }
-    if (!mayAsk(connection)) {
+    if (!mayAsk()) {
       return false;
     }
     final String principal = connection.principal;
     final DirectBuffer buffer = run.buffer();
     final int offset = run.commandOffset();
-    final long delayNs =
-        delayNs(verdict.party, Request.COMMAND, principal, buffer, offset, run.length());
+    final long delayNs = delayNs(checks, Request.COMMAND, principal, buffer, offset, run.length());
     return delayNs == 0
         ? verdict.decide(
-            authorise(verdict.party, Operation.COMMAND, principal, buffer, offset, run.length()))
+            authorise(checks, Operation.COMMAND, principal, buffer, offset, run.length()))
         : onThrottled(connection, delayNs);
   }
 
@@ -95,32 +91,29 @@ final class RequestChecks {
   QueryApplier.Check ofQueries(final ClientConnection connection) {
     return isEmpty()
         ? null
-        : (party, query, offset, length) -> checkQuery(connection, party, query, offset, length);
+        : (query, offset, length) -> checkQuery(connection, query, offset, length);
   }
 
   private String checkQuery(
       final ClientConnection connection,
-      final TimeShare.Party party,
       final DirectBuffer query,
       final int offset,
       final int length) {
     final String principal = connection.principal;
-    final long delayNs = delayNs(party, Request.QUERY, principal, query, offset, length);
+    final long delayNs = delayNs(queries, Request.QUERY, principal, query, offset, length);
     if (delayNs != 0) {
       connection.pause.penalise(clock.nanoTime());
       return delayNs == UserCode.THROTTLE_FAILED ? THROTTLE_FAILED : QUERY_THROTTLED;
     }
-    final String reason = authorise(party, Operation.QUERY, principal, query, offset, length);
+    final String reason = authorise(queries, Operation.QUERY, principal, query, offset, length);
     return reason == null
         ? null
         : RejectCode.NOT_AUTHORISED + ": " + ControlPublisher.sanitise(reason);
   }
 
   /** A throttle may read the state, which belongs to another thread during a snapshot. */
-  private boolean mayAsk(final ClientConnection connection) {
-    return !code.time().isSliceOver()
-        && code.time().mayCall(connection.verdict.party)
-        && (throttle == null || !isSnapshotInProgress.getAsBoolean());
+  private boolean mayAsk() {
+    return checks.mayCall() && (throttle == null || !isSnapshotInProgress.getAsBoolean());
   }
 
   private boolean onThrottled(final ClientConnection connection, final long delayNs) {
@@ -133,7 +126,7 @@ final class RequestChecks {
   }
 
   private long delayNs(
-      final TimeShare.Party party,
+      final TimeSlices.Slice slice,
       final Request kind,
       final String principal,
       final DirectBuffer buffer,
@@ -141,11 +134,11 @@ final class RequestChecks {
       final int length) {
     return throttle == null
         ? 0
-        : code.delayNs(party, throttle, kind, principal, buffer, offset, length);
+        : code.delayNs(slice, throttle, kind, principal, buffer, offset, length);
   }
 
   private String authorise(
-      final TimeShare.Party party,
+      final TimeSlices.Slice slice,
       final Operation operation,
       final String principal,
       final DirectBuffer buffer,
@@ -154,7 +147,7 @@ final class RequestChecks {
     final String reason =
         authoriser == null
             ? null
-            : code.rejectionReason(party, authoriser, operation, principal, buffer, offset, length);
+            : code.rejectionReason(slice, authoriser, operation, principal, buffer, offset, length);
     if (reason != null) {
       counts.authorisationFailures++;
     }

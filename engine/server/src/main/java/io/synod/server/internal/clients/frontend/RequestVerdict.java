@@ -1,11 +1,7 @@
 package io.synod.server.internal.clients.frontend;
 
-import io.synod.server.internal.statemachine.Callback;
-import io.synod.server.internal.statemachine.TimeShare;
-
 /** The latest decision about a connection's requests, which lasts while one is back-pressured. */
 final class RequestVerdict {
-  final TimeShare.Party party = new TimeShare.Party(Callback.AUTHORISER);
   private boolean isPending;
   private String rejection;
 

@@ -9,7 +9,6 @@ import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.CommandProposer;
 import io.synod.server.internal.statemachine.SessionListener;
 import io.synod.server.internal.statemachine.SessionTable;
-import io.synod.server.internal.statemachine.SessionWindow;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +33,6 @@ final class SessionAdmission implements SessionListener {
   private final CommandApplier applier;
   private final SessionTable sessions;
   private final CommandProposer proposer;
-  private final SessionWindow opens;
 
   /** The principals of the proposed sessions, which open even if their connections have gone. */
   private final Map<ClientId, String> opening = new HashMap<>();
@@ -61,7 +59,6 @@ final class SessionAdmission implements SessionListener {
     this.applier = applier;
     sessions = applier.sessions();
     this.proposer = proposer;
-    opens = new SessionWindow(proposer, applier.code().time());
     proposer.replyCacheBytes(settings.replyCacheBytes());
   }
 
@@ -105,7 +102,7 @@ final class SessionAdmission implements SessionListener {
     final Request request = connection.request;
     final boolean isProposed =
         request.sessionId() == 0
-            ? opens.hasRoom() && opens.countIf(proposeOpen(request, connection.principal))
+            ? proposeOpen(request, connection.principal)
             : verifyClaim(connection) && proposer.keepAlive(request.sessionId(), request.epoch());
     if (!isProposed || connection.state != State.PROPOSING) {
       return 0;
@@ -171,15 +168,6 @@ final class SessionAdmission implements SessionListener {
       if (connection.request.epoch() == epoch) {
         admit(connection, session);
       }
-    }
-  }
-
-  @Override
-  public void onCommandsApplied(
-      final long sessionId, final long through, final int count, final long elapsedNs) {
-    final ClientConnection connection = connections.findAdmitted(sessionId);
-    if (connection != null) {
-      connection.window.onApplied(through, count, elapsedNs, connections.nowNs());
     }
   }
 
@@ -296,7 +284,6 @@ final class SessionAdmission implements SessionListener {
           previous, RejectCode.UNAVAILABLE, "the session has moved to another connection");
     }
     connection.sessionId = session.id();
-    connection.window.reset(session.appliedThrough());
     connection.pushedThrough = sessions.pushedThrough(session);
     connections.transition(connection, State.ADMITTED);
     control.sendConnected(connection, session);

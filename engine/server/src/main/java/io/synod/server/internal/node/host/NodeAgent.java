@@ -724,7 +724,6 @@ public final class NodeAgent implements Agent {
     public StackTraceElement[] stackTrace() {
       return thread.getStackTrace();
     }
-
   }
 
   private final class NodeAccess implements MemberAccess {

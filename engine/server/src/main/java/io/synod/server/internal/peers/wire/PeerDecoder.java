@@ -46,9 +46,7 @@ import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.VoteRanges;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
-import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -186,9 +184,6 @@ public final class PeerDecoder {
   public void unsafePromiseHandler(final Runnable value) {
     unsafePromises = value;
   }
-
-
-
 
   /** Replaces the fingerprint that messages must have. */
   public void fingerprint(final int value) {
@@ -677,8 +672,6 @@ public final class PeerDecoder {
     dissents.onDissent(from, dissent.dissent(), dissent.appliedThrough());
     return true;
   }
-
-
 
   private boolean onMemberReport(final int from, final DirectBuffer buffer, final int body) {
     final MemberReportDecoder report = memberReport.wrap(buffer, body, blockLength, version);

@@ -43,7 +43,6 @@ import io.synod.paxos.StateHashSender;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.VoteRanges;
 import java.nio.ByteOrder;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -490,10 +489,7 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
     if (!claim(to, MessageKind.MEMBER_PROBE)) {
       return false;
     }
-    memberProbe
-        .wrapAndApplyHeader(buffer, offset, header)
-        .nonce(nonce)
-        .draining(Flag.NO);
+    memberProbe.wrapAndApplyHeader(buffer, offset, header).nonce(nonce).draining(Flag.NO);
     return commit();
   }
 
@@ -517,8 +513,6 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         .appliedThrough(appliedThrough);
     return commit();
   }
-
-
 
   /** Answers the probe with the given nonce. */
   public boolean memberReport(final int to, final long nonce, final MemberReport report) {
@@ -654,7 +648,6 @@ public final class PeerEncoder implements PeerSender, SnapshotSender, StateHashS
         offset + MessageHeaderEncoder.ENCODED_LENGTH, sender, 0, SenderEncoder.ENCODED_LENGTH);
     return true;
   }
-
 
   private static PeerStream streamOf(final int to, final MessageKind kind) {
     if (to == ALL) {

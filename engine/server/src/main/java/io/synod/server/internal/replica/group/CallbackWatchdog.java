@@ -4,6 +4,7 @@ import io.synod.paxos.Replica;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.statemachine.CallbackGate;
+import io.synod.server.internal.statemachine.Timeouts;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -16,17 +17,11 @@ import java.util.concurrent.TimeoutException;
  * <p>One thread other than the node's calls {@link #check} every few milliseconds.
  */
 public final class CallbackWatchdog {
-  /**
-   * The shortest duty cycle in which the watchdog steps in, unless heartbeats are more frequent.
-   */
-  private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** Each client costs a system call, so they hear less often than the peers. */
   private static final long CLIENT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long TRACE_NS = TimeUnit.SECONDS.toNanos(1);
-
-
 
   /** The node's host. Its methods are called while the watchdog has borrowed the engine. */
   public interface Host {
@@ -35,7 +30,6 @@ public final class CallbackWatchdog {
 
     /** Returns the stack of the node's thread. */
     StackTraceElement[] stackTrace();
-
   }
 
   private final CallbackGate gate;
@@ -59,7 +53,7 @@ public final class CallbackWatchdog {
     this.replica = replica;
     this.frontend = frontend;
     this.logger = logger;
-    slowNs = Math.min(SLOW_NS, config.replica().heartbeatIntervalNs());
+    slowNs = Math.min(Timeouts.SLOW_CALL_NS, config.replica().heartbeatIntervalNs());
     timeoutNs = config.callbackTimeoutNs();
   }
 
@@ -103,7 +97,6 @@ public final class CallbackWatchdog {
       logStack("keeps its clients waiting: it has spent ", host);
     }
   }
-
 
   private void keepAlive(final long nowNs) {
     replica.keepAlive();

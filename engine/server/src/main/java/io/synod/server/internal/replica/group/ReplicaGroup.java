@@ -6,7 +6,6 @@ import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.DivergenceDetector;
-import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaListener;
 import io.synod.paxos.ReplicaSettings;
@@ -44,7 +43,7 @@ import io.synod.server.internal.statemachine.LifecycleInvoker;
 import io.synod.server.internal.statemachine.PeerClocks;
 import io.synod.server.internal.statemachine.QueryApplier;
 import io.synod.server.internal.statemachine.ReplayPhase;
-import io.synod.server.internal.statemachine.TimeShare;
+import io.synod.server.internal.statemachine.TimeSlices;
 import io.synod.server.internal.statemachine.TimerService;
 import io.synod.server.internal.storage.journal.LogStore;
 import io.synod.server.internal.storage.snapshot.SnapshotDirectory;
@@ -127,10 +126,13 @@ public final class ReplicaGroup implements AutoCloseable {
   private final PeerMetrics peerMetrics;
   private final CallbackWatchdog watchdog;
   private final BurstPacer pacer;
-  private final TimeShare time;
+  private final TimeSlices time;
   private final SlownessMeter slowness;
   private final NanoClock clock;
   private boolean isIsolated;
+  private long cycleStartNs;
+  private boolean wasIdle;
+  private boolean reachesQuorum;
   private long peerDivergedInstance;
 
   /** The ballot in which this node leads but does not serve yet, or 0. */
@@ -166,7 +168,8 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, logger::onWarning);
     applier = createApplier(stateMachine, env);
     time = applier.code().time();
-    slowness = new SlownessMeter(time, clock.nanoTime());
+    slowness = new SlownessMeter(time);
+    cycleStartNs = clock.nanoTime();
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
@@ -254,8 +257,12 @@ public final class ReplicaGroup implements AutoCloseable {
    */
   public int doWork(final long nowNs) {
     final int leaderId = replica.status().leaderId();
-    slowness.onCycle(nowNs);
-    time.onCycle(nowNs, leaderId == Replica.NO_LEADER || transfer.isUnderWay());
+    slowness.onCycle(nowNs - cycleStartNs);
+    time.onCycle(
+        nowNs - cycleStartNs,
+        wasIdle,
+        leaderId == Replica.NO_LEADER || transfer.isUnderWay() || !reachesQuorum);
+    cycleStartNs = nowNs;
     frontend.tick(nowNs, leaderId);
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
@@ -288,6 +295,7 @@ public final class ReplicaGroup implements AutoCloseable {
     work += peers.doWork(nowNs);
     work += logReaders.doWork();
     window.doWork(nowNs);
+    wasIdle = work == 0;
     return work;
   }
 
@@ -300,7 +308,8 @@ public final class ReplicaGroup implements AutoCloseable {
     replicaMetrics.doSlowWork(nowNs);
     clusterClock.isConfirmed(isLatestConfirmed());
     clusterClock.doWork();
-    replica.reachesQuorum(peerClocks.reachesQuorum());
+    reachesQuorum = peerClocks.reachesQuorum();
+    replica.reachesQuorum(reachesQuorum);
     crashes.doSlowWork(nowNs);
     roles.update();
     port.doSlowWork(nowNs);
@@ -455,7 +464,6 @@ public final class ReplicaGroup implements AutoCloseable {
     return membership;
   }
 
-
   /** Returns the node as its state machine sees it. */
   public LocalNode localNode() {
     return lifecycle;
@@ -560,7 +568,6 @@ public final class ReplicaGroup implements AutoCloseable {
     }
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
-
 
   /** An archiver never reads from a witness, which therefore keeps no log for it. */
   private long archivedThrough() {
@@ -701,8 +708,6 @@ public final class ReplicaGroup implements AutoCloseable {
         this::isStateBusy,
         config.frontend().maxCommandLength());
   }
-
-
 
   private PortCheck createPortCheck(final ClientTransport clients) {
     final PortCheck check =
@@ -872,13 +877,17 @@ public final class ReplicaGroup implements AutoCloseable {
         hashes.onCheckpoint(clock.nanoTime());
       }
       snapshots.onApplied(instance, value.length());
-      time.onApplied();
+      time.log().endCall();
     }
 
     @Override
     public boolean hasTimeAfter(final int delivered) {
       if (events.hasRoom()) {
-        return time.mayApply(delivered);
+        if (delivered == 0) {
+          time.log().begin();
+          time.log().beginCall();
+        }
+        return time.log().mayCall();
       }
       slowness.onHeldUp(delivered);
       return false;

@@ -1,6 +1,6 @@
 package io.synod.server.internal.replica.group;
 
-import io.synod.server.internal.statemachine.TimeShare;
+import io.synod.server.internal.statemachine.TimeSlices;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,7 +15,7 @@ final class SlownessMeter {
   /** The time constant of the exponential moving average. */
   private static final double DECAY_NS = TimeUnit.SECONDS.toNanos(2);
 
-  private final TimeShare time;
+  private final TimeSlices time;
   private long nowNs;
   private long updatedNs;
   private double share;
@@ -26,18 +26,15 @@ final class SlownessMeter {
   /** For how long the feed has done so without a break. */
   private long heldUpNs;
 
-  SlownessMeter(final TimeShare time, final long nowNs) {
+  SlownessMeter(final TimeSlices time) {
     this.time = time;
-    this.nowNs = nowNs;
-    updatedNs = nowNs;
   }
 
   /**
-   * Accounts for the duty cycle that has just ended. Call this before {@link TimeShare#onCycle}.
+   * Accounts for the duty cycle that has just ended. Call this before {@link TimeSlices#onCycle}.
    */
-  void onCycle(final long timeNs) {
-    final long cycleNs = timeNs - nowNs;
-    nowNs = timeNs;
+  void onCycle(final long cycleNs) {
+    nowNs += cycleNs;
     // A node's work for its own clients says nothing about its host, so that time is left out.
     final long excusedNs = time.localWorkNs();
     updatedNs += Math.min(excusedNs, cycleNs);

@@ -58,8 +58,6 @@ public final class CheckingHandler
     check(from, true);
   }
 
-
-
   void onDissent(final int from, final long dissent, final long appliedThrough) {
     check(from, true);
   }

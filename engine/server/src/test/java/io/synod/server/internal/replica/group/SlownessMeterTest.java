@@ -3,12 +3,12 @@ package io.synod.server.internal.replica.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.server.internal.statemachine.TimeShare;
+import io.synod.server.internal.statemachine.TimeSlices;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SlownessMeterTest {
-  private final SlownessMeter meter = new SlownessMeter(new TimeShare(), 0);
+  private final SlownessMeter meter = new SlownessMeter(new TimeSlices());
 
   @Test
   void shouldCountTheStallsOfTheEventFeed() {
@@ -28,7 +28,7 @@ class SlownessMeterTest {
   private void runWithProgressEvery(final int intervalMs) {
     for (int ms = 1; ms < 10_000; ms++) {
       meter.onHeldUp(ms % intervalMs == 0 ? 1 : 0);
-      meter.onCycle(TimeUnit.MILLISECONDS.toNanos(ms));
+      meter.onCycle(TimeUnit.MILLISECONDS.toNanos(1));
     }
   }
 }

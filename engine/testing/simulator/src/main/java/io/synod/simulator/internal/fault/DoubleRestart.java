@@ -56,7 +56,8 @@ final class DoubleRestart {
     read(node);
     network.clog((from, to, message) -> 0);
     if (restart(node)) {
-      network.filter((from, to, message) -> to != node.id() || message instanceof Message.Heartbeat);
+      network.filter(
+          (from, to, message) -> to != node.id() || message instanceof Message.Heartbeat);
       cluster.runFor(random.nextLong(plan.electionNs()));
       read(node);
     }
@@ -82,7 +83,6 @@ final class DoubleRestart {
     // A reader needs up to five messages to authenticate and send its query.
     cluster.runFor(5 * plan.clientDelayNs() + plan.retryNs());
   }
-
 
   private static boolean isAnswer(final SimulatedNode node, final int to, final Message message) {
     return to == node.id() && message instanceof Message.ReadIndex;

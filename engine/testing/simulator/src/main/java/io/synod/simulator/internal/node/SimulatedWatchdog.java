@@ -75,7 +75,6 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     return hasLoggedHang;
   }
 
-
   /** The real thread can step in at any callback of a late cycle, whatever the node's state is. */
   void onCallback() {
     try {
@@ -106,7 +105,6 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     return new StackTraceElement[0];
   }
 
-
   @Override
   public void onSend(final int to, final Message message, final boolean isSent) {
     if (isChecking && !isKeepAlive(message)) {
@@ -118,7 +116,8 @@ public final class SimulatedWatchdog implements CallbackWatchdog.Host, PeerEndpo
     }
   }
 
-
+  @Override
+  public void afterReceive(final int from, final Message message) {}
 
   private void check(final long stalledNs) {
     isChecking = true;

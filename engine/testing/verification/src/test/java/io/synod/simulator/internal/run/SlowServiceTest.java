@@ -1,9 +1,5 @@
 package io.synod.simulator.internal.run;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import io.synod.simulator.internal.run.SimulationRun;
-import java.util.stream.Stream;
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.synod.simulator.internal.plan.SimulationPlan.MILLISECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -21,8 +17,11 @@ import io.synod.simulator.internal.node.GroupProcess;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes with production's election timeout run series of slow calls. */
 class SlowServiceTest {
@@ -170,10 +169,6 @@ class SlowServiceTest {
     }
   }
 
-
-
-
-
   @Test
   void shouldBackOffIfTheSlownessFollowsTheLeadership() {
     cluster
@@ -212,8 +207,6 @@ class SlowServiceTest {
   private ScanningClient scan(final SimulatedNode node, final Scan scan) {
     return new ScanningClient(run.clients().network(), node.id(), scan, ReadConsistency.STALE, 2);
   }
-
-
 
   private void commit() {
     client.supply(3);

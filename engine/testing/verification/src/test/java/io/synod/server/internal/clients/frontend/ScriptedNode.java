@@ -47,6 +47,7 @@ public final class ScriptedNode implements ReplicaListener {
   public final ClientFrontend frontend;
   final CommandApplier applier;
   public long nowNs = 1;
+  private long cycleStartNs;
   boolean hasRoom = true;
   boolean isSnapshotInProgress;
 
@@ -112,12 +113,7 @@ public final class ScriptedNode implements ReplicaListener {
     applier = new CommandApplier(machine, frontend.replies());
     queries =
         new QueryApplier(
-            frontend.answers(),
-            applier,
-            replica,
-            () -> nowNs,
-            () -> isSnapshotInProgress,
-            LENGTH);
+            frontend.answers(), applier, replica, () -> nowNs, () -> isSnapshotInProgress, LENGTH);
     frontend.start(applier, proposer, new Room(), queries, () -> nowNs, () -> isSnapshotInProgress);
     applier.code().time().clock(() -> nowNs);
     replica.start(0, 0, null);
@@ -183,7 +179,8 @@ public final class ScriptedNode implements ReplicaListener {
 
   void run() {
     for (int i = 0; i < 4 + clients.size() / 16; i++) {
-      applier.code().time().onCycle(nowNs, false);
+      applier.code().time().onCycle(nowNs - cycleStartNs, true, false);
+      cycleStartNs = nowNs;
       frontend.tick(nowNs, replica.status().leaderId());
       frontend.poll();
       proposer.propose();

@@ -7,12 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.api.Authoriser;
 import io.synod.api.CommandContext;
-import io.synod.api.EventContext;
 import io.synod.api.QueryContext;
 import io.synod.api.ReadConsistency;
-import io.synod.api.SessionCloseReason;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
-import io.synod.server.internal.statemachine.ClientSession;
 import io.synod.test.StatelessMachine;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +18,6 @@ import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first byte of a request is its duration in milliseconds. The second is the authoriser's. */
 class SlowRequestsTest {
@@ -37,7 +33,6 @@ class SlowRequestsTest {
   private final Client light = node.admitted("light", 2);
   private int slowCalls;
   private int sent;
-  private int sessionCallMs;
   private long authoriserNs;
 
   @ParameterizedTest
@@ -76,61 +71,15 @@ class SlowRequestsTest {
   }
 
   @Test
-  void shouldRestAlthoughEachSlowQueryHasANewClient() {
-    final long startNs = node.nowNs;
-    for (int i = 0; i < 20; i++) {
-      final Client client = node.client("heavy").connectReadOnly();
-      client.wire.queries(1, ReadConsistency.STALE, List.of(SLOW));
-      slowCallsUntil(client, 1);
-    }
-
-    assertTrue(node.nowNs - startNs >= 20 * 25 * MS);
-  }
-
-  @Test
-  void shouldCommitForALightClientAfterAFewSlowCommands() {
-    assertLightClientOvertakes(SLOW, 5);
-  }
-
-  @Test
   void shouldCommitForALightClientAfterAFewSlowAuthorisations() {
-    assertLightClientOvertakes(SLOW_TO_AUTHORISE, 2);
-  }
-
-  @Test
-  void shouldCommitForALightClientWhileManySessionsOpenSlowly() {
-    sessionCallMs = 15;
-    connectCrowd();
-
-    assertLightClientOvertakesCrowd();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldCommitForALightClientWhileManySessionsEndSlowly(final boolean isOrderly) {
-    final List<Client> crowd = admitCrowd();
-    sessionCallMs = 15;
-    for (final Client client : crowd) {
-      if (isOrderly) {
-        client.wire.disconnect();
-      }
-      client.wire.close();
+    send(1_000, SLOW_TO_AUTHORISE);
+    for (int sequence = 1; sequence <= 10; sequence++) {
+      light.wire.commands(sequence, 0, List.of(FAST));
+      final int calls = slowCallsUntil(light, sequence);
+      assertTrue(calls <= 4, sequence + ": " + calls);
     }
-
-    assertLightClientOvertakesCrowd();
-  }
-
-  @Test
-  void shouldKeepAnIdleSessionActiveWhileManyOthersExpire() {
-    admitCrowd().forEach(client -> client.wire.close());
-    sessionCallMs = 200;
-    final ClientSession idle = node.applier.sessions().find(light.sessionId());
-
-    while (slowCalls < CROWD) {
-      node.pass(100, light.wire::keepAlive);
-      step();
-      assertTrue(node.nowNs - idle.lastActiveNs() < idle.timeoutNs());
-    }
+    assertTrue(slowCalls < 100);
+    slowCallsUntil(heavy, sent);
   }
 
   /** Two of these calls use up a duty cycle's time for checks, but they cause no rest. */
@@ -151,28 +100,8 @@ class SlowRequestsTest {
     assertEquals(0, crowd.stream().filter(client -> client.instances.isEmpty()).count());
   }
 
-  /** Another connection of the session could fill the gap, and they would evade the window. */
-  @Test
-  void shouldNotProposeCommandsAfterAGap() {
-    sent = 1;
-    send(100, SLOW);
-
-    assertEquals(0, node.frontend.counts().commands);
-  }
-
-  @Test
-  void shouldNotTrustAClientForItsEarlierFastCommands() {
-    send(1_000, FAST);
-    slowCallsUntil(heavy, sent);
-    node.pass(300, () -> {});
-
-    assertLightClientOvertakes(SLOW, 20);
-  }
-
   @Test
   void shouldProposeAWholeWindowOfFastCommandsAtOnce() {
-    send(1_000, FAST);
-    slowCallsUntil(heavy, sent);
 
     send(200, FAST);
 
@@ -181,7 +110,7 @@ class SlowRequestsTest {
 
   @Test
   void shouldApplyTheLastCommandsOfAClientThatLeavesAtOnce() {
-    send(100, SLOW);
+    send(100, SLOW_TO_AUTHORISE);
     heavy.wire.disconnect();
     heavy.wire.close();
 
@@ -240,25 +169,6 @@ class SlowRequestsTest {
     assertEquals("the node's authoriser threw java.lang.IndexOutOfBoundsException", light.payload);
   }
 
-  private void assertLightClientOvertakes(final byte[] command, final int maxCalls) {
-    send(1_000, command);
-    for (int sequence = 1; sequence <= 10; sequence++) {
-      light.wire.commands(sequence, 0, List.of(FAST));
-      final int calls = slowCallsUntil(light, sequence);
-      assertTrue(calls <= (sequence == 1 ? maxCalls : 4), sequence + ": " + calls);
-    }
-    assertTrue(slowCalls < 100);
-    slowCallsUntil(heavy, sent);
-  }
-
-  private void assertLightClientOvertakesCrowd() {
-    for (int sequence = 1; slowCalls < CROWD; sequence++) {
-      assertTrue(sequence < 1_000, "the crowd is not served");
-      node.pass(100, heavy.wire::keepAlive);
-      light.wire.commands(sequence, 0, List.of(FAST));
-      assertTrue(slowCallsUntil(light, sequence) <= 5);
-    }
-  }
 
   private List<Client> connectCrowd() {
     return IntStream.range(0, CROWD)
@@ -266,7 +176,6 @@ class SlowRequestsTest {
         .toList();
   }
 
-  /** Sessions with fast callbacks need only a few rounds. */
   private List<Client> admitCrowd() {
     final List<Client> crowd = connectCrowd();
     for (int round = 0; round < 3; round++) {
@@ -324,17 +233,6 @@ class SlowRequestsTest {
     public void onQuery(
         final QueryContext context, final DirectBuffer buffer, final int at, final int length) {
       spend(buffer.getByte(at));
-    }
-
-    @Override
-    public void onSessionOpened(final EventContext context, final long id, final String principal) {
-      spend(sessionCallMs);
-    }
-
-    @Override
-    public void onSessionClosed(
-        final EventContext context, final long id, final SessionCloseReason reason) {
-      spend(sessionCallMs);
     }
   }
 }
