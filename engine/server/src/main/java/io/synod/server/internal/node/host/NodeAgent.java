@@ -32,6 +32,7 @@ import io.synod.server.internal.replica.group.Environment;
 import io.synod.server.internal.replica.group.Interceptor;
 import io.synod.server.internal.replica.group.ReplicaGroup;
 import io.synod.server.internal.replica.group.TransferCoordinator;
+import io.synod.server.internal.replica.health.Handicap;
 import io.synod.server.internal.replica.membership.ConfigurationDiff;
 import io.synod.server.internal.replica.membership.MembershipWatch;
 import io.synod.server.internal.runtime.AutoIdleStrategy;
@@ -460,7 +461,7 @@ public final class NodeAgent implements Agent {
     recordFounders();
     group.doSlowWork(nowNs);
     group.health().onStorageFault(storage.fault());
-    group.health().isCertificateRefused(listener.isCertificateRefused());
+    group.health().set(Handicap.CERTIFICATE_REFUSED, listener.isCertificateRefused());
     // A removal that only a peer has reported may be false, so the next start asks again.
     if (!isRemoved
         && group.membership().isReleased()

@@ -23,6 +23,9 @@ public final class CallbackWatchdog {
 
   private static final long TRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
+  /** A longer time between two checks is a pause of the process, and not the callback's fault. */
+  private static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
   /** The node's host. Its methods are called while the watchdog has borrowed the engine. */
   public interface Host {
     /** Sends the queued messages to the peers, and keeps the transport alive. */
@@ -39,7 +42,7 @@ public final class CallbackWatchdog {
   private final long slowNs;
   private final long timeoutNs;
   private long call;
-  private long callStartNs;
+  private long checkedNs;
   private long ageNs;
   private long clientsToldNs;
 
@@ -81,16 +84,14 @@ public final class CallbackWatchdog {
    * Does not count a wait against the current callback. The caller must have borrowed the engine.
    */
   void excuse(final long waitedNs) {
-    callStartNs += waitedNs;
+    checkedNs += waitedNs;
   }
 
   private void measure(final long nowNs, final Host host) {
     final long previousAgeNs = ageNs;
-    if (call != gate.calls()) {
-      callStartNs = nowNs;
-      call = gate.calls();
-    }
-    ageNs = nowNs - callStartNs;
+    ageNs = call == gate.calls() ? ageNs + Math.min(nowNs - checkedNs, MAX_INTERVAL_NS) : 0;
+    call = gate.calls();
+    checkedNs = nowNs;
     if (previousAgeNs < timeoutNs && ageNs >= timeoutNs) {
       logStack("exceeded callback.timeout.ms and counts as hung: it has spent ", host);
     } else if (previousAgeNs < TRACE_NS && ageNs >= TRACE_NS) {

@@ -5,6 +5,7 @@ import io.synod.paxos.Member;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.clients.frontend.ClientTransport;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
@@ -17,13 +18,17 @@ import java.util.function.IntPredicate;
  *
  * <p>The fault may also be that member's, so it reports nothing if it receives no datagrams from
  * the node either. Only a leader begins to believe a report, and it needs those of two members if
- * it still hears a client on another host.
+ * it still hears a client on another host. A paused process accepts no connections either, so a
+ * node ignores the reports that follow a stall of its own.
  */
 final class PortCheck {
   private static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** A report counts for this many intervals, because the next ones may be lost. */
   private static final int REPORT_INTERVALS = 4;
+
+  /** The reports that a stall of this node causes arrive within this many intervals after it. */
+  private static final int INTERVALS_AFTER_STALL = 8;
 
   private final ReplicaStatus replica;
   private final ClientTransport clients;
@@ -32,6 +37,8 @@ final class PortCheck {
   private final IntConsumer report;
   private final int[] intervalsLeft = new int[Configuration.MAX_MEMBERS];
   private long checkedNs;
+  private boolean hasChecked;
+  private int excusedIntervals;
   private boolean isUnreachable;
 
   PortCheck(
@@ -64,6 +71,12 @@ final class PortCheck {
     if (Math.abs(nowNs - checkedNs) < REPORT_INTERVAL_NS) {
       return;
     }
+    final boolean hasStalled = hasChecked && nowNs - checkedNs >= 2 * REPORT_INTERVAL_NS;
+    excusedIntervals = hasStalled ? INTERVALS_AFTER_STALL : Math.max(0, excusedIntervals - 1);
+    if (excusedIntervals > 0 && !isUnreachable) {
+      Arrays.fill(intervalsLeft, 0);
+    }
+    hasChecked = true;
     checkedNs = nowNs;
     int reporters = 0;
     for (int i = 0; i < intervalsLeft.length; i++) {

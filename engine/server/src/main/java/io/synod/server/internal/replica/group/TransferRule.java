@@ -1,6 +1,7 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.server.internal.peers.wire.MemberReport;
+import io.synod.server.internal.replica.health.Handicap;
 import io.synod.server.internal.replica.health.NodeHealth;
 import io.synod.server.internal.replica.membership.MemberSurvey;
 import java.util.List;
@@ -11,32 +12,20 @@ import org.agrona.collections.Int2IntCounterMap;
 
 /**
  * Decides when a leader transfers its leadership unasked: if another node would have served clearly
- * better for some seconds. A peer serves better if it has no fault, and the leader has one, is much
- * slower, or is less preferred.
+ * better for some seconds. A peer serves better if it has no fault, and the leader has a {@link
+ * Handicap} or is less preferred.
  *
- * <p>Some faults follow the leadership. Each transfer for a fault or for slowness therefore raises
- * the time that the next one needs, on any node.
+ * <p>Some faults follow the leadership. Each transfer for a handicap therefore raises the time that
+ * the next one needs, on any node.
  */
 final class TransferRule {
   /** The time between two checks. */
   static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-  private enum Cause {
-    /** A leader with a fault may serve nobody, so it backs off only briefly. */
-    FAULT(2, 5),
-    /** The leader still commits, and steps down by itself if its journal becomes full. */
-    LACK_OF_SPACE(2, 300),
-    SLOWNESS(2, 300),
-    PREFERENCE(4, 300);
+  /** The seconds for which a peer must have served better, if the leader has a handicap. */
+  private static final int HANDICAP_SECONDS = 2;
 
-    private final int seconds;
-    private final int maxBackoff;
-
-    Cause(final int seconds, final int maxBackoff) {
-      this.seconds = seconds;
-      this.maxBackoff = maxBackoff;
-    }
-  }
+  private static final int PREFERENCE_SECONDS = 4;
 
   /** After a single pause of any length, the slowness falls below this within two seconds. */
   private static final int SLOW_PERCENT = 40;
@@ -45,6 +34,8 @@ final class TransferRule {
   private static final int SLOWNESS_RATIO = 4;
   private static final int FIRST_BACKOFF = 4;
   private static final int BACKOFF_FACTOR = 3;
+  private static final int MAX_BACKOFF = 300;
+  private static final int MAX_URGENT_BACKOFF = 5;
 
   /** A backoff is forgotten this many seconds after it has passed. */
   private static final int BACKOFF_MEMORY = 120;
@@ -58,7 +49,9 @@ final class TransferRule {
   /** By peer: the number of consecutive seconds in which it would have served better. */
   private final Int2IntCounterMap betterSeconds = new Int2IntCounterMap(0);
 
-  private Cause cause = Cause.PREFERENCE;
+  /** {@link Handicap#NONE} leaves only the preference as a cause. */
+  private Handicap cause = Handicap.NONE;
+
   private long round = NO_ROUND;
   private int ownBackoff;
   private int ownBackoffAge;
@@ -95,14 +88,16 @@ final class TransferRule {
   boolean check(
       final long nowNs, final long elapsedNs, final int[] peers, final IntPredicate isCaughtUp) {
     final int seconds = (int) TimeUnit.NANOSECONDS.toSeconds(elapsedNs);
-    final Cause previousCause = cause;
+    final Handicap previousCause = cause;
     updateOwnState(seconds);
     boolean hasRival = false;
     int longest = 0;
     for (final int id : peers) {
       final MemberReport report = round == NO_ROUND ? null : survey.reportSince(round, id);
       final boolean isRival = isCaughtUp.test(id) && isCandidate(id, cause);
-      hasRival |= isRival;
+      if (isRival) {
+        hasRival = true;
+      }
       if (report != null) {
         clusterBackoff = Math.max(clusterBackoff, report.backoffSeconds());
       }
@@ -124,24 +119,23 @@ final class TransferRule {
   /** Returns the cause of a transfer for the log. */
   String describeCause() {
     return switch (cause) {
-      case FAULT, LACK_OF_SPACE -> "because it " + health.handicap();
-      case SLOWNESS ->
+      case NONE -> "because of preferred.leaders";
+      case SLOW ->
           "because it is much slower than that node: it is held up for "
               + slowness.getAsInt()
               + "% of its time";
-      case PREFERENCE -> "because of preferred.leaders";
+      default -> "because it " + cause.text();
     };
   }
 
   /** Starts again after an attempted transfer. A failed one has held up the clients too. */
   void onAttempt() {
     betterSeconds.clear();
-    if (cause != Cause.PREFERENCE) {
-      ownBackoff =
-          Math.max(FIRST_BACKOFF, Math.min(cause.maxBackoff, BACKOFF_FACTOR * clusterBackoff));
+    if (cause != Handicap.NONE) {
+      ownBackoff = Math.max(FIRST_BACKOFF, Math.min(maxBackoff(), BACKOFF_FACTOR * clusterBackoff));
       ownBackoffAge = 0;
     }
-    if (cause == Cause.SLOWNESS) {
+    if (cause == Handicap.SLOW) {
       warning = "is much slower than its peers: check its host's load, CPU quota and memory";
     }
   }
@@ -161,11 +155,8 @@ final class TransferRule {
   }
 
   private void updateOwnState(final int seconds) {
-    if (!health.handicap().isEmpty()) {
-      cause = health.isShortOfSpace() ? Cause.LACK_OF_SPACE : Cause.FAULT;
-    } else {
-      cause = isSlow() ? Cause.SLOWNESS : Cause.PREFERENCE;
-    }
+    health.set(Handicap.SLOW, isSlow());
+    cause = health.handicap();
     if (!isSlow()) {
       warning = "";
     }
@@ -179,14 +170,14 @@ final class TransferRule {
   private boolean servesBetter(final MemberReport peer) {
     return !peer.isHandicapped()
         && switch (cause) {
-          case FAULT, LACK_OF_SPACE -> true;
-          case SLOWNESS -> peer.slownessPercent() * SLOWNESS_RATIO <= slowness.getAsInt();
-          case PREFERENCE -> peer.slownessPercent() < SLOW_PERCENT;
+          case NONE -> peer.slownessPercent() < SLOW_PERCENT;
+          case SLOW -> peer.slownessPercent() * SLOWNESS_RATIO <= slowness.getAsInt();
+          default -> true;
         };
   }
 
-  private boolean isCandidate(final int id, final Cause ofCause) {
-    return ofCause != Cause.PREFERENCE || isPreferred(id);
+  private boolean isCandidate(final int id, final Handicap ofCause) {
+    return ofCause != Handicap.NONE || isPreferred(id);
   }
 
   private boolean isPreferred(final int id) {
@@ -199,6 +190,11 @@ final class TransferRule {
   }
 
   private int requiredSeconds() {
-    return cause.seconds + Math.min(cause.maxBackoff, clusterBackoff);
+    final int seconds = cause == Handicap.NONE ? PREFERENCE_SECONDS : HANDICAP_SECONDS;
+    return seconds + Math.min(maxBackoff(), clusterBackoff);
+  }
+
+  private int maxBackoff() {
+    return cause.isUrgent() ? MAX_URGENT_BACKOFF : MAX_BACKOFF;
   }
 }

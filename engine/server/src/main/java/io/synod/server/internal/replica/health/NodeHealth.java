@@ -11,6 +11,8 @@ import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.NodeEvent.Level;
 import io.synod.server.internal.statemachine.PeerClocks;
 import io.synod.server.internal.storage.journal.LogStore;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -29,9 +31,11 @@ public final class NodeHealth {
   private final ErrorLogger logger;
   private final PeerContact contact;
   private final Readiness readiness;
+  private final Set<Handicap> handicaps = EnumSet.of(Handicap.NONE);
 
   private volatile NodeRole role = new NodeRole(false, Replica.NO_LEADER);
   private volatile String outOfSpaceReason = "";
+  private Handicap handicap = Handicap.NONE;
   private Member self;
   private int votersNeeded;
   private long updatedNs;
@@ -39,10 +43,6 @@ public final class NodeHealth {
   private long snapshotStalledNs;
   private boolean isRecovering;
   private boolean isCorrupt;
-  private boolean isCertificateRefused;
-  private boolean isPortUnreachable;
-  private boolean isFeedStuck;
-  private boolean isInMinority;
   private boolean hasCapacity = true;
 
   /**
@@ -97,62 +97,26 @@ public final class NodeHealth {
     // After a pause of the whole process, the check is overdue although the disk works.
     if (!readiness.isResuming() && !fault.equals(readiness.storageFault())) {
       readiness.storageFault(fault);
+      set(Handicap.STORAGE_FAULT, !fault.isEmpty());
       logger.onWarning(fault.isEmpty() ? "can use its storage again" : fault);
     }
   }
 
-  /** Sets whether new connections fail because of this node's own certificate. */
-  public void isCertificateRefused(final boolean value) {
-    isCertificateRefused = value;
-  }
-
-  /** Sets whether clients try to connect to this node and fail. */
-  public void isPortUnreachable(final boolean value) {
-    isPortUnreachable = value;
-  }
-
-  /** Sets whether this node's answers are known to differ from the cluster's. */
-  public void isInMinority(final boolean value) {
-    isInMinority = value;
-  }
-
   /** Takes the time for which the node has applied nothing, because its event feed has no room. */
   public void onFeedWait(final long waitedNs) {
-    isFeedStuck = waitedNs >= Readiness.MAX_STALL_NS;
+    set(Handicap.FEED_STUCK, waitedNs >= Readiness.MAX_STALL_NS);
   }
 
-  /**
-   * Returns why this node should not lead although it may still vote, as a phrase that follows its
-   * name, or an empty string.
-   */
-  public String handicap() {
-    return serviceFault().text;
+  /** Sets whether the node has a handicap that only the caller can see. */
+  public void set(final Handicap kind, final boolean applies) {
+    if (applies ? handicaps.add(kind) : handicaps.remove(kind)) {
+      handicap = handicaps.iterator().next();
+    }
   }
 
-  /** Returns true if the handicap is only that the journal will soon be full. */
-  public boolean isShortOfSpace() {
-    return serviceFault() == Readiness.State.OUT_OF_SPACE
-        && readiness.storageFault().isEmpty()
-        && !isFeedStuck;
-  }
-
-  private Readiness.State serviceFault() {
-    if (!outOfSpaceReason.isEmpty()) {
-      return Readiness.State.OUT_OF_SPACE;
-    }
-    if (!readiness.storageFault().isEmpty()) {
-      return Readiness.State.STORAGE_FAULT;
-    }
-    if (isFeedStuck) {
-      return Readiness.State.FEED_STUCK;
-    }
-    if (isInMinority) {
-      return Readiness.State.IN_MINORITY;
-    }
-    if (isCertificateRefused) {
-      return Readiness.State.CERTIFICATE_REFUSED;
-    }
-    return isPortUnreachable ? Readiness.State.PORT_UNREACHABLE : Readiness.State.READY;
+  /** Returns the first of the node's handicaps, or {@link Handicap#NONE}. */
+  public Handicap handicap() {
+    return handicap;
   }
 
   /** Returns what the node tells the members that probe it. */
@@ -165,7 +129,7 @@ public final class NodeHealth {
       return Fitness.FAULTY;
     }
     // Such a node cannot serve clients, but its successor may need its vote.
-    if (isCertificateRefused || isPortUnreachable || isFeedStuck || isInMinority) {
+    if (handicap.isUrgent()) {
       return Fitness.UNREACHABLE;
     }
     return readiness.isReady() ? Fitness.READY : Fitness.NOT_READY;
@@ -276,6 +240,7 @@ public final class NodeHealth {
       logger.onWarning("can extend its journal again");
     }
     outOfSpaceReason = now;
+    set(Handicap.OUT_OF_SPACE, !now.isEmpty());
   }
 
   private final class ReplicaProbe implements Readiness.Probe {
@@ -302,8 +267,12 @@ public final class NodeHealth {
       if (replica.hasForeignDisk()) {
         return Readiness.State.FOREIGN_DISK;
       }
-      if (serviceFault() != Readiness.State.READY) {
-        return serviceFault();
+      // A full disk is often the cause of the other handicaps.
+      if (!outOfSpaceReason.isEmpty()) {
+        return Readiness.State.OUT_OF_SPACE;
+      }
+      if (handicap.isUrgent()) {
+        return handicap.state;
       }
       if (isLoading.getAsBoolean()) {
         return Readiness.State.LOADING;

@@ -132,7 +132,9 @@ public final class ChangeCoordinator {
 
   /** Takes new requests. Call this every millisecond. */
   public void doSlowWork(final long nowNs) {
-    isBackingOff &= nowNs - backOffEndNs < 0;
+    if (nowNs - backOffEndNs >= 0) {
+      isBackingOff = false;
+    }
     for (Pending pending = submitted.poll(); pending != null; pending = submitted.poll()) {
       pending.submittedNs = nowNs;
       if (waiting.size() < MAX_WAITING) {
@@ -146,7 +148,9 @@ public final class ChangeCoordinator {
       listing = listRequests.poll();
       listingRound = survey.nextRound();
       listingSinceNs = nowNs;
-      isActive |= listing != null;
+      if (listing != null) {
+        isActive = true;
+      }
     }
   }
 
@@ -303,7 +307,9 @@ public final class ChangeCoordinator {
       stageSinceNs = nowNs;
       return true;
     } catch (final MembershipChangeException e) {
-      running.obstacle = e;
+      if (survey.hasHadTimeToRead(drainRound)) {
+        running.obstacle = e;
+      }
       return false;
     }
   }
@@ -381,7 +387,8 @@ public final class ChangeCoordinator {
   }
 
   private boolean isEarly(final Pending pending, final long nowNs) {
-    return nowNs - pending.sinceNs < MIN_WAIT_TIMEOUTS * electionTimeoutNs;
+    return nowNs - pending.sinceNs < MIN_WAIT_TIMEOUTS * electionTimeoutNs
+        || !survey.hasHadTimeToRead(pending.round);
   }
 
   private MembershipChangeException notLeader() {

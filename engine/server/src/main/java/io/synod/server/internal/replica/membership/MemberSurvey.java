@@ -19,6 +19,12 @@ public final class MemberSurvey implements MemberHandler {
   /** The number of rounds whose answers are accepted. */
   private static final int ROUNDS = 64;
 
+  /**
+   * This node has had the time to read the answers to a round once it has started this many,
+   * counting that one. Unlike a timeout, the count does not advance while the node is stalled.
+   */
+  private static final int ROUNDS_TO_READ = 3;
+
   private final int nodeId;
   private final long timeoutNs;
   private final long maxLag;
@@ -86,6 +92,11 @@ public final class MemberSurvey implements MemberHandler {
     return answer != null && answer.round().nonce() - firstRound >= 0 ? answer.report() : null;
   }
 
+  /** Returns false while missing answers to a round may be due to a stall of this node. */
+  boolean hasHadTimeToRead(final long round) {
+    return nextRound - round >= ROUNDS_TO_READ;
+  }
+
   /** Returns true if a round has begun or a report has arrived since the last call. */
   boolean takeNews() {
     final boolean result = hasNews;
@@ -95,7 +106,7 @@ public final class MemberSurvey implements MemberHandler {
 
   /**
    * Returns the answers to the given round and later ones, unless they are older than an election
-   * timeout.
+   * timeout although this node could have read newer ones.
    *
    * @param sinceNs when the caller began to wait for them.
    */
@@ -104,11 +115,13 @@ public final class MemberSurvey implements MemberHandler {
     received.forEach(
         (id, each) -> {
           final Round round = each.round();
-          if (round.nonce() - firstRound >= 0 && nowNs - round.sentNs() <= timeoutNs) {
+          final boolean isOld =
+              nowNs - round.sentNs() > timeoutNs && hasHadTimeToRead(round.nonce() + 1);
+          if (round.nonce() - firstRound >= 0 && !isOld) {
             fresh.put(id, new Reports.Answer(each.report(), round.chosenThrough()));
           }
         });
-    return new Reports(fresh, nowNs - sinceNs >= timeoutNs, maxLag);
+    return new Reports(fresh, nowNs - sinceNs >= timeoutNs && hasHadTimeToRead(firstRound), maxLag);
   }
 
   @Override

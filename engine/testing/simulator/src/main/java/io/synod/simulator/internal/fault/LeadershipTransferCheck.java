@@ -32,8 +32,8 @@ public record LeadershipTransferCheck(
       load.commit(1, "the leader lost TCP");
       cluster.network().cutTcp(0, false);
       final NodeHealth health = GroupProcess.of(leader).group().health();
-      if (!cluster.runUntil(() -> health.handicap().isEmpty(), TIMEOUT_NS)) {
-        throw new SimulationFailure("a node whose TCP has returned " + health.handicap());
+      if (!cluster.runUntil(() -> health.handicap().text().isEmpty(), TIMEOUT_NS)) {
+        throw new SimulationFailure("a node whose TCP has returned " + health.handicap().text());
       }
       stable.awaitLastingLeader();
     }

@@ -169,7 +169,6 @@ class SlowRequestsTest {
     assertEquals("the node's authoriser threw java.lang.IndexOutOfBoundsException", light.payload);
   }
 
-
   private List<Client> connectCrowd() {
     return IntStream.range(0, CROWD)
         .mapToObj(i -> node.client("c" + i).connect(10 + i, 0, 1))

@@ -41,6 +41,18 @@ class PortCheckTest {
   }
 
   @Test
+  void shouldNotBlameItsPortForItsOwnStalls() {
+    pass(500, true);
+    for (int i = 0; i < 5; i++) {
+      node.nowNs += 1_500_000_000;
+      pass(1_000, true, 2, 3);
+      assertFalse(check.isUnreachable());
+    }
+    pass(2_000, true, 2, 3);
+    assertTrue(check.isUnreachable());
+  }
+
+  @Test
   void shouldNotCountAClientOnItsOwnHost() {
     client.stream.other().isLocal = true;
     pass(2_000, true, 2);
