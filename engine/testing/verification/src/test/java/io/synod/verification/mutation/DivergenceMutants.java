@@ -60,7 +60,7 @@ final class DivergenceMutants {
               .caughtBy("released events"),
           mutant("query answered during a replay", "an unchecked state is not served")
               .needs(Fault.CHANGED_CODE, Fault.CRASH)
-              .edit("ReplicaGroup", "|| replay.holdsQueries()", "")
+              .edit("StateChecks", "replay.holdsQueries() ||", "")
               .caughtBy("answered a query"),
           mutant("stalled replay trusted", "only a recorded hash confirms a stalled replay")
               .edit("ReplayGuard", "isConfirmed() || !expectsHashes()", "true")
@@ -85,7 +85,7 @@ final class DivergenceMutants {
               .failsTest(TEST, "shouldNotLetReplaysWithOtherCodeOutvoteAStateInUse"),
           mutant("elected replay serves at once", "a leader confirms its replay before it serves")
               .needs(Fault.CRASH)
-              .edit("ReplicaGroup", "&& replay.isLive()", "")
+              .edit("ReplicaGroup", "&& checks.replay.isLive()", "")
               .caughtBy("admitted a client"),
           mutant("replays support their leader", "a leader waits for a node that kept running")
               .edit("DivergenceDetector", "&& (isComplete || round.inUse(reports) != 0)", "")

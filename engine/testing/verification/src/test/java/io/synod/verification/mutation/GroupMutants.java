@@ -34,9 +34,9 @@ final class GroupMutants {
           mutant(
                   "state hashed during a snapshot",
                   "only the worker uses the state machine during a snapshot")
-              .edit("ReplicaGroup", "else if (!snapshots.isSnapshotInProgress()) {", "else {"),
+              .edit("StateHashRequests", "else if (!snapshots.isSnapshotInProgress()) {", "else {"),
           mutant("state hashes never compared", "a node with a wrong state stops")
-              .edit("ReplicaGroup", "divergence.doWork(nowNs);", ""),
+              .edit("StateChecks", "divergence.doWork(nowNs);", ""),
           mutant(
                   "state left out of the compared hash",
                   "the compared hash covers the state machine")
@@ -44,7 +44,7 @@ final class GroupMutants {
               .needs(Fault.DIVERGED_NODE),
           mutant("diverged node keeps running", "a node with a wrong state stops")
               .edit(
-                  "ReplicaGroup",
+                  "StateChecks",
                   "throw new DivergenceException( description, instance, agreedThrough(), replay.canBeUndone());",
                   ""),
           mutant(

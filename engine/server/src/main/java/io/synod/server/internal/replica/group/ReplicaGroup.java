@@ -5,32 +5,21 @@ import io.synod.api.LocalNode;
 import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.paxos.Configuration;
-import io.synod.paxos.DivergenceDetector;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaListener;
-import io.synod.paxos.ReplicaSettings;
 import io.synod.paxos.TransitionCause;
 import io.synod.paxos.ValueView;
 import io.synod.server.common.Membership;
 import io.synod.server.common.StateHash;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
-import io.synod.server.internal.clients.frontend.ClientTransport;
-import io.synod.server.internal.config.Capabilities;
 import io.synod.server.internal.latency.CommitTracer;
-import io.synod.server.internal.peers.wire.MemberReport;
 import io.synod.server.internal.peers.wire.PeerDecoder;
 import io.synod.server.internal.peers.wire.PeerEncoder;
 import io.synod.server.internal.peers.wire.PeerNetwork;
-import io.synod.server.internal.replica.health.Handicap;
 import io.synod.server.internal.replica.health.NodeHealth;
-import io.synod.server.internal.replica.health.PeerMetrics;
 import io.synod.server.internal.replica.membership.CapabilityCheck;
-import io.synod.server.internal.replica.membership.ChangeCoordinator;
 import io.synod.server.internal.replica.membership.ChangeRequest;
-import io.synod.server.internal.replica.membership.Introductions;
-import io.synod.server.internal.replica.membership.MemberSurvey;
 import io.synod.server.internal.replica.membership.MembershipWatch;
-import io.synod.server.internal.replica.membership.PeerSelection;
 import io.synod.server.internal.runtime.AdminCommandQueue;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.metrics.Metric;
@@ -39,7 +28,6 @@ import io.synod.server.internal.statemachine.ClusterClock;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.CommandProposer;
 import io.synod.server.internal.statemachine.EventSink;
-import io.synod.server.internal.statemachine.HashMismatch;
 import io.synod.server.internal.statemachine.LifecycleInvoker;
 import io.synod.server.internal.statemachine.PeerClocks;
 import io.synod.server.internal.statemachine.QueryApplier;
@@ -52,7 +40,6 @@ import io.synod.server.internal.storage.snapshot.SnapshotManager;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
@@ -74,11 +61,6 @@ public final class ReplicaGroup implements AutoCloseable {
   /** The interval between two calls of {@link #doSlowWork}. */
   public static final long SLOW_WORK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  private static final long STATE_HASH_RESEND_NS = TimeUnit.SECONDS.toNanos(1);
-  private static final long STATE_HASH_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
-
-  private final AdminCommandQueue<StateHash> stateHashRequests = new AdminCommandQueue<>();
-  private final AdminCommandQueue<StateHash> fullHashRequests = new AdminCommandQueue<>();
   private final AdminCommandQueue<Long> snapshotRequests = new AdminCommandQueue<>();
   private final GroupConfig config;
   private final int nodeId;
@@ -89,7 +71,6 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private final LogStore store;
   private final EventSink events;
-  private final Metrics metrics;
   private final CommitTracer tracer;
   private final ErrorLogger logger;
   private final Replica replica;
@@ -103,38 +84,24 @@ public final class ReplicaGroup implements AutoCloseable {
   private final SnapshotManager snapshots;
   private final LogReaders logReaders;
   private final ArchiveProgress archive;
-  private final MemberSurvey survey;
   private final QueryApplier queries;
-  private final ReplayGuard replay;
-  private final DivergenceDetector divergence;
-  private final HashRecorder hashes;
-  private final MinorityCheck minority;
   private final HistoryStarter history;
-  private final TransferRule transferRule;
-  private final TransferCoordinator transfer;
-  private final ChangeCoordinator changes;
-  private final NodeHealth health;
-  private final RoleLogger roles;
-  private final CrashDetector crashes;
+  private final StateChecks checks;
+  private final StateHashRequests hashRequests;
+  private final ClusterUpkeep upkeep;
   private final CongestionWindow window;
-  private final PortCheck port;
   private final PeerEncoder encoder;
   private final PeerDecoder decoder;
-  private final PeerSelection peerSelection;
-  private final MembershipWatch membership;
   private final CapabilityCheck capabilityCheck;
   private final ReplicaMetrics replicaMetrics;
-  private final PeerMetrics peerMetrics;
   private final CallbackWatchdog watchdog;
   private final BurstPacer pacer;
   private final TimeSlices time;
-  private final SlownessMeter slowness;
   private final NanoClock clock;
   private boolean isIsolated;
   private long cycleStartNs;
   private boolean wasIdle;
   private boolean reachesQuorum;
-  private long peerDivergedInstance;
 
   /** The ballot in which this node leads but does not serve yet, or 0. */
   private long unannouncedBallot;
@@ -152,24 +119,26 @@ public final class ReplicaGroup implements AutoCloseable {
     peers = env.peers();
     store = env.store();
     events = env.events();
-    metrics = env.metrics();
     tracer = env.tracer();
     logger = env.logger();
     clock = env.clock();
 
     final Configuration members = config.replica().configuration();
     final Interceptor interceptor = env.interceptor();
-    final Listener listener = new Listener();
     encoder = new PeerEncoder(config.wire(), store.incarnation(), peers);
     replica =
         new Replica(
-            config.replica(), encoder, store, interceptor.replica(listener), env.random(), tracer);
+            config.replica(),
+            encoder,
+            store,
+            interceptor.replica(new Listener()),
+            env.random(),
+            tracer);
     capabilityCheck = new CapabilityCheck(nodeId, config.capabilities(), config.latest());
 
     frontend = new ClientFrontend(config.frontend(), env.clients(), tracer, logger::onWarning);
     applier = createApplier(stateMachine, env);
     time = applier.code().time();
-    slowness = new SlownessMeter(time);
     cycleStartNs = clock.nanoTime();
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
@@ -182,36 +151,24 @@ public final class ReplicaGroup implements AutoCloseable {
     timers =
         new TimerService(
             applier.systemState().timers(), applier.timerLimit(), proposer, clusterClock);
-    minority = new MinorityCheck(nodeId, replica, encoder::dissent);
+    checks = new StateChecks(config, env, replica, encoder, applier, proposer);
     lifecycle = createLifecycle();
-    divergence = createDivergenceDetector(members, encoder, listener);
-    replay = new ReplayGuard(replica, store, applier, divergence, env.code(), minority, config);
     snapshots = createSnapshotManager(stateMachine, env);
     logReaders = new LogReaders(replica);
     archive = new ArchiveProgress(env.wallClock());
     queries = createQueries(env);
-    hashes = createHashRecorder();
-    applier.checkpoints().mismatchListener(listener::onMismatch);
-    health = createHealth();
-    roles = new RoleLogger(replica.status(), config.replica().electionTimeoutNs(), logger);
-    crashes =
-        new CrashDetector(replica, peers, peerClocks, config.replica().electionTimeoutNs(), logger);
+    hashRequests =
+        new StateHashRequests(
+            config.frontend().self(), replica.status(), applier, snapshots, env.metrics());
+    upkeep =
+        new ClusterUpkeep(
+            config, env, replica, encoder, peerClocks, frontend, applier, snapshots, checks);
     decoder = createDecoder();
-    port = createPortCheck(env.clients());
-    survey = createSurvey(config.replica());
-    final Introductions introductions = new Introductions(env.signer(), config.locator());
-    changes = createChangeCoordinator(introductions);
-    transferRule =
-        new TransferRule(nodeId, config.preferredLeaders(), survey, health, slowness::percent);
-    transfer = createTransferCoordinator();
-    peerSelection = new PeerSelection(nodeId, config.locator(), replica.status(), peers);
-    membership = new MembershipWatch(nodeId, replica, introductions, metrics, logger);
     window = new CongestionWindow(config.replica(), replica.status());
     frontend.start(
         applier, proposer, window, queries, clusterClock, snapshots::isSnapshotInProgress);
-    replicaMetrics = new ReplicaMetrics(metrics, replica.status(), replay::isLive);
-    peerMetrics = new PeerMetrics(health.contact(), metrics, replica.status());
-    registerMetrics();
+    replicaMetrics = new ReplicaMetrics(env.metrics(), replica.status(), checks.replay::isLive);
+    registerMetrics(env.metrics());
   }
 
   /**
@@ -233,20 +190,20 @@ public final class ReplicaGroup implements AutoCloseable {
     replica.sealCheck(capabilityCheck::checkFormat);
     final long restoredThrough = snapshots.restore();
     replica.start(nowNs, restoredThrough, applier.configuration());
-    membership.start(config.latest(), nowNs);
+    upkeep.membership.start(config.latest(), nowNs);
     onReconfigured();
     selectPeers(nowNs);
     queries.start();
     history.start();
-    frontend.isCatchingUp(membership.isCatchingUp());
+    frontend.isCatchingUp(upkeep.membership.isCatchingUp());
     final int version = replica.status().confirmedConfiguration().agreed().applicationVersion();
     if (isLearner && version > applier.supportedVersions().max()) {
       // The node would otherwise stop only after it has replayed the log up to the activation.
       applier.supportedVersions().check(version, "the log");
     }
     snapshots.start();
-    hashes.startInterval(nowNs);
-    health.start(nowNs);
+    checks.hashes.startInterval(nowNs);
+    upkeep.health.start(nowNs);
   }
 
   /**
@@ -258,16 +215,16 @@ public final class ReplicaGroup implements AutoCloseable {
    */
   public int doWork(final long nowNs) {
     final int leaderId = replica.status().leaderId();
-    slowness.onCycle(nowNs - cycleStartNs);
+    upkeep.slowness.onCycle(nowNs - cycleStartNs);
     time.onCycle(
         nowNs - cycleStartNs,
         wasIdle,
-        leaderId == Replica.NO_LEADER || transfer.isUnderWay() || !reachesQuorum);
+        leaderId == Replica.NO_LEADER || upkeep.transfer.isUnderWay() || !reachesQuorum);
     cycleStartNs = nowNs;
     frontend.tick(nowNs, leaderId);
     tracer.onPoll(nowNs, proposer.isEmpty());
     int work = peers.poll(decoder);
-    hashes.doWork();
+    checks.hashes.doWork();
     if (!snapshots.isSnapshotInProgress()) {
       // The leader's own messages precede those of its clients, which therefore cannot starve them.
       work += lifecycle.doWork(replica.status().appliedThrough(), nowNs);
@@ -285,10 +242,10 @@ public final class ReplicaGroup implements AutoCloseable {
     if (!isIsolated) {
       work += replica.doWork(nowNs);
     }
-    minority.doWork();
+    checks.minority.doWork();
     selectPeers(nowNs);
-    work += changes.doWork(nowNs);
-    replay.doWork(nowNs);
+    work += upkeep.changes.doWork(nowNs);
+    checks.replay.doWork(nowNs);
     announceLeadership();
     work += answerQueries();
     work += snapshots.doWork(nowNs);
@@ -311,30 +268,19 @@ public final class ReplicaGroup implements AutoCloseable {
     clusterClock.doWork();
     reachesQuorum = peerClocks.reachesQuorum();
     replica.reachesQuorum(reachesQuorum);
-    crashes.doSlowWork(nowNs);
-    roles.update();
-    port.doSlowWork(nowNs);
-    health.set(Handicap.PORT_UNREACHABLE, port.isUnreachable());
-    minority.doSlowWork(nowNs);
-    health.set(Handicap.IN_MINORITY, minority.isInMinority());
-    health.onFeedWait(slowness.heldUpNs());
-    health.update(nowNs);
-    hashes.doSlowWork(nowNs);
+    upkeep.observe(nowNs);
+    checks.hashes.doSlowWork(nowNs);
     if (!snapshots.isSnapshotInProgress()) {
       history.doWork();
     }
-    compareStates(nowNs);
-    answerStateHashes();
+    checks.compareStates(nowNs, snapshots.isSnapshotInProgress());
+    hashRequests.doSlowWork();
     archive.doSlowWork(replica.status().chosenThrough());
     snapshots.retainAfter(logReaders.neededAfter(), logReaders.neededByArchive(archivedThrough()));
     snapshots.doSlowWork(nowNs);
     logReaders.doSlowWork();
-    // A slow cycle must not use up the time that the peers have to answer.
-    transfer.doSlowWork(time.nanoTime());
-    changes.doSlowWork(nowNs);
-    peerSelection.doSlowWork(nowNs);
-    membership.doSlowWork(nowNs);
-    frontend.isCatchingUp(membership.isCatchingUp());
+    upkeep.act(nowNs);
+    frontend.isCatchingUp(upkeep.membership.isCatchingUp());
     frontend.isStateBusy(isStateBusy());
     store.doSlowWork(nowNs);
   }
@@ -346,14 +292,14 @@ public final class ReplicaGroup implements AutoCloseable {
 
   /** Requests the running hash of the replicated state. Any thread may call this. */
   public CompletableFuture<StateHash> stateHash() {
-    return stateHashRequests.submit();
+    return hashRequests.running.submit();
   }
 
   /**
    * Requests a hash of the whole state, during which nothing is applied. Any thread may call this.
    */
   public CompletableFuture<StateHash> fullStateHash() {
-    return fullHashRequests.submit();
+    return hashRequests.full.submit();
   }
 
   /**
@@ -376,12 +322,12 @@ public final class ReplicaGroup implements AutoCloseable {
    * @param successor the id of a server, or {@link TransferCoordinator#ANY}.
    */
   public CompletableFuture<Integer> transferLeadership(final int successor) {
-    return transfer.request(successor);
+    return upkeep.transfer.request(successor);
   }
 
   /** Requests the latest configuration and the status of its members. Any thread may call this. */
   public CompletableFuture<Membership> listMembers() {
-    return changes.list();
+    return upkeep.changes.list();
   }
 
   /**
@@ -391,12 +337,12 @@ public final class ReplicaGroup implements AutoCloseable {
    *     io.synod.server.common.MembershipChangeException}.
    */
   public CompletableFuture<Membership> changeMembership(final ChangeRequest request) {
-    return changes.submit(request);
+    return upkeep.changes.submit(request);
   }
 
   /** The node's health as of the last {@link #doSlowWork}. Any thread may call this. */
   public NodeHealth health() {
-    return health;
+    return upkeep.health;
   }
 
   /** The clock problems that this node sees. Any thread may call this. */
@@ -410,7 +356,8 @@ public final class ReplicaGroup implements AutoCloseable {
   public List<String> serviceWarnings() {
     return Stream.concat(
             snapshots.warnings().stream(),
-            Stream.of(lifecycle.warning(), transferRule.warning(), applier.timerLimit().warning()))
+            Stream.of(
+                lifecycle.warning(), upkeep.transferRule.warning(), applier.timerLimit().warning()))
         .toList();
   }
 
@@ -426,21 +373,21 @@ public final class ReplicaGroup implements AutoCloseable {
 
   /** Asks the cluster to record a hash that covers the log so far, before a planned stop. */
   public void prepareToStop() {
-    hashes.prepareToStop();
+    checks.hashes.prepareToStop();
   }
 
   /** After {@link #prepareToStop}, returns true while that hash can still be expected. */
   public boolean awaitsLastHash() {
-    return hashes.awaitsLastRecord();
+    return checks.hashes.awaitsLastRecord();
   }
 
   /** Returns true if this node would transfer its leadership to a much faster one. */
   public boolean isSlow() {
-    return transferRule.isSlow();
+    return upkeep.transferRule.isSlow();
   }
 
   public ReplayPhase replayPhase() {
-    return replay.phase();
+    return checks.replay.phase();
   }
 
   /** Aborts the saves of a node that is stopping. Any thread may call this. */
@@ -462,7 +409,7 @@ public final class ReplicaGroup implements AutoCloseable {
   }
 
   public MembershipWatch membership() {
-    return membership;
+    return upkeep.membership;
   }
 
   /** Returns the node as its state machine sees it. */
@@ -509,15 +456,15 @@ public final class ReplicaGroup implements AutoCloseable {
   /** Fails the pending requests and stops the workers. The host closes the {@link #frontend}. */
   @Override
   public void close() {
-    refuseStateHashes("is closed");
-    CloseHelper.closeAll(transfer::close, changes::close, snapshots);
+    hashRequests.refuseAll("is closed");
+    CloseHelper.closeAll(upkeep.transfer::close, upkeep.changes::close, snapshots);
   }
 
   /**
    * Tells the state machine that the node has ended. The host calls this after all else is closed.
    */
   public void stopStateMachine() {
-    if (snapshotPolicy == SnapshotPolicy.ON_REQUEST && replay.origin().snapshot() > 0) {
+    if (snapshotPolicy == SnapshotPolicy.ON_REQUEST && checks.replay.origin().snapshot() > 0) {
       // A load starts such a service, and the node may have ended right after it.
       lifecycle.ensureStarted();
     }
@@ -537,16 +484,14 @@ public final class ReplicaGroup implements AutoCloseable {
     clusterClock.reconfigure(latest);
     clusterClock.isConfirmed(isLatestConfirmed());
     snapshots.reconfigure(latest);
-    divergence.reconfigure(latest);
+    checks.divergence.reconfigure(latest);
 
-    health.reconfigure(latest);
-    peerMetrics.reconfigure();
-    transfer.onReconfigured();
+    upkeep.reconfigure(latest);
   }
 
   /** Clients and the state machine learn that this node leads only after its replay has ended. */
   private void announceLeadership() {
-    if (unannouncedBallot != 0 && replay.isLive()) {
+    if (unannouncedBallot != 0 && checks.replay.isLive()) {
       timers.onLeading();
       lifecycle.onLeading(unannouncedBallot, replica.status().proposedThrough());
       frontend.onLeading(unannouncedBallot);
@@ -556,17 +501,14 @@ public final class ReplicaGroup implements AutoCloseable {
 
   private void selectPeers(final long nowNs) {
     if (!isIsolated) {
-      peerSelection.doWork(nowNs);
+      upkeep.peerSelection.doWork(nowNs);
     }
   }
 
   private void onClockProbe(
       final int from, final boolean isReply, final long originNs, final long wallNs) {
-    divergence.onHeard(from);
-    health.contact().onClockProbe(from, isReply);
-    if (isReply) {
-      crashes.onReply(from, originNs);
-    }
+    checks.divergence.onHeard(from);
+    upkeep.onClockProbe(from, isReply, originNs);
     peerClocks.onClockProbe(from, isReply, originNs, wallNs);
   }
 
@@ -588,54 +530,8 @@ public final class ReplicaGroup implements AutoCloseable {
     return queries.doWork();
   }
 
-  /** A comparison needs the state machine, because a divergence is followed by saving evidence. */
-  private void compareStates(final long nowNs) {
-    if (!snapshots.isSnapshotInProgress()) {
-      divergence.doWork(nowNs);
-    } else {
-      divergence.sendHashes(nowNs);
-    }
-  }
-
   private boolean isStateBusy() {
-    return snapshots.isSnapshotInProgress() || replay.holdsQueries() || minority.isInMinority();
-  }
-
-  private long agreedThrough() {
-    return Math.max(divergence.agreedThrough(), applier.checkpoints().matchedThrough());
-  }
-
-  private void answerStateHashes() {
-    if (!isLearner) {
-      refuseStateHashes("is a witness and has no state machine");
-    } else if (!snapshots.isSnapshotInProgress()) {
-      final CompletableFuture<StateHash> running = stateHashRequests.poll();
-      if (running != null) {
-        metrics.publish();
-        running.complete(
-            new StateHash(
-                replica.status().appliedThrough(),
-                applier.stateHash(),
-                applier.supportedVersions().max()));
-      }
-      final CompletableFuture<StateHash> full =
-          replica.status().isRecoveringLeader() ? null : fullHashRequests.poll();
-      if (full != null) {
-        metrics.publish();
-        snapshots.hashFully(full);
-      }
-    }
-  }
-
-  private void refuseStateHashes(final String reason) {
-    refuse(stateHashRequests.poll(), reason);
-    refuse(fullHashRequests.poll(), reason);
-  }
-
-  private void refuse(final CompletableFuture<StateHash> request, final String reason) {
-    if (request != null) {
-      request.completeExceptionally(new IllegalStateException("node " + nodeId + " " + reason));
-    }
+    return snapshots.isSnapshotInProgress() || checks.holdsQueries();
   }
 
   private SnapshotManager createSnapshotManager(
@@ -647,7 +543,7 @@ public final class ReplicaGroup implements AutoCloseable {
         applier,
         replica,
         store,
-        replay,
+        checks.replay,
         encoder,
         env.workers(),
         snapshotRequests::poll,
@@ -666,7 +562,7 @@ public final class ReplicaGroup implements AutoCloseable {
     created.timerLimit().logger(logger::onWarning);
     created
         .code()
-        .failureListener(interceptor.failures(new CallbackFailures(clock, logger, metrics)));
+        .failureListener(interceptor.failures(new CallbackFailures(clock, logger, env.metrics())));
     created.code().time().clock(interceptor.stopwatch(clock));
     return created;
   }
@@ -683,7 +579,7 @@ public final class ReplicaGroup implements AutoCloseable {
                     replica.status().configuration().agreed().maxCommandLength()),
             proposer::appendLeaderMessage);
     if (!config.isRoleDependent()) {
-      created.dissentListener(value -> minority.onOwnDissent(value, applier.instance()));
+      created.dissentListener(value -> checks.minority.onOwnDissent(value, applier.instance()));
     }
     return created;
   }
@@ -710,160 +606,32 @@ public final class ReplicaGroup implements AutoCloseable {
         config.frontend().maxCommandLength());
   }
 
-  private PortCheck createPortCheck(final ClientTransport clients) {
-    final PortCheck check =
-        new PortCheck(
-            replica.status(),
-            clients,
-            frontend,
-            health.contact()::isDown,
-            encoder::portUnreachable);
-    decoder.portUnreachableHandler(check::onReport);
-    return check;
-  }
-
-  private NodeHealth createHealth() {
-    return new NodeHealth(
-        config.replica(),
-        replica.status(),
-        store,
-        snapshots::isLoading,
-        replay::isLive,
-        snapshots::progress,
-        logger);
-  }
-
-  private ChangeCoordinator createChangeCoordinator(final Introductions introductions) {
-    return new ChangeCoordinator(
-        config.replica(),
-        config.preferredLeaders(),
-        config.locator(),
-        introductions,
-        replica,
-        survey);
-  }
-
-  private TransferCoordinator createTransferCoordinator() {
-    return new TransferCoordinator(
-        config.replica(),
-        config.preferredLeaders(),
-        replica,
-        survey,
-        peers::isConnected,
-        transferRule,
-        logger);
-  }
-
-  private MemberSurvey createSurvey(final ReplicaSettings settings) {
-    final Capabilities capabilities = config.capabilities();
-    final int minVersion = isLearner ? applier.supportedVersions().min() : 0;
-    final int maxVersion = isLearner ? applier.supportedVersions().max() : 0;
-    final Supplier<MemberReport> report =
-        () ->
-            new MemberReport(
-                store.diskId(),
-                replica.status().configuration().number(),
-                replica.status().storedThrough(),
-                replica.status().appliedThrough(),
-                isObserver()
-                    ? events.isIncomplete(publishedEvents())
-                    : replica.status().isRecoveringVotes(),
-                health.fitness(),
-                replica.status().hasForeignDisk(),
-                isLearner && !replica.status().isApplyingPaused() && !minority.isInMinority(),
-                minVersion,
-                maxVersion,
-                capabilities.formatVersion(),
-                capabilities.durability(),
-                capabilities.maxCommandLength(),
-                capabilities.maxValueLength(),
-                settings.electionTimeoutNs(),
-                peerSelection.disconnectedSlots(),
-                slowness.percent(),
-                transferRule.backoffSeconds());
-    final MemberSurvey survey =
-        new MemberSurvey(settings, store.incarnation(), replica.status(), encoder, report);
-    decoder.memberHandler(survey);
-    return survey;
-  }
-
-  private boolean isObserver() {
-    final Configuration current = replica.status().configuration();
-    return current.indexOf(nodeId) >= 0 && current.member(nodeId).isObserver();
-  }
-
-  private DivergenceDetector createDivergenceDetector(
-      final Configuration members, final PeerEncoder encoder, final Listener listener) {
-    return new DivergenceDetector(
-        members,
-        nodeId,
-        applier.supportedVersions().max(),
-        STATE_HASH_RESEND_NS,
-        STATE_HASH_GRACE_NS,
-        encoder,
-        listener);
-  }
-
   private PeerDecoder createDecoder() {
     final PeerDecoder created =
         new PeerDecoder(
             config.wire(),
             replica.inbox(),
             snapshots,
-            hashes,
+            checks.hashes,
             this::onClockProbe,
             peers.decoderListener());
-    created.dissentHandler(minority);
+    created.dissentHandler(checks.minority);
     created.unsafePromiseHandler(history::onUnsafePromise);
+    upkeep.listenTo(created);
     return created;
   }
 
-  private HashRecorder createHashRecorder() {
-    final long intervalNs = isLearner ? config.stateHashIntervalNs() : 0;
-    return new HashRecorder(
-        replica.status(), applier, proposer, divergence, replay, encoder, intervalNs);
-  }
-
-  private void registerMetrics() {
+  private void registerMetrics(final Metrics metrics) {
     frontend.counts().registerMetrics(metrics);
-    snapshots.registerMetrics(metrics);
-    crashes.registerMetrics(metrics);
-    archive.registerMetrics(metrics);
     metrics.register(Metric.CLIENT_CONNECTIONS, frontend::admittedCount);
-    metrics.register(Metric.BATCHES_PROPOSED, proposer::batches);
-    metrics.register(Metric.BATCHES_DELAYED, proposer::windowFull);
-    metrics.register(Metric.COMMANDS_APPLIED, applier::commands);
-    metrics.register(Metric.COMMANDS_DEDUPLICATED, applier::deduplicated);
-    metrics.register(Metric.COMMANDS_SKIPPED, "sequence_gap", applier::gaps);
-    metrics.register(Metric.COMMANDS_SKIPPED, "session_ended", applier::ofEndedSessions);
-    metrics.register(Metric.COMMANDS_SKIPPED, "stale_connection", applier::fenced);
-    metrics.register(Metric.QUERIES_ANSWERED, queries::answered);
-    metrics.register(Metric.LEASE_QUERIES_ANSWERED, queries::answeredByLease);
-    metrics.register(Metric.QUERIES_REJECTED, queries::rejected);
-    metrics.register(Metric.SESSIONS, () -> applier.sessions().size());
-    metrics.register(Metric.SESSION_LIMIT, config.frontend()::sessionLimit);
-    metrics.register(Metric.SESSIONS_EXPIRED, applier::expired);
-    metrics.register(Metric.REPLY_CACHE_BYTES, () -> applier.sessions().replyCache().bytes());
-    metrics.register(Metric.REPLY_CACHE_LIMIT_BYTES, () -> applier.sessions().replyCache().limit());
-    metrics.register(Metric.REPLY_CACHE_EVICTIONS, applier::evicted);
-    metrics.register(Metric.TIMERS, () -> applier.systemState().timers().size());
-    metrics.register(Metric.TIMER_LIMIT, applier.timerLimit()::value);
-    metrics.register(Metric.TIMERS_REFUSED, applier.timerLimit()::refusals);
-    metrics.register(Metric.CLUSTER_TIME_NANOSECONDS, applier::clusterTimeNs);
-    metrics.register(Metric.JOURNAL_HAS_CAPACITY, health::hasCapacity);
-    metrics.register(
-        Metric.VOTERS_NEEDED, () -> health.isVoter() ? health.votersNeeded() : Metrics.ABSENT);
-    metrics.register(Metric.CAN_TAKE_OVER, () -> health.canTakeOver() ? 1 : 0);
-    metrics.register(Metric.SLOWNESS_PERCENT, slowness::percent);
-    metrics.register(Metric.STATE_HASHES, divergence::comparisons);
-    metrics.register(Metric.STATE_AGREED_INSTANCE, this::agreedThrough);
-    metrics.register(Metric.STATE_RECORDED_INSTANCE, applier.checkpoints()::matchedThrough);
-    metrics.register(Metric.PEER_DIVERGED_INSTANCE, () -> peerDivergedInstance);
-    metrics.register(Metric.EVENTS_PUBLISHED, this::publishedEvents);
-    metrics.register(Metric.EVENTS_REFUSED, applier::refusedEvents);
+    snapshots.registerMetrics(metrics);
+    archive.registerMetrics(metrics);
+    checks.registerMetrics(metrics);
+    upkeep.registerMetrics(metrics);
+    ServiceMetrics.register(metrics, config.frontend(), proposer, applier, queries);
   }
 
-  private final class Listener implements ReplicaListener, DivergenceDetector.Listener {
+  private final class Listener implements ReplicaListener {
     @Override
     public void onChosen(final long instance, final long ballot, final ValueView value) {
       // Proposals and votes must not wait for the state machine.
@@ -873,9 +641,9 @@ public final class ReplicaGroup implements AutoCloseable {
       history.onApplying(instance);
       applier.apply(instance, value.buffer(), value.offset(), value.length());
       tracer.onApplied();
-      replay.onApplied();
+      checks.replay.onApplied();
       if (applier.checkpoints().newest().instance() == instance) {
-        hashes.onCheckpoint(clock.nanoTime());
+        checks.hashes.onCheckpoint(clock.nanoTime());
       }
       snapshots.onApplied(instance, value.length());
       time.log().endCall();
@@ -890,7 +658,7 @@ public final class ReplicaGroup implements AutoCloseable {
         }
         return time.log().mayCall();
       }
-      slowness.onHeldUp(delivered);
+      upkeep.slowness.onHeldUp(delivered);
       return false;
     }
 
@@ -908,22 +676,22 @@ public final class ReplicaGroup implements AutoCloseable {
     public void onLeading(final long ballot) {
       tracer.onRole(true);
       window.reset();
-      hashes.onLeading();
+      checks.hashes.onLeading();
       unannouncedBallot = ballot;
       announceLeadership();
-      roles.onLeading(ballot);
+      upkeep.roles.onLeading(ballot);
     }
 
     @Override
     public void onCampaign(final long ballot, final TransitionCause cause) {
       history.onCampaign();
-      roles.onCampaign(ballot, cause);
+      upkeep.roles.onCampaign(ballot, cause);
     }
 
     @Override
     public void onStepDown(
         final long ballot, final boolean wasLeader, final TransitionCause cause) {
-      roles.onStepDown(ballot, wasLeader, cause);
+      upkeep.roles.onStepDown(ballot, wasLeader, cause);
     }
 
     @Override
@@ -936,31 +704,7 @@ public final class ReplicaGroup implements AutoCloseable {
       lifecycle.onFollowing();
       tracer.onRole(false);
       frontend.onFollowing();
-      roles.onFollowing(leader, ballot);
-    }
-
-    @Override
-    public void onPeersDiverged(final long instance, final String description) {
-      peerDivergedInstance = instance;
-      logger.onWarning(description + ". This node is not outvoted, and continues");
-    }
-
-    @Override
-    public void onUndecided(final long instance, final String description) {
-      peerDivergedInstance = instance;
-      logger.onWarning(
-          description
-              + ". An upgrade or a membership change prevents a majority,"
-              + " so this node continues until a later comparison decides");
-    }
-
-    @Override
-    public void onDiverged(final long instance, final String description) {
-      throw new DivergenceException(description, instance, agreedThrough(), replay.canBeUndone());
-    }
-
-    private void onMismatch(final HashMismatch mismatch) {
-      onDiverged(mismatch.last(), mismatch.describe(replay.origin()));
+      upkeep.roles.onFollowing(leader, ballot);
     }
   }
 }
