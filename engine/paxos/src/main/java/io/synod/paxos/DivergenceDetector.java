@@ -375,7 +375,9 @@ public final class DivergenceDetector implements StateHashHandler {
     }
     boolean isUseful = instance > newest;
     for (final Round round : rounds) {
-      isUseful |= round.instance == instance;
+      if (round.instance == instance) {
+        isUseful = true;
+      }
     }
     // The hashes of a peer that replays an old log must not displace the current rounds.
     final Round round =
@@ -402,7 +404,9 @@ public final class DivergenceDetector implements StateHashHandler {
     final int index = latest.indexOf(from);
     if (index >= 0 && members.get(index).isLearner()) {
       for (final Round round : rounds) {
-        round.hasHeardLaggard |= !round.hasReported(from);
+        if (!round.hasReported(from)) {
+          round.hasHeardLaggard = true;
+        }
       }
     }
   }
@@ -536,7 +540,9 @@ public final class DivergenceDetector implements StateHashHandler {
       if (member.isLearner()) {
         final long report = round.reportOf(member.id());
         reports |= report;
-        isComplete &= report != 0;
+        if (report == 0) {
+          isComplete = false;
+        }
         if (member.isProposer()) {
           ofLeaders |= report;
           leaders++;

@@ -49,7 +49,9 @@ final class LeaseGrant {
 
   /** Starts or expires the grant, given a new clock reading. */
   void doWork(final long nowNs) {
-    mayHavePreviousGrant &= nowNs - startedNs < settings.durationNs();
+    if (nowNs - startedNs >= settings.durationNs()) {
+      mayHavePreviousGrant = false;
+    }
     if (isAnswered) {
       isAnswered = false;
       isGranted = true;

@@ -170,7 +170,9 @@ final class Promises {
   private boolean isImpossibleGap(final long first, final long last) {
     boolean isImpossible = last - first > Log.MAX_GAP;
     for (int i = 0; i < complete.length; i++) {
-      isImpossible &= !complete[i] || ranges[i].indexOf(first) < 0;
+      if (complete[i] && ranges[i].indexOf(first) >= 0) {
+        isImpossible = false;
+      }
     }
     return isImpossible;
   }

@@ -8,8 +8,6 @@ import java.util.function.Consumer;
 
 /** Reports wall clocks that differ from the majority's by more than the maximum skew. */
 final class ClockWarnings {
-  /** Clocks that step together seem to differ until each has been probed again. */
-  private static final long REPORT_DELAY_NS = 3 * PeerClocks.PROBE_INTERVAL_NS;
 
   private enum Problem {
     NONE,
@@ -113,7 +111,8 @@ final class ClockWarnings {
       observed[slot] = problem;
       observedSinceNs[slot] = nowNs;
     }
-    if (problem == reported[slot] || nowNs - observedSinceNs[slot] < REPORT_DELAY_NS) {
+    if (problem == reported[slot]
+        || nowNs - observedSinceNs[slot] < ServiceTimeouts.CLOCK_WARNING_DELAY_NS) {
       return;
     }
     reported[slot] = problem;

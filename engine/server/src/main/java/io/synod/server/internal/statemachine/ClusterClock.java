@@ -108,7 +108,7 @@ public final class ClusterClock implements EpochNanoClock {
 
   private void update(final long nowNs) {
     final long pauseNs = nowNs - updatedNs;
-    if (pauseNs >= PeerClocks.MAX_SAMPLE_AGE_NS) {
+    if (pauseNs >= ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS) {
       // Only new samples can tell a pause of this node from a jump of its monotonic clock.
       offsetNs -= pauseNs;
       lastUptimeNs = Math.min(nowNs, lastUptimeNs + pauseNs);
@@ -132,7 +132,8 @@ public final class ClusterClock implements EpochNanoClock {
   private long agreedOffsetNs(final long reachedNs) {
     // Cluster time can be one skew and one sample's age ahead of the majority, and a correct clock
     // one skew behind it.
-    final int rank = clocks.referenceRank(reachedNs, 2 * maxSkewNs + PeerClocks.MAX_SAMPLE_AGE_NS);
+    final int rank =
+        clocks.referenceRank(reachedNs, 2 * maxSkewNs + ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS);
     final long minNs = clocks.rankedMinNs(rank);
     final long maxNs = clocks.rankedMaxNs(rank);
     final long ownNs = clocks.minOffsetNs(clocks.ownIndex());

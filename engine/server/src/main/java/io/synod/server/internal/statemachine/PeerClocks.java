@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochNanoClock;
 import org.agrona.concurrent.NanoClock;
 
@@ -21,14 +20,6 @@ import org.agrona.concurrent.NanoClock;
  * of its probe. A delayed reply is therefore less precise, but never wrong.
  */
 public final class PeerClocks implements ClockHandler {
-  /** How often each acceptor is probed. */
-  public static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
-
-  /** An older sample is discarded, and its node counts as unreachable. */
-  public static final long MAX_SAMPLE_AGE_NS = 8 * PROBE_INTERVAL_NS;
-
-  /** A leader proposes nothing until a majority has answered, so it then probes faster. */
-  private static final long FAST_PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** The year 2225. Later readings are capped so that differences cannot overflow. */
   private static final long MAX_WALL_NS = Long.MAX_VALUE - (1L << 60);
@@ -100,7 +91,7 @@ public final class PeerClocks implements ClockHandler {
   public boolean reachesQuorum() {
 
     return sampledAcceptors >= Math.max(quorums.phase1(), quorums.phase2())
-        || uptimeNs() < MAX_SAMPLE_AGE_NS;
+        || uptimeNs() < ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS;
   }
 
   @Override
@@ -148,7 +139,9 @@ public final class PeerClocks implements ClockHandler {
     maxOffsetsNs[ownIndex] = wallNs - beforeNs;
     sampledAcceptors = 0;
     for (int i = 0; i < isSampled.length; i++) {
-      isSampled[i] &= nowNs - originsNs[i] < MAX_SAMPLE_AGE_NS;
+      if (nowNs - originsNs[i] >= ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS) {
+        isSampled[i] = false;
+      }
       if (isSampled[i] && nodes.get(i).isAcceptor()) {
         insert(sortedMinsNs, sampledAcceptors, minOffsetsNs[i]);
         insert(sortedMaxesNs, sampledAcceptors++, maxOffsetsNs[i]);
@@ -230,7 +223,11 @@ public final class PeerClocks implements ClockHandler {
   }
 
   private void probe(final long nowNs, final long wallNs) {
-    probeDueNs = nowNs + (hasMajority() ? PROBE_INTERVAL_NS : FAST_PROBE_INTERVAL_NS);
+    probeDueNs =
+        nowNs
+            + (hasMajority()
+                ? ServiceTimeouts.CLOCK_PROBE_INTERVAL_NS
+                : ServiceTimeouts.FAST_CLOCK_PROBE_INTERVAL_NS);
     for (int i = 0; i < isSampled.length; i++) {
       if (i != ownIndex && nodes.get(i).isAcceptor()) {
         peers.clockProbe(nodes.get(i).id(), false, startNs + nowNs, wallNs);

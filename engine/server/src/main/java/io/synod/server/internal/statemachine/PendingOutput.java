@@ -53,7 +53,9 @@ final class PendingOutput {
     bytes.putInt(limit + LENGTH_OFFSET, length);
     bytes.putLong(limit + SESSION_OFFSET, sessionId);
     limit += HEADER_LENGTH + kept;
-    hasBroadcast |= kind == PUSH && sessionId == EventContext.ALL_SESSIONS;
+    if (kind == PUSH && sessionId == EventContext.ALL_SESSIONS) {
+      hasBroadcast = true;
+    }
   }
 
   /** Returns true if sending the messages may cost the leader much more than reading a clock. */

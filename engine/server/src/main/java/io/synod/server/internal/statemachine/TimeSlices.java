@@ -18,10 +18,10 @@ public final class TimeSlices {
   /** A rest is this many times as long during an election, so that those of a quorum overlap. */
   private static final int ELECTION_SLOW_DOWN = 4;
 
-  private final Slice background = new Slice(Timeouts.SLICE_NS);
-  private final Slice checks = new Slice(Timeouts.SLICE_NS);
-  private final Slice log = new Slice(Timeouts.SLICE_NS);
-  private final Slice queries = new Slice(Timeouts.QUERY_SLICE_NS);
+  private final Slice background = new Slice(ServiceTimeouts.SLICE_NS);
+  private final Slice checks = new Slice(ServiceTimeouts.SLICE_NS);
+  private final Slice log = new Slice(ServiceTimeouts.SLICE_NS);
+  private final Slice queries = new Slice(ServiceTimeouts.QUERY_SLICE_NS);
   private final Slice[] slices = {background, checks, log, queries};
   private NanoClock clock = () -> 0;
   private boolean isAnyResting;
@@ -145,7 +145,7 @@ public final class TimeSlices {
       final long elapsedNs = clock.nanoTime() - lapStartNs;
       lapStartNs += elapsedNs;
       leftNs -= elapsedNs;
-      if (elapsedNs >= Timeouts.SLOW_CALL_NS) {
+      if (elapsedNs >= ServiceTimeouts.SLOW_CALL_NS) {
         slowNs += elapsedNs;
         slowCallsNs += elapsedNs;
         restNs += elapsedNs;

@@ -49,7 +49,10 @@ final class ScriptedMutants {
               .edit("MinorityCheck", "&& (value == dissent || report.appliedThrough >= since)", "")
               .failsTest(MINORITY, "shouldIgnoreADissentThatHasBeenSettled"),
           mutant("repaired node still dissents", "only a current dissent outvotes a leader")
-              .edit("MinorityCheck", "&& nowNs - report.receivedNs < REPORT_LIFETIME_NS", "")
+              .edit(
+                  "MinorityCheck",
+                  "&& nowNs - report.receivedNs < ReplicaTimeouts.DISSENT_LIFETIME_NS",
+                  "")
               .failsTest(MINORITY, "shouldForgetTheDissentOfARepairedNode"),
           mutant("differing node saves", "a suspect state reaches no other node")
               .edit("ReplayGuard", "return minority.isStateSuspect();", "return false;")

@@ -28,7 +28,6 @@ import org.agrona.concurrent.EpochNanoClock;
  * <p>A duty cycle calls {@link #tick}, then {@link #poll}, and finally {@link #doWork}.
  */
 public final class ClientFrontend implements AutoCloseable {
-  static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Each write is a system call, and a message to all clients must not delay the heartbeats. */
   private static final int MAX_WRITES_PER_CYCLE = 32;
@@ -238,10 +237,10 @@ public final class ClientFrontend implements AutoCloseable {
       }
     }
     final long nowNs = clock.nanoTime();
-    if (nowNs - lastSweepNs >= SWEEP_INTERVAL_NS) {
+    if (nowNs - lastSweepNs >= ClientTimeouts.SWEEP_INTERVAL_NS) {
       // A pause counts against the clients only in part, so that they are read before they time
       // out.
-      final long countedNs = Math.max(2 * SWEEP_INTERVAL_NS, expiry.intervalNs());
+      final long countedNs = Math.max(2 * ClientTimeouts.SWEEP_INTERVAL_NS, expiry.intervalNs());
       final long stallNs = Math.max(0, nowNs - lastSweepNs - countedNs);
       expiry.onStall(nowNs, stallNs);
       limiter.sweep(nowNs, nowNs - lastSweepNs, stallNs, hasLeader);

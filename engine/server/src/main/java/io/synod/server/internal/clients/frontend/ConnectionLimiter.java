@@ -16,17 +16,6 @@ final class ConnectionLimiter {
   /** A client sends something four times in the timeout, so this fraction is an unusual silence. */
   private static final int SILENCE_TIMEOUT_DIVISOR = 3;
 
-  /** A long session timeout must not delay the transfer from a leader that has lost TCP. */
-  private static final long MAX_SILENCE_NS = TimeUnit.SECONDS.toNanos(3);
-
-  /** The time for which a client can read its rejection before the connection is closed. */
-  private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** A standby connection is made for a failover, so it must outlast an ordinary election. */
-  private static final long MIN_STANDBY_NS = TimeUnit.SECONDS.toNanos(1);
-
-  private static final int STANDBY_ELECTION_TIMEOUTS = 3;
-
   private final FrontendSettings settings;
   private final ConnectionTable connections;
   private final ControlPublisher control;
@@ -51,11 +40,14 @@ final class ConnectionLimiter {
     this.counts = counts;
     this.warnings = warnings;
     sessionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
-    silenceNs = Math.min(sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR, MAX_SILENCE_NS);
+    silenceNs =
+        Math.min(sessionTimeoutNs / SILENCE_TIMEOUT_DIVISOR, ClientTimeouts.MAX_CLIENT_SILENCE_NS);
     electionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMs());
     standbyNs =
         Math.min(
-            Math.max(MIN_STANDBY_NS, STANDBY_ELECTION_TIMEOUTS * electionTimeoutNs),
+            Math.max(
+                ClientTimeouts.MIN_STANDBY_NS,
+                ClientTimeouts.STANDBY_ELECTION_TIMEOUTS * electionTimeoutNs),
             sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR);
   }
 
@@ -64,7 +56,9 @@ final class ConnectionLimiter {
    * with the weakest claim goes, so that a flood cannot lock out other clients.
    */
   void enforceLimits(final ClientConnection connection) {
-    hearsNoClient &= connection.channel.stream().isLocal();
+    if (!connection.channel.stream().isLocal()) {
+      hearsNoClient = false;
+    }
     if (connections.isOverPrincipalLimit(connection)) {
       refuse(
           connection,
@@ -157,7 +151,7 @@ final class ConnectionLimiter {
         connection.replies.hasSentMuch()
             && nowNs - connection.replies.lastProgressNs()
                 <= sessionTimeoutNs / EVICTION_TIMEOUT_DIVISOR;
-    if (nowNs - connection.stateSinceNs > LINGER_NS && !mayBeReading) {
+    if (nowNs - connection.stateSinceNs > ClientTimeouts.REJECTION_LINGER_NS && !mayBeReading) {
       connections.close(connection);
     }
   }
@@ -179,7 +173,7 @@ final class ConnectionLimiter {
   private static void accountForDelay(
       final ClientConnection connection, final long nowNs, final long elapsedNs) {
     final ReadPause pause = connection.pause;
-    if (elapsedNs > 2 * ClientFrontend.SWEEP_INTERVAL_NS) {
+    if (elapsedNs > 2 * ClientTimeouts.SWEEP_INTERVAL_NS) {
       pause.onDelayedByNode(elapsedNs);
     } else if (!pause.isBehind(nowNs)) {
       if (connection.channel.isBackPressured()) {
@@ -192,7 +186,7 @@ final class ConnectionLimiter {
 
   private boolean hasTimedOut(final ClientConnection connection, final long nowNs) {
     return connection.state == State.UNAUTHENTICATED
-        ? nowNs - connection.stateSinceNs > ConnectionLimits.AUTHENTICATION_TIMEOUT_NS
+        ? nowNs - connection.stateSinceNs > ClientTimeouts.AUTHENTICATION_NS
         : nowNs - connection.lastHeardNs > sessionTimeoutNs;
   }
 

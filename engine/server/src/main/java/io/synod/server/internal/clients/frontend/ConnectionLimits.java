@@ -2,12 +2,9 @@ package io.synod.server.internal.clients.frontend;
 
 import io.synod.codec.frame.ClientFrame;
 import io.synod.net.protocol.ClientName;
-import java.util.concurrent.TimeUnit;
 
 /** Limits on clients that the frontend, the listener and the memory budget share. */
 public final class ConnectionLimits {
-  /** A connection that stays unauthenticated for this long is closed. */
-  public static final long AUTHENTICATION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
   /** The longest frame that a client may send before it is authenticated, in bytes. */
   static final int MAX_UNAUTHENTICATED_FRAME_LENGTH =

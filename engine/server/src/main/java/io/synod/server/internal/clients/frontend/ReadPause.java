@@ -17,9 +17,6 @@ final class ReadPause {
   /** A connection with a backlog is held back again within this time after each delay. */
   private static final long BACKLOG_GAP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** A cancel, a Disconnect and the keep-alives all wait behind a client's throttled commands. */
-  private static final long MAX_BEHIND_NS = TimeUnit.SECONDS.toNanos(1);
-
   /** A client at nine tenths of its rate needs nine times as long as it was delayed to catch up. */
   private static final int CATCH_UP_FACTOR = 16;
 
@@ -81,6 +78,7 @@ final class ReadPause {
    */
   boolean staysBehind(final long nowNs, final long maxExcusedNs) {
     final long catchUpNs = CATCH_UP_FACTOR * Math.min(delayedByNodeNs, maxExcusedNs);
-    return isBehind(nowNs) && nowNs - heldBackSinceNs > MAX_BEHIND_NS + catchUpNs;
+    return isBehind(nowNs)
+        && nowNs - heldBackSinceNs > ClientTimeouts.MAX_THROTTLED_BACKLOG_NS + catchUpNs;
   }
 }

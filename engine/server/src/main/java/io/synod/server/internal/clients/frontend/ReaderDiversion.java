@@ -3,7 +3,6 @@ package io.synod.server.internal.clients.frontend;
 import io.synod.codec.client.RejectCode;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -12,11 +11,6 @@ import org.agrona.concurrent.NanoClock;
  * back has found no other node, so it is admitted and waits.
  */
 final class ReaderDiversion {
-  /** A shorter wait costs less than a new connection. */
-  private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** The time in which a client finds another node, if it can reach one. */
-  private static final long SEARCH_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** When each client was first sent away during the current snapshot. */
   private final Map<ClientConnection.ClientId, Long> divertedNs = new HashMap<>();
@@ -45,7 +39,8 @@ final class ReaderDiversion {
       busySinceNs = clock.nanoTime();
     }
     isBusy = busy;
-    final boolean diverting = busy && clock.nanoTime() - busySinceNs >= GRACE_NS;
+    final boolean diverting =
+        busy && clock.nanoTime() - busySinceNs >= ClientTimeouts.DIVERSION_GRACE_NS;
     if (diverting == isDiverting) {
       return;
     }
@@ -60,7 +55,8 @@ final class ReaderDiversion {
 
   boolean mustDivert(final ClientConnection connection) {
     final Long sinceNs = divertedNs.get(connection.request.client());
-    return isDiverting && (sinceNs == null || clock.nanoTime() - sinceNs < SEARCH_NS);
+    return isDiverting
+        && (sinceNs == null || clock.nanoTime() - sinceNs < ClientTimeouts.DIVERSION_SEARCH_NS);
   }
 
   void divert(final ClientConnection connection) {

@@ -1,8 +1,8 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.server.internal.clients.frontend.ClientFrontend;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.server.internal.statemachine.CallbackGate;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
@@ -13,7 +13,6 @@ import org.agrona.concurrent.NanoClock;
  * and does not hold up the cluster.
  */
 final class BurstPacer {
-  private static final long MAX_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** The node earns this fraction of the time between its waits as credit for later waits. */
   private static final int CREDIT_DIVISOR = 10;
@@ -59,7 +58,7 @@ final class BurstPacer {
       watchdog.excuse(waitedNs);
       final boolean isStuck = frontend.isBacklogged() && frontend.flushBlocked(lastNs) == 0;
       silenceNs = isStuck ? silenceNs + waitedNs : 0;
-      return frontend.isBacklogged() && silenceNs < MAX_SILENCE_NS;
+      return frontend.isBacklogged() && silenceNs < ReplicaTimeouts.BURST_READER_SILENCE_NS;
     } finally {
       gate.release();
     }

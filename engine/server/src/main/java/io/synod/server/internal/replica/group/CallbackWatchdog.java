@@ -2,9 +2,10 @@ package io.synod.server.internal.replica.group;
 
 import io.synod.paxos.Replica;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.statemachine.CallbackGate;
-import io.synod.server.internal.statemachine.Timeouts;
+import io.synod.server.internal.statemachine.ServiceTimeouts;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -20,8 +21,6 @@ public final class CallbackWatchdog {
 
   /** Each client costs a system call, so they hear less often than the peers. */
   private static final long CLIENT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
-
-  private static final long TRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** A longer time between two checks is a pause of the process, and not the callback's fault. */
   private static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -56,7 +55,7 @@ public final class CallbackWatchdog {
     this.replica = replica;
     this.frontend = frontend;
     this.logger = logger;
-    slowNs = Math.min(Timeouts.SLOW_CALL_NS, config.replica().heartbeatIntervalNs());
+    slowNs = Math.min(ServiceTimeouts.SLOW_CALL_NS, config.replica().heartbeatIntervalNs());
     timeoutNs = config.callbackTimeoutNs();
   }
 
@@ -94,7 +93,8 @@ public final class CallbackWatchdog {
     checkedNs = nowNs;
     if (previousAgeNs < timeoutNs && ageNs >= timeoutNs) {
       logStack("exceeded callback.timeout.ms and counts as hung: it has spent ", host);
-    } else if (previousAgeNs < TRACE_NS && ageNs >= TRACE_NS) {
+    } else if (previousAgeNs < ReplicaTimeouts.CALLBACK_TRACE_NS
+        && ageNs >= ReplicaTimeouts.CALLBACK_TRACE_NS) {
       logStack("keeps its clients waiting: it has spent ", host);
     }
   }

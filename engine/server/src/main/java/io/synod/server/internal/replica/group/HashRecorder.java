@@ -6,12 +6,12 @@ import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.StateHashSender;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.server.internal.statemachine.Checkpoint;
 import io.synod.server.internal.statemachine.Checkpoints;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.CommandProposer;
 import io.synod.server.internal.statemachine.ReplayPhase;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Gets the hashes of the state into the log, in three steps:
@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
  * <p>Neither entry calls the state machine, so the log of an idle cluster does not grow.
  */
 final class HashRecorder implements StateHashHandler {
-  private static final long REQUEST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long NOT_STOPPING = Long.MAX_VALUE;
 
   /** A live node reports this instance to a replay whose checkpoint it has yet to apply. */
@@ -152,14 +151,14 @@ final class HashRecorder implements StateHashHandler {
   void doSlowWork(final long nowNs) {
     // A peer that has just reconnected must be able to answer before the replay's wait ends.
     if (replay.phase() == ReplayPhase.CONFIRMING
-        && Math.abs(nowNs - resentNs) >= REQUEST_RETRY_NS) {
+        && Math.abs(nowNs - resentNs) >= ReplicaTimeouts.CHECKPOINT_RETRY_NS) {
       resentNs = nowNs;
       detector.resend();
     }
     if (checkpoints.newest().instance() >= lastChange()) {
       startInterval(nowNs);
     } else if (isRequestDue(nowNs) && canRequest()) {
-      retryNs = nowNs + REQUEST_RETRY_NS;
+      retryNs = nowNs + ReplicaTimeouts.CHECKPOINT_RETRY_NS;
       if (status.isLeader()) {
         onRequestCheckpoint(status.leaderId(), status.appliedThrough());
       } else {

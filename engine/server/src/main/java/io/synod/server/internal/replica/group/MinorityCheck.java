@@ -4,10 +4,10 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.peers.wire.DissentHandler;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps a node from leading if its answers are known to differ from the cluster's. It serves state
@@ -23,10 +23,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class MinorityCheck implements DissentHandler {
   private static final long NONE = 0;
-  private static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** A peer that has been repaired falls silent, and its last report must not count for ever. */
-  private static final long REPORT_LIFETIME_NS = 10 * REPORT_INTERVAL_NS;
 
   /** Sends this node's report to a peer. */
   @FunctionalInterface
@@ -99,7 +95,7 @@ final class MinorityCheck implements DissentHandler {
 
   void doSlowWork(final long nowNs) {
     this.nowNs = nowNs;
-    if (dissent != NONE && Math.abs(nowNs - reportedNs) >= REPORT_INTERVAL_NS) {
+    if (dissent != NONE && Math.abs(nowNs - reportedNs) >= ReplicaTimeouts.DISSENT_INTERVAL_NS) {
       reportedNs = nowNs;
       for (final Member member : status.configuration().members()) {
         if (member.isLearner() && member.id() != nodeId) {
@@ -134,7 +130,7 @@ final class MinorityCheck implements DissentHandler {
     // A peer that lags may report a dissent that a later leader has settled.
     return report != null
         && report.dissent == value
-        && nowNs - report.receivedNs < REPORT_LIFETIME_NS
+        && nowNs - report.receivedNs < ReplicaTimeouts.DISSENT_LIFETIME_NS
         && (value == dissent || report.appliedThrough >= since);
   }
 }

@@ -5,9 +5,9 @@ import io.synod.paxos.Member;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.clients.frontend.ClientTransport;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
@@ -22,7 +22,6 @@ import java.util.function.IntPredicate;
  * node ignores the reports that follow a stall of its own.
  */
 final class PortCheck {
-  private static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** A report counts for this many intervals, because the next ones may be lost. */
   private static final int REPORT_INTERVALS = 4;
@@ -68,10 +67,11 @@ final class PortCheck {
   }
 
   void doSlowWork(final long nowNs) {
-    if (Math.abs(nowNs - checkedNs) < REPORT_INTERVAL_NS) {
+    if (Math.abs(nowNs - checkedNs) < ReplicaTimeouts.PORT_REPORT_INTERVAL_NS) {
       return;
     }
-    final boolean hasStalled = hasChecked && nowNs - checkedNs >= 2 * REPORT_INTERVAL_NS;
+    final boolean hasStalled =
+        hasChecked && nowNs - checkedNs >= 2 * ReplicaTimeouts.PORT_REPORT_INTERVAL_NS;
     excusedIntervals = hasStalled ? INTERVALS_AFTER_STALL : Math.max(0, excusedIntervals - 1);
     if (excusedIntervals > 0 && !isUnreachable) {
       Arrays.fill(intervalsLeft, 0);

@@ -6,6 +6,7 @@ import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.server.internal.statemachine.BatchReader;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.EntryHandler;
@@ -27,10 +28,6 @@ final class ReplayGuard implements SnapshotListener {
 
   /** The node takes its next read index after its journal has room again. */
   private static final long AWAITING_SPACE = NO_ROUND - 1;
-
-  private static final long MIN_STALL_NS = TimeUnit.SECONDS.toNanos(2);
-  private static final int STALL_ELECTION_TIMEOUTS = 5;
-  private static final long MAX_LAGGARD_WAIT_NS = TimeUnit.MINUTES.toNanos(5);
 
   /**
    * A longer time between two duty cycles is a pause of this node, and says nothing about others.
@@ -80,7 +77,7 @@ final class ReplayGuard implements SnapshotListener {
     this.store = store;
     this.applier = applier;
     electionTimeoutNs = config.replica().electionTimeoutNs();
-    stallNs = Math.max(MIN_STALL_NS, STALL_ELECTION_TIMEOUTS * electionTimeoutNs);
+    stallNs = ReplicaTimeouts.failoverNs(electionTimeoutNs);
     origin = new StateOrigin(0, code.build(), true);
     phase = replica.status().applies() ? ReplayPhase.REPLAYING : ReplayPhase.LIVE;
     applier.events().holdAfter(0);
@@ -168,7 +165,10 @@ final class ReplayGuard implements SnapshotListener {
    * waits for as long as that peer may need to save a snapshot.
    */
   void onLivePeerLagging() {
-    laggardWaitNs = runsChangedCode() ? Math.min(waitedNs, MAX_LAGGARD_WAIT_NS) + stallNs : stallNs;
+    laggardWaitNs =
+        runsChangedCode()
+            ? Math.min(waitedNs, ReplicaTimeouts.MAX_LAGGARD_WAIT_NS) + stallNs
+            : stallNs;
   }
 
   void doWork(final long nowNs) {

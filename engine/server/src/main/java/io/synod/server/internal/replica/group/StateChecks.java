@@ -3,21 +3,19 @@ package io.synod.server.internal.replica.group;
 import io.synod.paxos.DivergenceDetector;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.peers.wire.PeerEncoder;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.runtime.metrics.Metrics;
 import io.synod.server.internal.statemachine.Checkpoints;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.CommandProposer;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Assembles the parts that decide whether this node's state can be trusted: the comparison of
  * hashes with the peers, their records in the log, the check of a replay, and dissent.
  */
 final class StateChecks implements DivergenceDetector.Listener {
-  private static final long STATE_HASH_RESEND_NS = TimeUnit.SECONDS.toNanos(1);
-  private static final long STATE_HASH_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
 
   final MinorityCheck minority;
   final DivergenceDetector divergence;
@@ -43,8 +41,8 @@ final class StateChecks implements DivergenceDetector.Listener {
             config.replica().configuration(),
             nodeId,
             applier.supportedVersions().max(),
-            STATE_HASH_RESEND_NS,
-            STATE_HASH_GRACE_NS,
+            ReplicaTimeouts.STATE_HASH_RESEND_NS,
+            ReplicaTimeouts.STATE_HASH_GRACE_NS,
             encoder,
             this);
     replay =

@@ -3,6 +3,7 @@ package io.synod.server.internal.replica.group;
 import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaSettings;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.server.internal.replica.membership.ClusterHealth;
 import io.synod.server.internal.replica.membership.HealthProbe;
 import io.synod.server.internal.replica.membership.MemberSurvey;
@@ -26,8 +27,6 @@ public final class TransferCoordinator {
 
   /** A node that has passed this many checks counts as warmed up, and only its log decides. */
   private static final int MAX_CHECKS = 60;
-
-  private static final int TIMEOUTS_TO_WAIT = 4;
 
   private final int nodeId;
   private final long electionTimeoutNs;
@@ -120,7 +119,7 @@ public final class TransferCoordinator {
       pollProbe();
     } else if (requested.get() != null) {
       startProbe(requested.get());
-    } else if (nowNs - checkedNs >= TransferRule.INTERVAL_NS) {
+    } else if (nowNs - checkedNs >= ReplicaTimeouts.HAND_OVER_INTERVAL_NS) {
       final long elapsedNs = nowNs - checkedNs;
       checkedNs = nowNs;
       checkPeers();
@@ -203,7 +202,7 @@ public final class TransferCoordinator {
             request.isUnasked ? rule.describeCause() : "on request");
         running = request;
         transferee = successor;
-        deadlineNs = nowNs + TIMEOUTS_TO_WAIT * electionTimeoutNs;
+        deadlineNs = nowNs + ReplicaTimeouts.TRANSFER_TIMEOUTS * electionTimeoutNs;
       } catch (final IllegalArgumentException e) {
         reject(request, "is still the leader: " + e.getMessage());
       }

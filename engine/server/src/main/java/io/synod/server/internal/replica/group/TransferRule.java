@@ -19,8 +19,6 @@ import org.agrona.collections.Int2IntCounterMap;
  * the next one needs, on any node.
  */
 final class TransferRule {
-  /** The time between two checks. */
-  static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** The seconds for which a peer must have served better, if the leader has a handicap. */
   private static final int HANDICAP_SECONDS = 2;

@@ -10,7 +10,7 @@ package io.synod.server.internal.replica.health;
 public record HostState(Phase phase, Throwable failure, long stalledNs, String stallCause) {
   /** Returns true if a thread has stalled for so long that what it has published is out of date. */
   public static boolean isStale(final long stalledNs) {
-    return stalledNs >= Readiness.MAX_STALL_NS;
+    return stalledNs >= ReplicaTimeouts.MAX_STALL_NS;
   }
 
   /** Whether the node should be running, or why not. */

@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
  * cannot bring back a quorum, free a disk or speed up a snapshot, so none of these counts.
  */
 public final class Liveness {
-  /** Far longer than an fsync of a busy disk, a full garbage collection or a slow state hash. */
-  static final long STUCK_NS = TimeUnit.SECONDS.toNanos(60);
 
   private Liveness() {}
 
@@ -35,7 +33,7 @@ public final class Liveness {
           ? ""
           : describeFailure(failure);
     }
-    return host.phase() == HostState.Phase.RUNNING && host.stalledNs() >= STUCK_NS
+    return host.phase() == HostState.Phase.RUNNING && host.stalledNs() >= ReplicaTimeouts.STUCK_NS
         ? describeStall(host)
         : "";
   }

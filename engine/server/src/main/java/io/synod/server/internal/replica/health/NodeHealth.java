@@ -9,7 +9,7 @@ import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.NodeEvent.Level;
-import io.synod.server.internal.statemachine.PeerClocks;
+import io.synod.server.internal.statemachine.ServiceTimeouts;
 import io.synod.server.internal.storage.journal.LogStore;
 import java.util.EnumSet;
 import java.util.Set;
@@ -104,7 +104,7 @@ public final class NodeHealth {
 
   /** Takes the time for which the node has applied nothing, because its event feed has no room. */
   public void onFeedWait(final long waitedNs) {
-    set(Handicap.FEED_STUCK, waitedNs >= Readiness.MAX_STALL_NS);
+    set(Handicap.FEED_STUCK, waitedNs >= ReplicaTimeouts.MAX_STALL_NS);
   }
 
   /** Sets whether the node has a handicap that only the caller can see. */
@@ -177,7 +177,7 @@ public final class NodeHealth {
     logCorruption();
     logOutOfSpace();
     // A node hears nobody while it is paused, which says nothing about its peers.
-    final long elapsedNs = Math.min(nowNs - updatedNs, PeerClocks.PROBE_INTERVAL_NS);
+    final long elapsedNs = Math.min(nowNs - updatedNs, ServiceTimeouts.CLOCK_PROBE_INTERVAL_NS);
     readiness.onGap(nowNs - updatedNs);
     updatedNs = nowNs;
     watchSnapshot(elapsedNs);
@@ -202,7 +202,7 @@ public final class NodeHealth {
   }
 
   private boolean isSnapshotStuck() {
-    return snapshotStalledNs >= Readiness.MAX_STALL_NS;
+    return snapshotStalledNs >= ReplicaTimeouts.MAX_STALL_NS;
   }
 
   private void logVoteRecovery() {

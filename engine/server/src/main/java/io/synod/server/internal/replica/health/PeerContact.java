@@ -5,7 +5,6 @@ import io.synod.paxos.Member;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.NodeEvent.Level;
-import io.synod.server.internal.statemachine.PeerClocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +15,6 @@ import java.util.concurrent.TimeUnit;
  * vote therefore never hear each other, and are not tracked. The protocol does not use the result.
  */
 public final class PeerContact {
-  /** A peer that has been silent for this long is down. */
-  static final long TIMEOUT_NS = PeerClocks.MAX_SAMPLE_AGE_NS;
 
   /** Another member of the latest configuration. */
   static final class Peer {
@@ -94,7 +91,7 @@ public final class PeerContact {
   void update(final long elapsedNs) {
     for (final Peer peer : peers) {
       peer.silenceNs += elapsedNs;
-      if (!peer.isDown && peer.silenceNs >= TIMEOUT_NS) {
+      if (!peer.isDown && peer.silenceNs >= ReplicaTimeouts.PEER_DOWN_NS) {
         peer.isDown = true;
         publish();
         // The nodes of a cluster rarely start at the same time.

@@ -24,17 +24,6 @@ import java.util.function.IntPredicate;
  * node notes the newest chosen instance, measures how long it takes to apply it, and repeats that.
  */
 public final class Readiness {
-  static final long MIN_GRACE_NS = TimeUnit.SECONDS.toNanos(2);
-  static final long MAX_LAG_NS = TimeUnit.SECONDS.toNanos(5);
-
-  /** A node that has stalled for this long is not ready, whatever it has last published. */
-  static final long MAX_STALL_NS = TimeUnit.SECONDS.toNanos(5);
-
-  /** A node becomes ready only well below the limit, so that it does not flap around it. */
-  private static final long CAUGHT_UP_NS = TimeUnit.SECONDS.toNanos(1);
-
-  /** Enough for the detection of a dead leader and two elections with the longest timeout. */
-  private static final int GRACE_TIMEOUTS = 5;
 
   /** The states in the order of precedence. The text follows the node's name. */
   enum State {
@@ -143,7 +132,7 @@ public final class Readiness {
     this.node = node;
     this.contact = contact;
     this.logger = logger;
-    graceNs = Math.max(MIN_GRACE_NS, GRACE_TIMEOUTS * electionTimeoutNs);
+    graceNs = ReplicaTimeouts.failoverNs(electionTimeoutNs);
   }
 
   /** Returns why the node is not ready, as a phrase that follows its name, or an empty string. */
@@ -215,14 +204,14 @@ public final class Readiness {
    * knowing it, so it must measure its lag again before it is ready.
    */
   void onGap(final long gapNs) {
-    if (gapNs >= MAX_LAG_NS) {
+    if (gapNs >= ReplicaTimeouts.MAX_LAG_NS) {
       resume();
     }
   }
 
   /** The first messages were queued long ago, so they announce an old chosen instance. */
   private void resume() {
-    resumingNs = CAUGHT_UP_NS;
+    resumingNs = ReplicaTimeouts.CAUGHT_UP_NS;
     isBehind = true;
     target = -1;
   }
@@ -253,7 +242,7 @@ public final class Readiness {
           Kind.RECOVERY,
           "is not ready: it is {} instances and more than {} s behind",
           lag,
-          TimeUnit.NANOSECONDS.toSeconds(MAX_LAG_NS));
+          TimeUnit.NANOSECONDS.toSeconds(ReplicaTimeouts.MAX_LAG_NS));
     } else if (wasReady) {
       logger.onInfo(Kind.RECOVERY, "is not ready: it {}", next.text);
     }
@@ -266,7 +255,7 @@ public final class Readiness {
     if (!hadLeader) {
       return State.STARTING;
     }
-    if (contact.isDown(leaderId) && leaderNs >= PeerContact.TIMEOUT_NS) {
+    if (contact.isDown(leaderId) && leaderNs >= ReplicaTimeouts.PEER_DOWN_NS) {
       return State.LEADER_UNREACHABLE;
     }
     if (resumingNs > 0) {
@@ -312,14 +301,18 @@ public final class Readiness {
     // A later leader may show that the target was never chosen.
     target = Math.min(target, node.knownChosen());
     if (target >= 0 && position >= target) {
-      isBehind &= targetAgeNs > CAUGHT_UP_NS;
+      if (targetAgeNs <= ReplicaTimeouts.CAUGHT_UP_NS) {
+        isBehind = false;
+      }
       target = -1;
     }
     if (target < 0 && knowsChosen) {
       target = node.knownChosen();
       targetAgeNs = 0;
     }
-    isBehind |= target >= 0 && targetAgeNs > MAX_LAG_NS;
+    if (target >= 0 && targetAgeNs > ReplicaTimeouts.MAX_LAG_NS) {
+      isBehind = true;
+    }
     if (isBehind) {
       lag = Math.max(0, node.knownChosen() - position);
     }

@@ -11,6 +11,7 @@ import io.synod.paxos.ReplicaSettings;
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.MembershipChangeException.Reason;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.server.internal.runtime.AdminCommandQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,15 +39,6 @@ import java.util.function.UnaryOperator;
  */
 public final class ChangeCoordinator {
   private static final int MAX_WAITING = 64;
-
-  /** In election timeouts: the first shows which members are down, the second allows a drain. */
-  private static final int MIN_WAIT_TIMEOUTS = 2;
-
-  /** In election timeouts: how long clients are left alone after a drain that led to no change. */
-  private static final int BACK_OFF_TIMEOUTS = 4;
-
-  /** In election timeouts: how long a proposed change may take before its outcome is unknown. */
-  private static final int SETTLE_TIMEOUTS = 20;
 
   /** Clients wait during a drain, so its probes are repeated soon, at intervals that double. */
   private static final long FIRST_DRAIN_PROBE_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -319,7 +311,7 @@ public final class ChangeCoordinator {
     running = null;
     replica.drain(false);
     isBackingOff = true;
-    backOffEndNs = nowNs + BACK_OFF_TIMEOUTS * electionTimeoutNs;
+    backOffEndNs = nowNs + ReplicaTimeouts.CHANGE_BACK_OFF_TIMEOUTS * electionTimeoutNs;
     if (!rejectIfFinal(
         pending, replica.status().isLeader() ? pending.obstacle : notLeader(), nowNs)) {
       waiting.add(pending);
@@ -356,7 +348,8 @@ public final class ChangeCoordinator {
 
   /** Ends the proposed request and returns true if it has taken too long. */
   private boolean hasTimedOut(final long nowNs) {
-    final boolean isLate = nowNs - stageSinceNs > SETTLE_TIMEOUTS * electionTimeoutNs;
+    final boolean isLate =
+        nowNs - stageSinceNs > ReplicaTimeouts.CHANGE_SETTLE_TIMEOUTS * electionTimeoutNs;
     if (isLate) {
       running.answer.completeExceptionally(unknown("the change has not settled in time"));
     }
@@ -387,7 +380,7 @@ public final class ChangeCoordinator {
   }
 
   private boolean isEarly(final Pending pending, final long nowNs) {
-    return nowNs - pending.sinceNs < MIN_WAIT_TIMEOUTS * electionTimeoutNs
+    return nowNs - pending.sinceNs < ReplicaTimeouts.CHANGE_WAIT_TIMEOUTS * electionTimeoutNs
         || !survey.hasHadTimeToRead(pending.round);
   }
 

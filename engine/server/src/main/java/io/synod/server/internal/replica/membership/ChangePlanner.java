@@ -189,7 +189,9 @@ final class ChangePlanner {
   }
 
   private void move(final Member member, final String address) {
-    hasNewAddress |= !address.equals(member.address());
+    if (!address.equals(member.address())) {
+      hasNewAddress = true;
+    }
     put(member.withAddress(address));
   }
 

@@ -5,6 +5,7 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.config.Remedies;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.metrics.Metric;
@@ -31,9 +32,6 @@ public final class MembershipWatch {
 
   /** Asking allocates, so a node that has a leader asks only once in this many intervals. */
   private static final int INTERVALS_WITH_LEADER = 10;
-
-  /** The time that a removed node is given to redirect its clients and answer admin requests. */
-  private static final long REDIRECT_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** The sender of a configuration that has not come from a peer. No node has this id. */
   private static final int NO_PEER = 0;
@@ -245,7 +243,7 @@ public final class MembershipWatch {
     if (!isReleased) {
       neededNs = nowNs;
     }
-    mayEnd = nowNs - neededNs >= REDIRECT_NS;
+    mayEnd = nowNs - neededNs >= ReplicaTimeouts.REMOVED_REDIRECT_NS;
   }
 
   /**

@@ -4,8 +4,8 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.peers.wire.PeerNetwork;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -15,7 +15,6 @@ import java.util.stream.Stream;
  * configuration is settled, and must then learn that it may exit.
  */
 public final class PeerSelection {
-  private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(2);
 
   private final UnaryOperator<Member> locator;
   private final int nodeId;
@@ -52,7 +51,7 @@ public final class PeerSelection {
   public void doSlowWork(final long nowNs) {
     if (!replica.isSettled()) {
       unsettledNs = nowNs;
-    } else if (isLingering && nowNs - unsettledNs >= LINGER_NS) {
+    } else if (isLingering && nowNs - unsettledNs >= ReplicaTimeouts.REMOVED_LINGER_NS) {
       isLingering = false;
       connect();
     }

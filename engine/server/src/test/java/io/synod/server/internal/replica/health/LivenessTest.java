@@ -9,7 +9,7 @@ import io.synod.server.internal.storage.datadir.JournalException;
 import org.junit.jupiter.api.Test;
 
 class LivenessTest {
-  private static final long STUCK = Liveness.STUCK_NS;
+  private static final long STUCK = ReplicaTimeouts.STUCK_NS;
 
   @Test
   void shouldFailOnlyIfARestartCouldHelp() {

@@ -71,9 +71,9 @@ class ReadinessTest implements Readiness.Probe {
         readiness.notReadyReason(new HostState(HostState.Phase.STOPPING, null, 0, "a query")));
     assertEquals(
         Liveness.describeStall(
-            new HostState(HostState.Phase.RUNNING, null, Readiness.MAX_STALL_NS, "a query")),
+            new HostState(HostState.Phase.RUNNING, null, ReplicaTimeouts.MAX_STALL_NS, "a query")),
         readiness.notReadyReason(
-            new HostState(HostState.Phase.RUNNING, null, Readiness.MAX_STALL_NS, "a query")));
+            new HostState(HostState.Phase.RUNNING, null, ReplicaTimeouts.MAX_STALL_NS, "a query")));
     assertEquals(
         "has failed and no longer votes (Error)",
         readiness.notReadyReason(

@@ -3,7 +3,7 @@ package io.synod.simulator.internal.check;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ConfigurationCodec;
 import io.synod.paxos.Member;
-import io.synod.server.internal.statemachine.PeerClocks;
+import io.synod.server.internal.statemachine.ServiceTimeouts;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.cluster.Message;
 import io.synod.simulator.internal.cluster.PeerEndpoint;
@@ -37,7 +37,7 @@ public final class ClusterTimeCheck {
   /** A node may take this long to use a new sample, or to discard an old one. */
   private static final long UPDATE_NS = 25 * SimulationPlan.MILLISECOND;
 
-  private static final long SAMPLE_AGE_NS = PeerClocks.MAX_SAMPLE_AGE_NS + UPDATE_NS;
+  private static final long SAMPLE_AGE_NS = ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS + UPDATE_NS;
 
   /** The times that the proposals of an instance may carry. */
   private record Bounds(long trueNs, long minNs, long maxNs) {
@@ -200,7 +200,8 @@ public final class ClusterTimeCheck {
     }
 
     private boolean isCurrent(final Samples known) {
-      return known != null && clockNs() - known.lastProbeNs < PeerClocks.MAX_SAMPLE_AGE_NS;
+      return known != null
+          && clockNs() - known.lastProbeNs < ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS;
     }
 
     private long clockNs() {

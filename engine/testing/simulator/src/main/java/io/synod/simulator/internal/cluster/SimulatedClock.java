@@ -1,6 +1,6 @@
 package io.synod.simulator.internal.cluster;
 
-import io.synod.server.internal.statemachine.PeerClocks;
+import io.synod.server.internal.statemachine.ServiceTimeouts;
 
 /**
  * The clocks of one node: a monotonic clock that may run fast or slow and jump forwards, and a wall
@@ -60,7 +60,7 @@ public final class SimulatedClock {
     this.wallOffsetNs = wallOffsetNs;
     minOffsetNs = Math.min(minOffsetNs, wallOffsetNs);
     maxOffsetNs = Math.max(maxOffsetNs, wallOffsetNs);
-    if (aheadNs < PeerClocks.MAX_SAMPLE_AGE_NS) {
+    if (aheadNs < ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS) {
       shortJumpsNs += aheadNs;
     }
   }

@@ -1,7 +1,7 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.Configuration;
-import io.synod.server.internal.statemachine.PeerClocks;
+import io.synod.server.internal.statemachine.ServiceTimeouts;
 import io.synod.simulator.internal.check.ClusterTimeCheck;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.cluster.SimulatedNode;
@@ -52,7 +52,7 @@ final class ClockFaults {
       node.clock().jump(cluster.nowNs(), drawJump(node), random.nextLong(2 * errorNs) - errorNs);
     } else if (plan.lease().durationNs() == 0 && random.nextInt(3) == 0) {
       // Both clocks jump, as they can when a virtual machine moves to another host.
-      final long aheadNs = PeerClocks.MAX_SAMPLE_AGE_NS + drawErrorNs();
+      final long aheadNs = ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS + drawErrorNs();
       node.clock().jump(cluster.nowNs(), aheadNs, node.clock().offsetNs() + aheadNs);
     } else {
       final long behindNs = random.nextInt(4) == 0 ? RESET_NS : drawErrorNs();

@@ -4,7 +4,7 @@ import io.synod.paxos.Member;
 import io.synod.paxos.Quorums;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaCounter;
-import io.synod.server.internal.statemachine.PeerClocks;
+import io.synod.server.internal.statemachine.ServiceTimeouts;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
 import io.synod.simulator.internal.cluster.Message;
@@ -106,14 +106,14 @@ public final class CrashHints {
   private void checkSlowLink() {
     final long delayNs = plan.electionNs() / 12;
     cluster.network().delayNs(delayNs, delayNs);
-    cluster.runFor(2 * PeerClocks.PROBE_INTERVAL_NS);
+    cluster.runFor(2 * ServiceTimeouts.CLOCK_PROBE_INTERVAL_NS);
     final SimulatedNode leader = settle();
     // Nodes measure the round trip only to acceptors.
     if (cluster.member(leader.id()).isAcceptor()) {
       checkFalseHints("a distant leader", leader, () -> {});
     }
     cluster.network().delayNs(10_000, MILLISECOND);
-    cluster.runFor(2 * PeerClocks.PROBE_INTERVAL_NS);
+    cluster.runFor(2 * ServiceTimeouts.CLOCK_PROBE_INTERVAL_NS);
   }
 
   /** A node must not give up a leader that it has just heard, even if no ping is answered. */

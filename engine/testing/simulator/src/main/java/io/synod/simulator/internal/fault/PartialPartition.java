@@ -2,7 +2,7 @@ package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.ReplicaCounter;
-import io.synod.server.internal.statemachine.PeerClocks;
+import io.synod.server.internal.statemachine.ServiceTimeouts;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
@@ -107,7 +107,7 @@ public final class PartialPartition {
       if (node.id() != leader
           && configuration.member(node.id()).isServer()
           && isConnected(leader, node.id())) {
-        cluster.runFor(PeerClocks.MAX_SAMPLE_AGE_NS);
+        cluster.runFor(ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS);
         final SimulatedNode current = cluster.node(leader);
         if (current.replica().status().isLeader()) {
           cluster.act(current, () -> current.replica().transferLeadership(node.id()));

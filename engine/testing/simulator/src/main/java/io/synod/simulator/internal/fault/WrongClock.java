@@ -1,7 +1,7 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.paxos.Quorums;
-import io.synod.server.internal.statemachine.PeerClocks;
+import io.synod.server.internal.statemachine.ServiceTimeouts;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.ClusterTimeCheck;
 import io.synod.simulator.internal.check.ExecutionCheck;
@@ -33,7 +33,7 @@ public final class WrongClock {
   private static final double FAST_RATE = 1.4;
 
   /** A fast clock gains more than a sample's age in this time. */
-  private static final long DRIFT_NS = 3 * PeerClocks.MAX_SAMPLE_AGE_NS;
+  private static final long DRIFT_NS = 3 * ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS;
 
   private static final long ERROR_NS = TimeUnit.HOURS.toNanos(1);
   private static final long OUTAGE_NS = TimeUnit.MINUTES.toNanos(10);
@@ -67,7 +67,8 @@ public final class WrongClock {
     }
     final long commonNs = check.maxOffsetNs() + OUTAGE_NS;
     setClocks(commonNs);
-    cluster.runFor(PeerClocks.MAX_SAMPLE_AGE_NS + PeerClocks.PROBE_INTERVAL_NS);
+    cluster.runFor(
+        ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS + ServiceTimeouts.CLOCK_PROBE_INTERVAL_NS);
     check.restart(commonNs);
     commitOnTime("all clocks stepped ahead");
 
@@ -90,11 +91,11 @@ public final class WrongClock {
 
     final String event = "the clock of node " + wrong.id() + " went wrong";
     commands.commit(COMMANDS, event);
-    cluster.runFor(5 * PeerClocks.PROBE_INTERVAL_NS);
+    cluster.runFor(5 * ServiceTimeouts.CLOCK_PROBE_INTERVAL_NS);
     commitOnTime(event);
     // If a dead node's last sample expires meanwhile, the diagnosis changes and is delayed again.
     if (!isReported(wrong)
-        && !cluster.runUntil(() -> isReported(wrong), PeerClocks.MAX_SAMPLE_AGE_NS)) {
+        && !cluster.runUntil(() -> isReported(wrong), ServiceTimeouts.MAX_CLOCK_SAMPLE_AGE_NS)) {
       throw new SimulationFailure("a wrong clock is not reported: node=" + wrong.id());
     }
     stopped.stream().filter(node -> !node.isUp()).forEach(node -> cluster.start(node.id()));
