@@ -229,6 +229,9 @@ class RareBranchesTest {
             + missed.size()
             + " branches not reached"
             + (missed.isEmpty() ? "" : ", such as " + missed.get(0).text()));
+    Files.write(
+        Files.createDirectories(Path.of("target")).resolve("RareBranchesTest.txt"),
+        missed.stream().map(each -> "not reached yet: " + each.text()).toList());
     isComplete =
         missed.isEmpty()
             && seedsDone.get() >= SEEDS

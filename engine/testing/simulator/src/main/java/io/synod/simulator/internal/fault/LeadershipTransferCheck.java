@@ -1,6 +1,7 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.server.internal.replica.health.NodeHealth;
+import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
 import io.synod.simulator.internal.cluster.SimulatedCluster;
@@ -8,6 +9,7 @@ import io.synod.simulator.internal.cluster.SimulatedNode;
 import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SimulationPlan;
+import java.util.List;
 
 /** Checks that a leader which cannot serve transfers leadership. Other faults must have stopped. */
 public record LeadershipTransferCheck(
@@ -21,6 +23,9 @@ public record LeadershipTransferCheck(
     }
     if (plan.has(Fault.HUNG_DISK)) {
       hangDisk();
+    }
+    if (plan.has(Fault.DISSENT)) {
+      outvoteLeader();
     }
   }
 
@@ -59,6 +64,38 @@ public record LeadershipTransferCheck(
     health.onStorageFault("");
     load.commit(1, "the leader's disk hung");
     stable.awaitLastingLeader();
+  }
+
+  private void outvoteLeader() {
+    stable.awaitLastingLeader();
+    final SimulatedNode leader = cluster.leader();
+    final List<SimulatedNode> others =
+        stable.live().stream()
+            .filter(node -> node != leader && cluster.member(node.id()).isServer())
+            .toList();
+    final long servers =
+        cluster.configuration().members().stream()
+            .filter(member -> member.isLearner() && member.isProposer())
+            .count();
+    if (!leader.self().isLearner()
+        || others.size() <= servers / 2
+        || !stable.isReplaceable(leader)) {
+      return;
+    }
+    dissent(others, 1);
+    if (!cluster.runUntil(() -> others.contains(cluster.leader()), TIMEOUT_NS)) {
+      throw new SimulationFailure("a leader that a majority contradicts was not replaced");
+    }
+    dissent(others, 0);
+    // A report that is still on its way would outvote a node again.
+    cluster.runFor(ReplicaTimeouts.DISSENT_LIFETIME_NS);
+    dissent(stable.live(), 0);
+    load.commit(1, "the leader was outvoted");
+    stable.awaitLastingLeader();
+  }
+
+  private static void dissent(final List<SimulatedNode> nodes, final long difference) {
+    nodes.forEach(node -> GroupProcess.of(node).group().localNode().dissent(difference));
   }
 
   private boolean hasSuccessor(final SimulatedNode leader) {

@@ -161,7 +161,9 @@ public enum Fault {
   /** The coordinator is asked for changes that it must reject. */
   RISKY_REQUEST(RECONFIGURATION),
   /** After the other faults, a follower's disk is rolled back to an image. The node must stop. */
-  ROLLED_BACK_DISK(0.15);
+  ROLLED_BACK_DISK(0.15),
+  /** After the other faults, most servers report that the leader's answers differ from theirs. */
+  DISSENT(0.1);
 
   /** The share of the runs that have this fault, or 0 if the seed draws the share. */
   private final double share;
