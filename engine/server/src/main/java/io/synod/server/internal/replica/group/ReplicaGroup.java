@@ -61,6 +61,8 @@ public final class ReplicaGroup implements AutoCloseable {
   /** The interval between two calls of {@link #doSlowWork}. */
   public static final long SLOW_WORK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  private static final long BACKGROUND_ACTIVE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final AdminCommandQueue<Long> snapshotRequests = new AdminCommandQueue<>();
   private final GroupConfig config;
   private final int nodeId;
@@ -101,6 +103,8 @@ public final class ReplicaGroup implements AutoCloseable {
   private boolean isIsolated;
   private long cycleStartNs;
   private boolean wasIdle;
+  private boolean isBackgroundDue;
+  private long backgroundWorkNs;
   private boolean reachesQuorum;
 
   /** The ballot in which this node leads but does not serve yet, or 0. */
@@ -140,6 +144,7 @@ public final class ReplicaGroup implements AutoCloseable {
     applier = createApplier(stateMachine, env);
     time = applier.code().time();
     cycleStartNs = clock.nanoTime();
+    backgroundWorkNs = cycleStartNs;
     watchdog = new CallbackWatchdog(config, applier.gate(), replica, frontend, logger);
     pacer = new BurstPacer(config, applier.gate(), watchdog, frontend, env.clock());
     peerClocks = new PeerClocks(members, nodeId, env.wallClock(), env.clock(), encoder);
@@ -214,44 +219,17 @@ public final class ReplicaGroup implements AutoCloseable {
    * @throws DivergenceException if this node's state contradicts a hash that the log records.
    */
   public int doWork(final long nowNs) {
-    final int leaderId = replica.status().leaderId();
-    upkeep.slowness.onCycle(nowNs - cycleStartNs);
-    time.onCycle(
-        nowNs - cycleStartNs,
-        wasIdle,
-        leaderId == Replica.NO_LEADER || upkeep.transfer.isUnderWay() || !reachesQuorum);
-    cycleStartNs = nowNs;
-    frontend.tick(nowNs, leaderId);
-    tracer.onPoll(nowNs, proposer.isEmpty());
+    beginCycle(nowNs);
     int work = peers.poll(decoder);
-    checks.hashes.doWork();
-    if (!snapshots.isSnapshotInProgress()) {
-      // The leader's own messages precede those of its clients, which therefore cannot starve them.
-      work += lifecycle.doWork(replica.status().appliedThrough(), nowNs);
-    }
-    work += frontend.poll();
-    timers.doWork();
-    if (window.isBatchDue(nowNs)) {
-      work += proposer.propose();
-    }
-    if (isDurable) {
-      // Send the proposals before the fsync thread can take this core.
-      peers.flush();
-    }
-    work += store.doWork();
-    if (!isIsolated) {
-      work += replica.doWork(nowNs);
-    }
-    checks.minority.doWork();
-    selectPeers(nowNs);
-    work += upkeep.changes.doWork(nowNs);
-    checks.replay.doWork(nowNs);
-    announceLeadership();
+    work += readClients(nowNs);
+    work += propose(nowNs);
+    work += requestSync();
+    work += runPaxos(nowNs);
     work += answerQueries();
-    work += snapshots.doWork(nowNs);
     work += frontend.doWork();
-    work += peers.doWork(nowNs);
-    work += logReaders.doWork();
+    if (isBackgroundDue) {
+      work += doBackgroundWork(nowNs);
+    }
     window.doWork(nowNs);
     wasIdle = work == 0;
     return work;
@@ -283,6 +261,7 @@ public final class ReplicaGroup implements AutoCloseable {
     frontend.isCatchingUp(upkeep.membership.isCatchingUp());
     frontend.isStateBusy(isStateBusy());
     store.doSlowWork(nowNs);
+    isBackgroundDue = true;
   }
 
   /** Requests a snapshot, and completes with its instance. Any thread may call this. */
@@ -471,7 +450,73 @@ public final class ReplicaGroup implements AutoCloseable {
     lifecycle.stop();
   }
 
+  private void beginCycle(final long nowNs) {
+    final int leaderId = replica.status().leaderId();
+    final boolean isElecting =
+        leaderId == Replica.NO_LEADER || !reachesQuorum || upkeep.transfer.isUnderWay();
+    upkeep.slowness.onCycle(nowNs - cycleStartNs);
+    time.onCycle(nowNs - cycleStartNs, wasIdle, isElecting);
+    cycleStartNs = nowNs;
+    frontend.tick(nowNs, leaderId);
+    tracer.onPoll(nowNs, proposer.isEmpty());
+  }
+
+  /** The leader's own entries precede those of its clients, which therefore cannot starve them. */
+  private int readClients(final long nowNs) {
+    checks.hashes.doWork();
+    final int work =
+        snapshots.isSnapshotInProgress()
+            ? 0
+            : lifecycle.doWork(replica.status().appliedThrough(), nowNs);
+    return work + frontend.poll();
+  }
+
+  private int propose(final long nowNs) {
+    timers.doWork();
+    return window.isBatchDue(nowNs) ? proposer.propose() : 0;
+  }
+
+  private int requestSync() {
+    if (isDurable) {
+      // Send the proposals before the fsync thread can take this core.
+      peers.flush();
+    }
+    return store.doWork();
+  }
+
+  private int runPaxos(final long nowNs) {
+    final int work = isIsolated ? 0 : replica.doWork(nowNs);
+    checks.minority.doWork();
+    checks.replay.doWork(nowNs);
+    announceLeadership();
+    return work;
+  }
+
+  private int answerQueries() {
+    if (queries.hasWaiting()) {
+      // The next read round then travels while the queries of the last one are answered.
+      peers.flush();
+    }
+    return queries.doWork();
+  }
+
+  /** Runs after each slow tick, and in every duty cycle for a while after it has found work. */
+  private int doBackgroundWork(final long nowNs) {
+    selectPeers(nowNs);
+    final int work =
+        upkeep.changes.doWork(nowNs)
+            + snapshots.doWork(nowNs)
+            + peers.doWork(nowNs)
+            + logReaders.doWork();
+    if (work > 0) {
+      backgroundWorkNs = nowNs;
+    }
+    isBackgroundDue = nowNs - backgroundWorkNs < BACKGROUND_ACTIVE_NS;
+    return work;
+  }
+
   private void onReconfigured() {
+    isBackgroundDue = true;
     final Configuration latest = replica.status().latestConfiguration();
     capabilityCheck.checkFormat(replica.status().confirmedConfiguration());
     capabilityCheck.checkEffective(replica.status().configuration());
@@ -520,14 +565,6 @@ public final class ReplicaGroup implements AutoCloseable {
   private boolean isLatestConfirmed() {
     return replica.status().latestConfiguration().number()
         == replica.status().confirmedConfiguration().number();
-  }
-
-  private int answerQueries() {
-    if (queries.hasWaiting()) {
-      // The next read round then travels while the queries of the last one are answered.
-      peers.flush();
-    }
-    return queries.doWork();
   }
 
   private boolean isStateBusy() {
