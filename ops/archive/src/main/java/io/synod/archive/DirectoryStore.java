@@ -7,6 +7,7 @@ import io.synod.server.internal.storage.datadir.PacedWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -26,9 +27,18 @@ class DirectoryStore implements ObjectStore {
   private static final Duration ABANDONED = Duration.ofHours(1);
 
   private final Path root;
+  private final Disk disk;
   private volatile boolean isSwept;
 
+  /** Why a folder could not be synced, or null. A second fsync would succeed, and prove nothing. */
+  private volatile IOException failedSync;
+
   DirectoryStore(final Path root) {
+    this(root, Disk.SYSTEM);
+  }
+
+  DirectoryStore(final Path root, final Disk disk) {
+    this.disk = new WatchedDisk(disk);
     this.root = root.toAbsolutePath().normalize();
     if (Files.isRegularFile(root)) {
       throw new ArchiveException(root + " is a file: name a directory");
@@ -39,7 +49,8 @@ class DirectoryStore implements ObjectStore {
   public void put(final String name, final long length, final Content content) {
     final Path file = root.resolve(name);
     try {
-      Directories.create(Disk.SYSTEM, file.getParent());
+      checkSynced();
+      Directories.create(disk, file.getParent());
       sweep();
       final Path partial = Files.createTempFile(root, PARTIAL, "");
       try (PacedWriter output = PacedWriter.create(partial);
@@ -50,9 +61,26 @@ class DirectoryStore implements ObjectStore {
       } finally {
         Files.deleteIfExists(partial);
       }
-      Disk.SYSTEM.sync(file.getParent());
+      disk.sync(file.getParent());
     } catch (final IOException e) {
+      checkSynced();
       throw failure("write", name, e);
+    }
+    // Linux may have told only another thread that this name is lost.
+    checkSynced();
+  }
+
+  private void checkSynced() {
+    if (failedSync != null) {
+      throw new ArchiveException(
+          Kind.FATAL,
+          "an fsync of a folder in "
+              + locate("")
+              + " has failed ("
+              + failedSync.getMessage()
+              + "), so objects that it shows may not be on the disk: repair the disk, mount it"
+              + " again or reboot, and then run synod archive verify",
+          failedSync);
     }
   }
 
@@ -133,6 +161,8 @@ class DirectoryStore implements ObjectStore {
 
   @Override
   public void delete(final String name) {
+    // The object that replaces this one may be lost.
+    checkSynced();
     try {
       Path path = root.resolve(name);
       do {
@@ -162,5 +192,34 @@ class DirectoryStore implements ObjectStore {
         isFatal ? Kind.FATAL : Kind.UNAVAILABLE,
         "cannot " + verb + " " + locate(name) + ": " + Directories.reason(e),
         e);
+  }
+
+  /**
+   * Remembers a failed fsync of a folder. A file's is not repeated, because each is written anew.
+   */
+  private final class WatchedDisk implements Disk {
+    private final Disk delegate;
+
+    WatchedDisk(final Disk delegate) {
+      this.delegate = delegate;
+    }
+
+    @Override
+    public void sync(final Path file, final FileChannel channel) throws IOException {
+      delegate.sync(file, channel);
+    }
+
+    @Override
+    public void sync(final Path folder) throws IOException {
+      try {
+        delegate.sync(folder);
+      } catch (final IOException e) {
+        // A FileSystemException means that the folder could not be opened, so no fsync ran.
+        if (!(e instanceof FileSystemException)) {
+          failedSync = e;
+        }
+        throw e;
+      }
+    }
   }
 }
