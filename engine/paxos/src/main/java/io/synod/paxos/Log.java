@@ -368,9 +368,9 @@ final class Log {
   void checkStart(final long named) {
     if (hasForgotten(named)) {
       throw new SafetyViolationException(
-          "the cluster has seen a later incarnation of this node than its files record, so its data"
-              + " directory was wiped or restored from an older copy. It has forgotten promises and"
-              + " votes, and must not run under the same id; run synod members replace ID, and"
+          "the cluster has seen an incarnation of this node that its files do not record, so its"
+              + " data directory was wiped or restored from an older copy. It has forgotten promises"
+              + " and votes, and must not run under the same id; run synod members replace ID, and"
               + " start the replacement on an empty data directory with synod node --join:"
               + " incarnation="
               + store.incarnation()

@@ -75,7 +75,7 @@ class SafetyStopTest {
       for (final boolean bootstrap : new boolean[] {true, false, false}) {
         assertRefused(
             () -> cluster.start(victim, bootstrap, new EchoMachine()),
-            "later incarnation of this node",
+            "an incarnation of this node that its files do not record",
             "synod members replace");
       }
     }
