@@ -302,7 +302,8 @@ final class HostChecks {
   /** Checks the size of the data directory's volume, and shows the budgets that follow from it. */
   static Finding volume(final DataVolume volume, final NodeConfig node) {
     final NodeConfig fitted = volume.fit(node);
-    final String problem = volume.sizeProblem(fitted);
+    final String sizeProblem = volume.sizeProblem(fitted);
+    final String problem = sizeProblem.isEmpty() ? fitted.journalLimitProblem() : sizeProblem;
     return Finding.of(
         "volume",
         problem.isEmpty(),

@@ -43,6 +43,11 @@ final class ConfigChecks {
     }
     checkTimeouts();
     checkLengths();
+    // The volume and the state machine may still lower a default, so the start checks this again.
+    if (config.isStated(NodeSettings.SNAPSHOT_INTERVAL_BYTES)
+        && config.isStated(NodeSettings.SEGMENT_LENGTH)) {
+      checkJournalLimit();
+    }
     checkAdminApi();
     if (config.bootstrapFormatVersion() > config.capabilities().formatVersion()) {
       report(
@@ -155,7 +160,10 @@ final class ConfigChecks {
               + " bytes",
           longest, NodeSettings.MESSAGES_PER_TERM, config.termLength(), config.maxValueLength());
     }
-    // With a smaller journal, all nodes would stop voting before a snapshot lets them compact it.
+  }
+
+  /** With a smaller journal, all nodes would stop voting before a snapshot lets them compact it. */
+  void checkJournalLimit() {
     final double minJournalBytes =
         (config.keptSnapshots() + 1.0) * config.snapshotIntervalBytes()
             + 2.0 * config.segmentLength();

@@ -320,11 +320,29 @@ public final class NodeConfig {
     return copy;
   }
 
-  /** Returns a copy that has no snapshot interval by default, if the policy demands that. */
+  /**
+   * Returns a copy that has no snapshot interval by default, if the policy demands that. Call it
+   * after {@link DataVolume#fit}, because it checks the journal's limit against the final defaults.
+   *
+   * @throws IllegalArgumentException if journal.max.bytes is too small.
+   */
   public NodeConfig withDefaultsOf(final SnapshotPolicy policy) {
-    return policy == SnapshotPolicy.ON_REQUEST && !isStated(NodeSettings.SNAPSHOT_INTERVAL_BYTES)
-        ? with(NodeSettings.SNAPSHOT_INTERVAL_BYTES, 0L)
-        : this;
+    final NodeConfig copy =
+        policy == SnapshotPolicy.ON_REQUEST && !isStated(NodeSettings.SNAPSHOT_INTERVAL_BYTES)
+            ? with(NodeSettings.SNAPSHOT_INTERVAL_BYTES, 0L)
+            : this;
+    final String problem = copy.journalLimitProblem();
+    if (!problem.isEmpty()) {
+      throw new IllegalArgumentException(problem);
+    }
+    return copy;
+  }
+
+  /** Says why journal.max.bytes is too small for these settings, or returns an empty string. */
+  public String journalLimitProblem() {
+    final List<String> problems = new ArrayList<>();
+    new ConfigChecks(this, problems).checkJournalLimit();
+    return String.join("; ", problems);
   }
 
   /** Returns a copy with this application name, unless application.name is set. */

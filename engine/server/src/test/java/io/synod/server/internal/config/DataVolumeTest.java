@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.SnapshotPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,21 @@ class DataVolumeTest {
 
     assertDoesNotThrow(() -> volume.checkNewNode(fitted));
     assertEquals(problem, volume.sizeProblem(fitted));
+  }
+
+  @Test
+  void shouldCheckTheJournalsLimitAgainstTheFinalDefaults() {
+    final NodeConfig config = settings().set("journal.max.bytes", "600MiB").build();
+
+    assertDoesNotThrow(() -> volume(973).fit(config).withDefaultsOf(SnapshotPolicy.AUTOMATIC));
+    final NodeConfig large = volume(8192).fit(config);
+    assertDoesNotThrow(() -> large.withDefaultsOf(SnapshotPolicy.ON_REQUEST));
+    final String problem =
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> large.withDefaultsOf(SnapshotPolicy.AUTOMATIC))
+            .getMessage();
+    assertTrue(problem.startsWith("journal.max.bytes=629145600 must be at least"), problem);
   }
 
   /** The service may never publish that much. */
