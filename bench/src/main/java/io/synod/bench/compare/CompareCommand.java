@@ -75,7 +75,7 @@ public final class CompareCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "steady",
       description =
-          "Any of steady, failover and many-clients, or large-state alone (default: ${DEFAULT-VALUE}). Only steady covers several --loads, --payloads and kinds of storage, and runs on --hosts.")
+          "Any of steady, failover, many-clients and reads, or large-state alone (default: ${DEFAULT-VALUE}). Only steady covers several --loads, --payloads and kinds of storage, and runs on --hosts.")
   private List<Situation> situations;
 
   @Option(
@@ -181,7 +181,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       description =
-          "Commands per second of the open loop. A system stops at the first rate that overloads it (default: 10000,50000,100000; with --quick: 10000).")
+          "Commands per second of the open loop. A system stops at the first rate that overloads it. The situation reads sends its commands at the first rate (default: 10000,50000,100000; with --quick: 10000).")
   private List<Long> rates;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Repetitions (default: 3).")

@@ -51,6 +51,7 @@ record Plan(
       case STEADY -> trial.loads().size() * loadMs;
       case FAILOVER -> TYPICAL_RESTARTS_MS;
       case MANY_CLIENTS -> ManyClientsTrial.LOADS * loadMs;
+      case READS -> ReadsTrial.LOADS * loadMs;
       case LARGE_STATE ->
           loadMs + TYPICAL_RESTARTS_MS + TYPICAL_MS_PER_MB * trial.setup().stateMb();
     };

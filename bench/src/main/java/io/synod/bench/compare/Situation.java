@@ -23,6 +23,16 @@ enum Situation {
       Each of Synod's sessions has a connection to every node, and the default timeout. Aeron \
       Cluster's sessions share one media driver. A busy session has 256 commands in flight. An active one has one, unless its row says \
       otherwise. The CPU time is that of the leader's whole process."""),
+
+  READS(
+      "Reads",
+      """
+      Each node that is read from has one read-only client. For the throughput, each client has a \
+      thread and 256 reads in flight. For the latency, one read is in flight in total, and the \
+      clients take turns. The nodes have leases of 200 ms, under which only the leader answers. \
+      The commands come from a further client, in an open loop. Aeron Cluster has no reads outside \
+      its log."""),
+
   LARGE_STATE(
       "Large state",
       """
@@ -53,6 +63,7 @@ enum Situation {
               SystemUnderTest.SYNOD_TLS,
               SystemUnderTest.SYNOD,
               SystemUnderTest.TCP_ECHO);
+      case READS -> EnumSet.of(SystemUnderTest.SYNOD_TLS, SystemUnderTest.SYNOD);
       default ->
           EnumSet.of(
               SystemUnderTest.AERON_CLUSTER, SystemUnderTest.SYNOD_TLS, SystemUnderTest.SYNOD);

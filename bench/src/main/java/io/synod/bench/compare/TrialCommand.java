@@ -39,6 +39,7 @@ public final class TrialCommand implements Callable<Integer> {
           case STEADY -> new SteadyTrial(trial);
           case FAILOVER -> new FailoverTrial(trial);
           case MANY_CLIENTS -> new ManyClientsTrial(trial);
+          case READS -> new ReadsTrial(trial);
           case LARGE_STATE ->
               trial.system().isSynod()
                   ? new SynodLargeStateTrial(trial)

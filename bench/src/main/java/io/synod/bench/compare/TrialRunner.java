@@ -138,9 +138,11 @@ record TrialRunner(Path data, Path saved) {
   }
 
   private static long timeoutS(final Trial trial) {
+    final int loads =
+        trial.situation() == Situation.READS ? ReadsTrial.LOADS : trial.loads().size();
     final long limitMs =
-        (MAX_WARM_UPS + trial.loads().size()) * trial.workload().warmUpMs()
-            + (MAX_PERIODS + trial.loads().size()) * trial.workload().measuredMs();
+        (MAX_WARM_UPS + loads) * trial.workload().warmUpMs()
+            + (MAX_PERIODS + loads) * trial.workload().measuredMs();
     return GRACE_S
         + TimeUnit.MILLISECONDS.toSeconds(limitMs)
         + MAX_S_PER_MB * trial.setup().stateMb();

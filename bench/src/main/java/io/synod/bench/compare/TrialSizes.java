@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param warmUpMs the warm-up before each steady load, and the maximum warm-up of other trials.
  * @param measuredMs how long each load or period is measured.
- * @param ratePerSecond the rate of {@link Situation#LARGE_STATE}.
+ * @param ratePerSecond the rate of commands in {@link Situation#LARGE_STATE} and {@link
+ *     Situation#READS}.
  * @param sessions the largest number of sessions in {@link Situation#MANY_CLIENTS}.
  * @param statesMb the sizes of the state in {@link Situation#LARGE_STATE}.
  */

@@ -55,6 +55,18 @@ class SituationsTest {
   @Test
   @Tag("slow")
   @Tag("benchmarks")
+  void shouldMeasureReadsAtEachLevelAloneAndBesideCommands() throws IOException {
+    compare("reads", "comparison.md", "--systems=synod-tls", "--rate=1000");
+
+    assertEquals(12, values("", "reads/s").filter(rate -> rate > 0).count());
+    assertEquals(6, values("3 nodes", "one read, p50").filter(us -> us > 0).count());
+    assertEquals(6, values("", "commands/s").count());
+    assertTrue(values("LEASE from the leader", "share under a lease").sum() > 0);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("benchmarks")
   @Timeout(600)
   void shouldTakeALargeStateThroughSnapshotsARestartAndAReplacement() throws IOException {
     compare(
@@ -104,7 +116,7 @@ class SituationsTest {
     return results;
   }
 
-  private void compare(final String situation, final String plot, final String... options)
+  private void compare(final String situation, final String file, final String... options)
       throws IOException {
     final List<String> arguments =
         new ArrayList<>(
@@ -121,7 +133,7 @@ class SituationsTest {
     failures.forEach(
         each -> assertTrue(each.getAsString().contains("unplanned elections"), run::out));
     assertEquals(failures.isEmpty() ? 0 : 1, run.exitCode(), run::toString);
-    assertTrue(Files.size(directory.resolve(plot)) > 0);
+    assertTrue(Files.size(directory.resolve(file)) > 0);
     outcomes = Json.parse(results.get("situations").toString(), Outcome[].class);
   }
 
