@@ -12,13 +12,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.TrustManager;
 import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -27,7 +26,10 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
@@ -35,17 +37,18 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * Keeps objects under a prefix of an S3 bucket. Once the store has answered, a request that fails
- * for a passing reason is repeated for a while. Until then, a failure is reported at once, because
- * its cause is more likely a wrong option.
+ * Keeps objects under a prefix of an S3 bucket. The SDK repeats a request that fails for a passing
+ * reason. After the store has answered, it does so for about two minutes. Until then it gives up
+ * soon, because the cause is more likely a wrong option.
  */
 final class S3Store implements ObjectStore {
   static final String SCHEME = "s3://";
 
   private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
-  private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(2);
-  private static final long MIN_BACK_OFF_MS = 100;
-  private static final long MAX_BACK_OFF_MS = 5_000;
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(2);
+  private static final int MAX_ATTEMPTS = 30;
+  private static final BackoffStrategy BACK_OFF =
+      BackoffStrategy.exponentialDelayWithoutJitter(Duration.ofMillis(100), Duration.ofSeconds(5));
   private static final int PART_LENGTH = 16 << 20;
   private static final int MAX_PARTS = 10_000;
   private static final int NOT_FOUND = 404;
@@ -60,7 +63,8 @@ final class S3Store implements ObjectStore {
   private final String prefix;
   private final StoreOptions options;
   private final DefaultCredentialsProvider credentials;
-  private final S3Client client;
+  private final S3Client firstClient;
+  private final S3Client patientClient;
   private volatile String ifNoneMatch = "*";
   private volatile boolean hasAnswered;
 
@@ -89,22 +93,54 @@ final class S3Store implements ObjectStore {
               + ": set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give this host a role",
           e);
     }
-    client =
+    final S3ClientBuilder builder =
         S3Client.builder()
             .httpClientBuilder(
                 UrlConnectionHttpClient.builder()
                     .socketTimeout(Duration.ofSeconds(30))
                     .tlsTrustManagersProvider(() -> authorities))
-            // The socket's timeout does not cover a write that blocks.
-            .overrideConfiguration(c -> c.apiCallAttemptTimeout(Duration.ofMinutes(2)))
             .credentialsProvider(credentials)
             .endpointOverride(options.endpoint())
             .region(region(options))
             .forcePathStyle(options.isPathStyle())
             // Many compatible stores lack the newer checksums. All of them check Content-MD5.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+    // The socket's timeout does not cover a write that blocks.
+    firstClient =
+        builder.overrideConfiguration(c -> c.apiCallAttemptTimeout(ATTEMPT_TIMEOUT)).build();
+    patientClient =
+        builder
+            .overrideConfiguration(
+                c ->
+                    c.apiCallAttemptTimeout(ATTEMPT_TIMEOUT)
+                        .apiCallTimeout(ATTEMPT_TIMEOUT.multipliedBy(2))
+                        .retryStrategy(patientStrategy(location)))
             .build();
+  }
+
+  private static RetryStrategy patientStrategy(final String location) {
+    final BackoffStrategy logged =
+        attempt -> {
+          final Duration pause = BACK_OFF.computeDelay(attempt);
+          if (attempt > 1) {
+            LOG.warn(
+                "a request to {} has failed; trying again in {} ms", location, pause.toMillis());
+          }
+          return pause;
+        };
+    return AwsRetryStrategy.standardRetryStrategy().toBuilder()
+        .maxAttempts(MAX_ATTEMPTS)
+        .backoffStrategy(logged)
+        .throttlingBackoffStrategy(logged)
+        .circuitBreakerEnabled(false)
+        // The bytes of an upload were damaged on their way.
+        .retryOnException(e -> code(e).matches(".*(Digest|Incomplete).*"))
+        .build();
+  }
+
+  private S3Client client() {
+    return hasAnswered ? patientClient : firstClient;
   }
 
   private static Region region(final StoreOptions options) {
@@ -140,29 +176,35 @@ final class S3Store implements ObjectStore {
       } else {
         final byte[] bytes = input.readAllBytes();
         final PutObjectResponse response =
-            client.putObject(
-                r ->
-                    r.bucket(bucket)
-                        .key(prefix + name)
-                        .ifNoneMatch(condition)
-                        .contentMD5(md5(bytes))
-                        .serverSideEncryption(options.encryption())
-                        .ssekmsKeyId(options.kmsKey()),
-                RequestBody.fromBytes(bytes));
+            client()
+                .putObject(
+                    r ->
+                        r.bucket(bucket)
+                            .key(prefix + name)
+                            .ifNoneMatch(condition)
+                            .contentMD5(md5(bytes))
+                            .serverSideEncryption(options.encryption())
+                            .ssekmsKeyId(options.kmsKey()),
+                    RequestBody.fromBytes(bytes));
         isVersioned = response.versionId() != null;
       }
     } catch (final S3Exception e) {
       if (e.statusCode() == NOT_IMPLEMENTED && condition != null) {
         ifNoneMatch = null;
         write(name, length, content);
-      } else if (e.statusCode() != EXISTS) {
+      } else if (e.statusCode() != EXISTS && !wasCompleted(prefix + name, e)) {
         throw e;
       }
     }
   }
 
+  /** If the answer to the end of an upload is lost, the SDK's next attempt finds no upload. */
+  private boolean wasCompleted(final String key, final S3Exception e) {
+    return code(e).equals("NoSuchUpload") && exists(key);
+  }
+
   private boolean exists(final String key) {
-    return client.listObjectsV2(r -> r.bucket(bucket).prefix(key).maxKeys(1)).contents().stream()
+    return client().listObjectsV2(r -> r.bucket(bucket).prefix(key).maxKeys(1)).contents().stream()
         .anyMatch(object -> object.key().equals(key));
   }
 
@@ -171,7 +213,7 @@ final class S3Store implements ObjectStore {
       throws IOException {
     final int partLength = Math.toIntExact(Math.max(PART_LENGTH, length / MAX_PARTS + 1));
     final String id =
-        client
+        client()
             .createMultipartUpload(
                 r ->
                     r.bucket(bucket)
@@ -185,7 +227,7 @@ final class S3Store implements ObjectStore {
         final byte[] bytes = input.readNBytes(partLength);
         final int number = parts.size() + 1;
         final String tag =
-            client
+            client()
                 .uploadPart(
                     r ->
                         r.bucket(bucket)
@@ -197,16 +239,17 @@ final class S3Store implements ObjectStore {
                 .eTag();
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
       }
-      client.completeMultipartUpload(
-          r ->
-              r.bucket(bucket)
-                  .key(key)
-                  .uploadId(id)
-                  .ifNoneMatch(condition)
-                  .multipartUpload(upload -> upload.parts(parts)));
+      client()
+          .completeMultipartUpload(
+              r ->
+                  r.bucket(bucket)
+                      .key(key)
+                      .uploadId(id)
+                      .ifNoneMatch(condition)
+                      .multipartUpload(upload -> upload.parts(parts)));
     } catch (final RuntimeException | IOException e) {
       try {
-        client.abortMultipartUpload(r -> r.bucket(bucket).key(key).uploadId(id));
+        client().abortMultipartUpload(r -> r.bucket(bucket).key(key).uploadId(id));
       } catch (final SdkException alsoFailed) {
         e.addSuppressed(alsoFailed);
       }
@@ -235,11 +278,12 @@ final class S3Store implements ObjectStore {
   /** A page of the store may be empty although more follow. */
   private List<String> firstPage(final String folder, final String after) {
     for (final var page :
-        client.listObjectsV2Paginator(
-            r ->
-                r.bucket(bucket)
-                    .prefix(prefix + folder)
-                    .startAfter(after.isEmpty() ? null : prefix + after))) {
+        client()
+            .listObjectsV2Paginator(
+                r ->
+                    r.bucket(bucket)
+                        .prefix(prefix + folder)
+                        .startAfter(after.isEmpty() ? null : prefix + after))) {
       // In a versioned bucket SeaweedFS repeats the name after which it should start.
       final List<String> names =
           page.contents().stream()
@@ -255,7 +299,7 @@ final class S3Store implements ObjectStore {
 
   @Override
   public void delete(final String name) {
-    send("delete", name, () -> client.deleteObject(r -> r.bucket(bucket).key(prefix + name)));
+    send("delete", name, () -> client().deleteObject(r -> r.bucket(bucket).key(prefix + name)));
   }
 
   /** In a versioned bucket, a plain deletion would keep the object and add a delete marker. */
@@ -270,8 +314,8 @@ final class S3Store implements ObjectStore {
   private boolean deleteVersion(final String name) {
     try {
       final String version =
-          client.headObject(r -> r.bucket(bucket).key(prefix + name)).versionId();
-      client.deleteObject(r -> r.bucket(bucket).key(prefix + name).versionId(version));
+          client().headObject(r -> r.bucket(bucket).key(prefix + name)).versionId();
+      client().deleteObject(r -> r.bucket(bucket).key(prefix + name).versionId(version));
       return true;
     } catch (final S3Exception e) {
       if (e.statusCode() == NOT_FOUND) {
@@ -299,28 +343,18 @@ final class S3Store implements ObjectStore {
 
   @Override
   public void close() {
-    client.close();
+    firstClient.close();
+    patientClient.close();
     credentials.close();
   }
 
   private <T> T send(final String verb, final String name, final Request<T> request) {
-    final long startNs = System.nanoTime();
-    for (long pauseMs = MIN_BACK_OFF_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_BACK_OFF_MS)) {
-      try {
-        final T result = request.send();
-        hasAnswered = true;
-        return result;
-      } catch (final SdkException | IOException | UncheckedIOException e) {
-        final ArchiveException failure = failure(verb, name, e);
-        if (failure.kind() != Kind.UNAVAILABLE
-            || !hasAnswered
-            || System.nanoTime() - startNs >= PATIENCE_NS
-            || Thread.currentThread().isInterrupted()) {
-          throw failure;
-        }
-        LOG.warn("{}; trying again in {} ms", failure.getMessage(), pauseMs);
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
-      }
+    try {
+      final T result = request.send();
+      hasAnswered = true;
+      return result;
+    } catch (final SdkException | IOException | UncheckedIOException e) {
+      throw failure(verb, name, e);
     }
   }
 
@@ -328,7 +362,7 @@ final class S3Store implements ObjectStore {
     return e instanceof S3Exception s3 ? s3.statusCode() : 0;
   }
 
-  private static String code(final Exception e) {
+  private static String code(final Throwable e) {
     return e instanceof S3Exception s3 && s3.awsErrorDetails() != null
         ? String.valueOf(s3.awsErrorDetails().errorCode())
         : "";
@@ -383,7 +417,10 @@ final class S3Store implements ObjectStore {
         e);
   }
 
-  /** Reads an object, and continues at the same position if the connection ends early. */
+  /**
+   * Reads an object, and continues at the same position if the connection ends early. The SDK's
+   * attempts cover a response only up to its headers.
+   */
   private final class Download extends InputStream {
     private final String name;
     private ResponseInputStream<GetObjectResponse> body;
@@ -404,7 +441,16 @@ final class S3Store implements ObjectStore {
 
     @Override
     public int read(final byte[] bytes, final int offset, final int count) {
-      return position == length ? -1 : send("read", name, () -> receive(bytes, offset, count));
+      for (int attempt = 1; position != length; attempt++) {
+        try {
+          return receive(bytes, offset, count);
+        } catch (final IOException | UncheckedIOException | SdkException e) {
+          if (attempt == MAX_READS || Thread.currentThread().isInterrupted()) {
+            throw failure("read", name, e);
+          }
+        }
+      }
+      return -1;
     }
 
     @Override
@@ -433,8 +479,11 @@ final class S3Store implements ObjectStore {
 
     private void open() throws IOException {
       final String range = position == 0 ? null : "bytes=" + position + "-";
-      body = client.getObject(r -> r.bucket(bucket).key(prefix + name).range(range));
-      hasAnswered = true;
+      body =
+          send(
+              "read",
+              name,
+              () -> client().getObject(r -> r.bucket(bucket).key(prefix + name).range(range)));
       // A store or a proxy may ignore the range, and send the whole object.
       if (body.response().contentRange() == null) {
         length = Objects.requireNonNullElse(body.response().contentLength(), -1L);

@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,8 @@ class S3FaultTest {
     CUT,
     /** The same, in an answer that states no length. */
     SILENT_CUT,
+    /** The connection ends after the headers. */
+    NO_BODY,
     FLIPPED_BIT,
     BUSY
   }
@@ -85,7 +88,7 @@ class S3FaultTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CUT", "SILENT_CUT", "FLIPPED_BIT"})
+  @EnumSource(names = {"CUT", "SILENT_CUT", "NO_BODY", "FLIPPED_BIT"})
   void shouldReadEveryKindOfObjectAfterAFaultyTransfer(final Fault fault) throws IOException {
     faults.add(fault);
     try (Archive archive = open()) {
@@ -99,7 +102,23 @@ class S3FaultTest {
     assertTrue(faults.isEmpty());
   }
 
-  /** The SDK itself gives up after four attempts. */
+  @Test
+  void shouldGiveUpSoonIfTheStoreHasNeverAnswered() {
+    faults.addAll(Collections.nCopies(10, Fault.BUSY));
+
+    assertEquals(Kind.UNAVAILABLE, assertFails("is down", this::open).kind());
+  }
+
+  @Test
+  void shouldGiveUpADownloadThatMakesNoProgress() {
+    try (Archive archive = open()) {
+      faults.addAll(Collections.nCopies(ObjectStore.MAX_READS, Fault.NO_BODY));
+      assertEquals(
+          Kind.UNAVAILABLE, assertFails("cannot read", () -> assertReads(archive, 0, 50)).kind());
+    }
+  }
+
+  /** By default the SDK gives up after four attempts. */
   @Test
   void shouldContinueADownloadThroughAnOutage() {
     try (Archive archive = open()) {
@@ -127,6 +146,18 @@ class S3FaultTest {
   }
 
   @Test
+  @Tag("slow")
+  void shouldAcceptAnUnknownUploadOnlyIfItsObjectExists() {
+    final byte[] bytes = new byte[17 << 20];
+    try (Archive archive = open()) {
+      files.put("completed", new byte[0]);
+      archive.store().put("completed", bytes);
+
+      assertFails("cannot write", () -> archive.store().put("lost", bytes));
+    }
+  }
+
+  @Test
   void shouldSayHowToTrustThePrivateAuthority() throws IOException {
     System.setProperty("aws.caBundle", "absent.pem");
     assertFails("there is no such file: absent.pem", this::open);
@@ -143,17 +174,33 @@ class S3FaultTest {
 
   private void serve(final HttpExchange exchange) throws IOException {
     final String query = exchange.getRequestURI().getQuery();
-    if (query == null) {
+    if (!exchange.getRequestMethod().equals("GET")) {
+      forgetUpload(exchange, query);
+    } else if (query == null) {
       sendObject(exchange, exchange.getRequestURI().getPath().substring("/bucket/".length()));
     } else {
       final String keys =
-          files.page(parameter(query, "prefix"), parameter(query, "start-after")).stream()
+          files.page("", parameter(query, "start-after")).stream()
+              .filter(name -> name.startsWith(parameter(query, "prefix")))
               .map(name -> "<Contents><Key>" + name + "</Key></Contents>")
               .collect(Collectors.joining("", "<ListBucketResult>", "</ListBucketResult>"));
       exchange.sendResponseHeaders(200, 0);
       exchange.getResponseBody().write(keys.getBytes(StandardCharsets.UTF_8));
     }
     exchange.close();
+  }
+
+  /** Takes the parts of an upload, and does not know the upload at its end. */
+  private static void forgetUpload(final HttpExchange exchange, final String query)
+      throws IOException {
+    exchange.getRequestBody().readAllBytes();
+    final boolean isEnd = query.startsWith("uploadId") && !query.contains("partNumber");
+    final String answer =
+        isEnd
+            ? "<Error><Code>NoSuchUpload</Code></Error>"
+            : "<Result><UploadId>1</UploadId></Result>";
+    exchange.sendResponseHeaders(isEnd ? 404 : 200, 0);
+    exchange.getResponseBody().write(answer.getBytes(StandardCharsets.UTF_8));
   }
 
   private static String parameter(final String query, final String name) {
@@ -181,9 +228,11 @@ class S3FaultTest {
     }
     exchange.sendResponseHeaders(range == null ? 200 : 206, fault == Fault.SILENT_CUT ? 0 : length);
     final boolean isCut = fault == Fault.CUT || fault == Fault.SILENT_CUT;
-    exchange.getResponseBody().write(bytes, from, isCut ? length / 2 : length);
+    if (fault != Fault.NO_BODY) {
+      exchange.getResponseBody().write(bytes, from, isCut ? length / 2 : length);
+    }
     exchange.getResponseBody().flush();
-    if (fault == Fault.CUT) {
+    if (fault == Fault.CUT || fault == Fault.NO_BODY) {
       throw new IOException("this makes the server close the connection");
     }
   }
