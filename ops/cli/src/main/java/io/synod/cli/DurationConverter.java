@@ -1,19 +1,16 @@
 package io.synod.cli;
 
+import io.synod.server.internal.config.Quantity;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Parses durations such as 500ms, 15s, 2m, 1h or 7d. A number without a unit means seconds. The
- * minimum is 100 ms.
+ * Parses durations as the settings do, such as 500ms, 1.5s, 2m, 1h or 7d, but in any case. A number
+ * without a unit means seconds. The minimum is 100 ms.
  */
 public class DurationConverter implements ITypeConverter<Duration> {
-  private static final Pattern FORM = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d|)");
-
   private static final Duration MIN_DURATION = Duration.ofMillis(100);
 
   /** A converter without the minimum, which therefore accepts 0. */
@@ -34,18 +31,18 @@ public class DurationConverter implements ITypeConverter<Duration> {
   }
 
   private static Duration parse(final String text) {
-    final Matcher matcher = FORM.matcher(text.toLowerCase(Locale.ROOT));
-    if (!matcher.matches()) {
+    final long ms;
+    try {
+      ms =
+          Quantity.DURATION.parse(
+              text.matches(".*[0-9]") ? text + "s" : text.toLowerCase(Locale.ROOT));
+    } catch (final IllegalArgumentException e) {
       throw new TypeConversionException(
           "'" + text + "' is not a duration such as 500ms, 15s or 2m");
     }
-    final long number = Long.parseLong(matcher.group(1));
-    return switch (matcher.group(2)) {
-      case "ms" -> Duration.ofMillis(number);
-      case "m" -> Duration.ofMinutes(number);
-      case "h" -> Duration.ofHours(number);
-      case "d" -> Duration.ofDays(number);
-      default -> Duration.ofSeconds(number);
-    };
+    if (ms < 0) {
+      throw new TypeConversionException("'" + text + "' is negative: use a duration such as 15s");
+    }
+    return Duration.ofMillis(ms);
   }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * A kind of numeric setting whose value may carry a unit, such as {@code 256MiB} or {@code 200ms}.
  * A number without a unit counts bytes or milliseconds.
  */
-enum Quantity {
+public enum Quantity {
   /** There is no MB, because it means 10^6 bytes to some tools and 2^20 bytes to others. */
   SIZE(
       "bytes",
@@ -52,7 +52,7 @@ enum Quantity {
    *
    * @throws IllegalArgumentException with the requirement that the text violates.
    */
-  long parse(final String text) {
+  public long parse(final String text) {
     final Matcher matcher = FORM.matcher(text);
     final String choices = String.join(", ", units);
     if (!matcher.matches()) {
