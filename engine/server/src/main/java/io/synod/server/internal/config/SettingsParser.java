@@ -1,5 +1,6 @@
 package io.synod.server.internal.config;
 
+import io.synod.net.protocol.NameValueLines;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -28,25 +29,9 @@ final class SettingsParser {
    * @throws IllegalArgumentException if the file cannot be read.
    */
   static Map<String, String> read(final Path file, final List<String> problems) {
-    final List<String> lines = readLines(file);
-    final Map<String, String> texts = new LinkedHashMap<>();
-    for (int i = 0; i < lines.size(); i++) {
-      final String line = lines.get(i).strip();
-      if (line.isEmpty() || line.startsWith("#")) {
-        continue;
-      }
-      final int equals = line.indexOf('=');
-      final String location = file + " line " + (i + 1) + ": ";
-      if (equals < 1) {
-        problems.add(location + "'" + line + "' is not of the form name=value");
-        continue;
-      }
-      final String name = line.substring(0, equals).strip();
-      final String text = locate(file, name, line.substring(equals + 1).strip());
-      if (texts.putIfAbsent(name, text) != null) {
-        problems.add(location + name + " is set twice: keep one of the lines");
-      }
-    }
+    final Map<String, String> texts =
+        NameValueLines.parse(file.toString(), readLines(file), problems);
+    texts.replaceAll((name, text) -> locate(file, name, text));
     return texts;
   }
 
