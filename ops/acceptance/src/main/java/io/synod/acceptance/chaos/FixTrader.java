@@ -1,7 +1,6 @@
 package io.synod.acceptance.chaos;
 
 import io.synod.acceptance.chaos.ClientHistories.Kind;
-import io.synod.acceptance.chaos.Reconciler.Fill;
 import io.synod.acceptance.chaos.Reconciler.Order;
 import io.synod.acceptance.chaos.Reconciler.Report;
 import io.synod.examples.exchange.codec.ExecType;

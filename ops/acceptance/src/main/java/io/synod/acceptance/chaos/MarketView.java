@@ -1,6 +1,5 @@
 package io.synod.acceptance.chaos;
 
-import io.synod.acceptance.chaos.Reconciler.Fill;
 import io.synod.client.FeedListener;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.protocol.Messages;

@@ -34,9 +34,6 @@ final class Reconciler {
       long filled,
       long leaves) {}
 
-  /** One side of a trade. */
-  record Fill(long tradeId, long price, long quantity) {}
-
   /**
    * An ExecutionReport or an OrderCancelReject.
    *
@@ -161,13 +158,13 @@ final class Reconciler {
     final Map<Long, Long> filled = new HashMap<>();
     for (final Report report : client.reports) {
       final Order order = report.order;
-      final long shares = report.fill == null ? 0 : report.fill.quantity;
+      final long shares = report.fill == null ? 0 : report.fill.quantity();
       if (order != null && filled.merge(order.orderId, shares, Long::sum) != order.filled) {
         violate(client.account + " has fills that do not add up to " + report);
       }
       if (report.fill != null) {
         positions.merge(order.symbol, order.side == Side.BUY ? shares : -shares, Long::sum);
-        trades.computeIfAbsent(report.fill.tradeId, id -> new ArrayList<>()).add(report);
+        trades.computeIfAbsent(report.fill.tradeId(), id -> new ArrayList<>()).add(report);
       }
     }
     positions.values().removeIf(shares -> shares == 0);

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.acceptance.chaos.Reconciler.AccountState;
 import io.synod.acceptance.chaos.Reconciler.ClientView;
-import io.synod.acceptance.chaos.Reconciler.Fill;
 import io.synod.acceptance.chaos.Reconciler.Order;
 import io.synod.acceptance.chaos.Reconciler.Report;
 import io.synod.examples.exchange.codec.ExecType;
