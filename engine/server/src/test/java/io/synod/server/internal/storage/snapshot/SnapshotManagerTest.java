@@ -21,7 +21,6 @@ import io.synod.server.internal.storage.journal.LogSpace;
 import io.synod.server.internal.storage.snapshot.SnapshotFixtures.Counter;
 import io.synod.server.internal.storage.snapshot.SnapshotFixtures.NoReplies;
 import io.synod.server.internal.storage.snapshot.SnapshotFixtures.Tasks;
-import io.synod.simulator.internal.cluster.SimulatedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +108,7 @@ class SnapshotManagerTest {
     save(other, 20, third);
     final UnsafeBuffer file = new UnsafeBuffer(Files.readAllBytes(other.file(20)));
     final CommandApplier applier = new CommandApplier(machine, new NoReplies());
-    final Replica replica = SnapshotFixtures.replica(origin, new SimulatedStore(false));
+    final Replica replica = SnapshotFixtures.replica(origin, new MemoryVoteStore(false));
     try (SnapshotManager snapshots = started(origin, 0, applier, replica)) {
       replay.offer(snapshots, 20, file);
       work(snapshots, ofFiles);
@@ -121,7 +120,7 @@ class SnapshotManagerTest {
       assertEquals(isWitness ? origin : third, applier.configuration());
     }
 
-    final Replica restarted = SnapshotFixtures.replica(origin, new SimulatedStore(false));
+    final Replica restarted = SnapshotFixtures.replica(origin, new MemoryVoteStore(false));
     started(origin, 0, new CommandApplier(machine, new NoReplies()), restarted).close();
     assertEquals(third, restarted.status().configuration());
   }
@@ -195,7 +194,7 @@ class SnapshotManagerTest {
         origin.next(2, CONFIGURATION.members(), Quorums.majority(3), origin.agreed(), 0);
     final UnsafeBuffer change = new UnsafeBuffer(ConfigurationCodec.encode(joined));
     final CommandApplier applier = new CommandApplier(machine, new NoReplies());
-    final Replica replica = SnapshotFixtures.replica(origin, new SimulatedStore(false));
+    final Replica replica = SnapshotFixtures.replica(origin, new MemoryVoteStore(false));
     try (SnapshotManager snapshots = started(origin, 1, applier, replica)) {
       replica.campaign();
       for (int i = 0; i < 10; i++) {
@@ -498,7 +497,7 @@ class SnapshotManagerTest {
   }
 
   private static Replica replica() {
-    return SnapshotFixtures.replica(CONFIGURATION, new SimulatedStore(false));
+    return SnapshotFixtures.replica(CONFIGURATION, new MemoryVoteStore(false));
   }
 
   private static final class Warnings extends Failing {

@@ -3,20 +3,14 @@ package io.synod.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.synod.client.AsyncClient;
 import io.synod.client.PushListener;
 import io.synod.client.SynodClient;
-import io.synod.examples.quickstart.AuctionMachine;
-import io.synod.examples.quickstart.HouseBidder;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.test.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -164,34 +158,6 @@ class MachineEventsInNodesTest {
         assertTrue(pushes.missed > 0 && pushes.orders.size() > 1, "missed=" + pushes.missed);
         assertEquals(2, slow.connectionCount());
       }
-    }
-  }
-
-  @Test
-  void shouldRunTheDocumentedBackgroundWork() throws InterruptedException {
-    final BlockingQueue<Long> bids = new LinkedBlockingQueue<>();
-    final AtomicLong worth = new AtomicLong();
-    final TestCluster settings = new TestCluster(directory, BASE_PORT, "server");
-    try (SynodNode node =
-            SynodNode.launch(settings.context(1).bootstrap(true), new AuctionMachine());
-        AsyncClient client =
-            AsyncClient.launch(
-                settings
-                    .clientContext(1)
-                    .pushListener(
-                        (instance, buffer, offset, length) -> bids.add(buffer.getLong(offset))))) {
-      client.call(command, 0, Long.BYTES, java.time.Duration.ofSeconds(30));
-      final Thread bidder =
-          new Thread(new HouseBidder(settings.clientContext(1), worth::incrementAndGet));
-      bidder.start();
-      try {
-        final long first = bids.take();
-        assertTrue(bids.take() > first);
-      } finally {
-        bidder.interrupt();
-        bidder.join();
-      }
-      assertEquals("", node.failure());
     }
   }
 
