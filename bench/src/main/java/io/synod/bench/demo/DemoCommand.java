@@ -102,7 +102,9 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Arguments.checkRange(spec, "--port", port, 1024, MAX_PORT);
-    console |= fix;
+    if (fix) {
+      console = true;
+    }
     for (final String option : NOT_WITH_CONSOLE) {
       if (console && spec.commandLine().getParseResult().hasMatchedOption(option)) {
         throw new ParameterException(

@@ -73,7 +73,9 @@ final class RevokeCommand extends CertCommand.Subcommand {
       } else {
         final List<X509Certificate> certificates = select(what);
         certificates.forEach(certificate -> ids.add(CertCommand.idOf(certificate)));
-        mayBeMember |= Identity.of(certificates.get(0)).role() == Identity.Role.MEMBER;
+        if (Identity.of(certificates.get(0)).role() == Identity.Role.MEMBER) {
+          mayBeMember = true;
+        }
       }
     }
     if (ClusterDirectory.exists(directory)) {

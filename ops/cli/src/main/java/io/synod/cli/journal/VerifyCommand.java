@@ -116,7 +116,9 @@ final class VerifyCommand implements Callable<Integer>, JournalVisitor {
   @Override
   public void onCorruption(final JournalCorruption corruption) {
     newest = corruption;
-    hasIoError |= corruption.kind() == JournalCorruption.Kind.UNREADABLE;
+    if (corruption.kind() == JournalCorruption.Kind.UNREADABLE) {
+      hasIoError = true;
+    }
     if (corruptionCount++ < SHOWN) {
       corruptions.add(corruption);
     }

@@ -136,7 +136,9 @@ public final class ChangeRun implements AutoCloseable {
         }
       }
     } catch (final IOException e) {
-      isInDoubt |= !(e instanceof ConnectException);
+      if (!(e instanceof ConnectException)) {
+        isInDoubt = true;
+      }
       report(leader.endpoint() + ": " + AdminClient.describe(e));
     }
     return null;

@@ -82,7 +82,9 @@ final class TrialReport {
       unsupported.add(
           "a command must not exceed " + ClientFrame.MAX_PAYLOAD_LENGTH + " bytes: split it");
     }
-    hasProblem |= !unsupported.isEmpty();
+    if (!unsupported.isEmpty()) {
+      hasProblem = true;
+    }
     straight.durations.keySet().removeAll(SNAPSHOT_CALLBACKS);
     row("unsupported calls", lines(unsupported.stream()));
     row(

@@ -216,9 +216,10 @@ public final class ClusterFinder {
           first = views.get(0);
         }
       } catch (final ExecutionException e) {
-        isRefused |=
-            e.getCause() instanceof IOException cause
-                && NodeStatus.Answer.of(cause) == NodeStatus.Answer.REFUSED;
+        if (e.getCause() instanceof IOException cause
+            && NodeStatus.Answer.of(cause) == NodeStatus.Answer.REFUSED) {
+          isRefused = true;
+        }
         problems.put(
             request.getKey(),
             e.getCause() instanceof IOException cause

@@ -102,8 +102,12 @@ class ExchangeSimulationTest {
       if (position > 0) {
         holders.add(account.name());
       }
-      isAtOrderLimit |= account.openOrders() == ExchangeSimulation.LIMITS.maxOpenOrders();
-      isAtPositionLimit |= position == ExchangeSimulation.LIMITS.maxPosition();
+      if (account.openOrders() == ExchangeSimulation.LIMITS.maxOpenOrders()) {
+        isAtOrderLimit = true;
+      }
+      if (position == ExchangeSimulation.LIMITS.maxPosition()) {
+        isAtPositionLimit = true;
+      }
     }
     return true;
   }

@@ -165,7 +165,9 @@ final class SessionStore implements MessageStore {
 
   /** Declares that the responses to all inbound messages before this one have been added. */
   void received(final int next) {
-    isChanged |= next != received;
+    if (next != received) {
+      isChanged = true;
+    }
     received = next;
   }
 

@@ -162,7 +162,9 @@ public final class GlimpseServer implements Runnable {
     boolean isWanted = false;
     for (final SoupConnection connection : connections) {
       connection.isInBatch = connection.isLoggedIn && connection.snapshot == null;
-      isWanted |= connection.isInBatch;
+      if (connection.isInBatch) {
+        isWanted = true;
+      }
     }
     if (isWanted && snapshotsInUse() >= MAX_SNAPSHOTS) {
       // An older snapshot is as exact as a new one, so slow readers need not delay anybody.
