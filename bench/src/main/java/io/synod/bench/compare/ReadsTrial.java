@@ -49,16 +49,22 @@ final class ReadsTrial extends SituationTrial {
     return window(writes);
   }
 
+  /** The client needs only the leader, but the readers need every node. */
+  @Override
+  void awaitLaunch(final Nodes nodes) throws InterruptedException {
+    final LoopbackCluster cluster = ((LocalNodes) nodes).cluster();
+    Await.until(
+        "all nodes to be ready",
+        LoopbackCluster.NODES * TIMEOUT_S,
+        () -> {
+          nodes.checkAlive();
+          return LoopbackCluster.IDS.stream().allMatch(cluster::isReady);
+        });
+  }
+
   @Override
   void measure() throws InterruptedException {
     system.pollForLeader();
-    Await.until(
-        "all nodes to be ready",
-        TIMEOUT_S,
-        () -> {
-          IdlePoller.pollAll(system.connection(), 1);
-          return LoopbackCluster.IDS.stream().allMatch(system.cluster()::isReady);
-        });
     try (IdlePoller poller = new IdlePoller(system.connection(), 1, IDLE_POLL_MS)) {
       measureTable("Reads alone", null);
       poller.checkFailure();
