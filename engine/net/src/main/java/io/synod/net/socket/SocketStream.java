@@ -223,8 +223,9 @@ public final class SocketStream implements ByteStream {
       } catch (final IOException e) {
         onFault(e);
       } catch (final OutOfMemoryError e) {
-        // Some bytes may have been sent, and a retry would repeat them.
+        // Some bytes may have been sent. An application that carries on must not repeat them.
         end(NO_MEMORY, false);
+        throw e;
       }
     }
     return failure == null ? 0 : END;

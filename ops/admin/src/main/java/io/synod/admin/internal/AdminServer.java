@@ -4,14 +4,12 @@ import io.synod.admin.internal.console.ConsoleFiles;
 import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.node.admin.AdminService;
 import io.synod.server.internal.node.admin.AdminSource;
+import io.synod.server.internal.runtime.ThreadSupervisor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,12 +17,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import org.agrona.CloseHelper;
 import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.io.SelectorManager;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -35,6 +35,7 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
  * A node's HTTP server. It owns Jetty's threads and connectors, and passes each request to the
@@ -51,11 +52,12 @@ public final class AdminServer implements AdminService {
   private static final int MAX_TLS_THREADS = 2;
   private static final int ACCEPT_BACKLOG = 128;
   private static final int SEND_BUFFER_BYTES = 256 * 1024;
-  private static final int PROBE_TIMEOUT_MS = 3_000;
+
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(40);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration STUCK_INTERVAL = Duration.ofMillis(200);
 
+  private final ThreadSupervisor supervisor = ThreadSupervisor.current();
   private final Routes routes = new Routes();
   private final ConnectionBudget budget = new ConnectionBudget();
   private final Set<Thread> busyThreads = ConcurrentHashMap.newKeySet();
@@ -66,6 +68,20 @@ public final class AdminServer implements AdminService {
   private final QueuedThreadPool adminThreads;
   private final QueuedThreadPool tlsThreads;
   private final Server server;
+
+  /** Jetty closes a selector for good after an error, so the node fails as for any dead thread. */
+  private final class SupervisedSelector extends ManagedSelector {
+    SupervisedSelector(final SelectorManager manager, final int id) {
+      super(manager, id);
+    }
+
+    @Override
+    protected void onSelectFailed(final Throwable cause) {
+      if (cause instanceof Error error) {
+        onThreadFailure(error);
+      }
+    }
+  }
 
   /** Takes each engine from the node's context, and so follows its reloads and revocations. */
   private static final class Engines extends SslContextFactory.Server {
@@ -131,7 +147,7 @@ public final class AdminServer implements AdminService {
         port = listen(address, port);
       }
       server.start();
-    } catch (final Exception | OutOfMemoryError e) {
+    } catch (final Exception e) {
       Arrays.stream(server.getConnectors()).forEach(each -> closeSockets((ServerConnector) each));
       throw new IllegalStateException(
           "the admin API cannot listen on TCP "
@@ -181,20 +197,6 @@ public final class AdminServer implements AdminService {
   }
 
   @Override
-  public boolean closeIfUnresponsive() {
-    final List<ServerConnector> connectors =
-        Arrays.stream(server.getConnectors()).map(ServerConnector.class::cast).toList();
-    if (connectors.stream().allMatch(AdminServer::responds)) {
-      return false;
-    }
-    connectors.forEach(AdminServer::closeSockets);
-    // The stop may wait for a selector that has ended, and only a pooled thread is rescued from
-    // that.
-    CloseHelper.quietClose(() -> adminThreads.execute(this::close));
-    return true;
-  }
-
-  @Override
   public void close() {
     // Jetty cannot wait for its threads if the interrupt flag is set.
     final boolean wasInterrupted = Thread.interrupted();
@@ -202,22 +204,6 @@ public final class AdminServer implements AdminService {
     CloseHelper.quietCloseAll(server::stop, relay);
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private static boolean responds(final ServerConnector connector) {
-    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      final InetAddress bound = InetAddress.getByName(connector.getHost());
-      final InetAddress address =
-          bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
-      socket.connect(new InetSocketAddress(address, connector.getLocalPort()), PROBE_TIMEOUT_MS);
-      socket.setSoTimeout(PROBE_TIMEOUT_MS);
-      socket
-          .getOutputStream()
-          .write("GET /health HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-      return socket.getInputStream().read() >= 0;
-    } catch (final IOException | IllegalArgumentException e) {
-      return false;
     }
   }
 
@@ -245,6 +231,12 @@ public final class AdminServer implements AdminService {
     server.getScheduler().schedule(check, STUCK_INTERVAL);
   }
 
+  private void onThreadFailure(final Error error) {
+    if (supervisor != null) {
+      supervisor.onFailure(Thread.currentThread(), error);
+    }
+  }
+
   private static boolean awaitsLatch(final Thread thread) {
     final Object blocker = LockSupport.getBlocker(thread);
     return blocker != null && CountDownLatch.class.equals(blocker.getClass().getEnclosingClass());
@@ -258,6 +250,9 @@ public final class AdminServer implements AdminService {
             busyThreads.add(Thread.currentThread());
             try {
               job.run();
+            } catch (final Error e) {
+              onThreadFailure(e);
+              throw e;
             } finally {
               busyThreads.remove(Thread.currentThread());
             }
@@ -286,6 +281,17 @@ public final class AdminServer implements AdminService {
     // The selector thread also accepts, so connections cannot be opened faster than evicted.
     final ServerConnector connector =
         new ServerConnector(server, 0, 1, protocols.toArray(ConnectionFactory[]::new)) {
+          @Override
+          protected SelectorManager newSelectorManager(
+              final Executor executor, final Scheduler scheduler, final int selectors) {
+            return new ServerConnectorManager(executor, scheduler, selectors) {
+              @Override
+              protected ManagedSelector newSelector(final int id) {
+                return new SupervisedSelector(this, id);
+              }
+            };
+          }
+
           @Override
           protected CallerSocket newEndPoint(
               final SocketChannel channel, final ManagedSelector selector, final SelectionKey key) {

@@ -53,16 +53,7 @@ final class FairTlsFactory extends SslConnectionFactory {
     synchronized (this) {
       tasks.add(List.of(party), task::run);
     }
-    threads.execute(this::drain);
-  }
-
-  /**
-   * If a job ran only one task, a job that is lost to a full heap would leave one waiting for ever.
-   */
-  private void drain() {
-    for (Runnable task = next(); task != null; task = next()) {
-      task.run();
-    }
+    threads.execute(() -> next().run());
   }
 
   private synchronized Runnable next() {

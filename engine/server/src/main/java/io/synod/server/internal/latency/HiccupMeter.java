@@ -42,7 +42,7 @@ public final class HiccupMeter implements AutoCloseable {
     this.histograms = histograms;
     this.heap = heap;
     worker = new ThreadWorker("synod-hiccups-" + nodeId);
-    worker.startRepeatable(this::run);
+    worker.start(this::run);
   }
 
   @Override

@@ -52,7 +52,7 @@ public final class NodeLogger implements ErrorLogger, AutoCloseable {
   NodeLogger(final Logger logger, final long flushTimeoutNs) {
     this.logger = logger;
     this.flushTimeoutNs = flushTimeoutNs;
-    writer.startRepeatable(this::run);
+    writer.start(this::run);
   }
 
   /**

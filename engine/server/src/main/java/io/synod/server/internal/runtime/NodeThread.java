@@ -1,8 +1,5 @@
 package io.synod.server.internal.runtime;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-
 /**
  * A thread that belongs to a node. If it ends by a {@link Throwable}, the {@link ThreadSupervisor}
  * of the thread that created it learns of that.
@@ -12,7 +9,6 @@ import java.util.concurrent.locks.LockSupport;
  * file that the thread uses next, or turn each of its waits into a busy loop.
  */
 public final class NodeThread extends Thread {
-  private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final ThreadSupervisor supervisor = ThreadSupervisor.current();
   private volatile boolean isInterruptible;
@@ -37,21 +33,6 @@ public final class NodeThread extends Thread {
     }
   }
 
-  /**
-   * Wraps a step that can begin again at any point, so that it does so after an {@link
-   * OutOfMemoryError}. A query that fills the heap for a moment must fail alone. After an
-   * interrupt, the step gets one last attempt.
-   */
-  public static Runnable repeatable(final Runnable step) {
-    return () -> {
-      boolean isLast = false;
-      while (!tryRun(step) && !isLast) {
-        LockSupport.parkNanos(RETRY_NS);
-        isLast = currentThread().isInterrupted();
-      }
-    };
-  }
-
   @Override
   public void run() {
     ThreadSupervisor.swap(supervisor);
@@ -69,15 +50,6 @@ public final class NodeThread extends Thread {
   /** Lets the owner interrupt the thread in order to end it. */
   public void allowInterrupts() {
     isInterruptible = true;
-  }
-
-  private static boolean tryRun(final Runnable step) {
-    try {
-      step.run();
-      return true;
-    } catch (final OutOfMemoryError e) {
-      return false;
-    }
   }
 
   /** The failure is also printed, because the node may be closing or may have lost its log. */

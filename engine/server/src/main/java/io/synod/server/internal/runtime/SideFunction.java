@@ -31,7 +31,7 @@ public final class SideFunction implements AutoCloseable {
     this.warnings = warnings;
     hasThread = !tryOpen();
     if (hasThread) {
-      worker.startRepeatable(this::retry);
+      worker.start(this::retry);
     }
   }
 

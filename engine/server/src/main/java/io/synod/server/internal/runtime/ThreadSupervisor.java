@@ -56,8 +56,8 @@ public final class ThreadSupervisor {
     }
   }
 
-  /** This allocates nothing, because the heap may be exhausted. */
-  synchronized void onFailure(final Thread thread, final Throwable thrown) {
+  /** Fails the node. This allocates nothing, because the heap may be exhausted. */
+  public synchronized void onFailure(final Thread thread, final Throwable thrown) {
     if (failure == null) {
       threadName = thread.getName();
       failure = thrown;

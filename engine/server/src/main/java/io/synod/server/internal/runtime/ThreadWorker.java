@@ -141,9 +141,4 @@ public final class ThreadWorker extends Worker {
     busySinceNs = System.nanoTime();
     NodeThread.runTask(task);
   }
-
-  @Override
-  protected Runnable repeatable(final Runnable step) {
-    return NodeThread.repeatable(step);
-  }
 }

@@ -2,7 +2,6 @@ package io.synod.server.internal.runtime;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -26,11 +25,6 @@ public abstract class Worker implements AutoCloseable {
 
   /** Runs the loop on the worker's thread, which ends when the loop returns. Call at most once. */
   public abstract void start(Runnable loop);
-
-  /** Like {@link #start}, for a loop that is {@linkplain NodeThread#repeatable repeatable}. */
-  public final void startRepeatable(final Runnable loop) {
-    start(repeatable(loop));
-  }
 
   /** Makes the current or next call of {@link #idle} return. Any thread may call this. */
   public abstract void wake();
@@ -68,26 +62,18 @@ public abstract class Worker implements AutoCloseable {
 
   /**
    * Like {@link #execute(Runnable)}, but whatever the task throws is passed to the owner, in {@link
-   * #doWork}. That succeeds even if the heap is full for a while.
+   * #doWork}.
    */
   public final void execute(final Runnable task, final Consumer<Throwable> onFailure) {
-    final AtomicReference<Throwable> thrown = new AtomicReference<>();
-    final Runnable completion = () -> onFailure.accept(thrown.get());
-    final Runnable report = repeatable(() -> complete(completion));
+
     execute(
         () -> {
           try {
             task.run();
           } catch (final RuntimeException | Error e) {
-            thrown.set(e);
-            report.run();
+            complete(() -> onFailure.accept(e));
           }
         });
-  }
-
-  /** Like {@link #execute}, for a task that is {@linkplain NodeThread#repeatable repeatable}. */
-  public final void executeRepeatable(final Runnable task) {
-    execute(repeatable(task));
   }
 
   /** Queues a completion that the owner runs in {@link #doWork}. Tasks report results this way. */
@@ -124,11 +110,6 @@ public abstract class Worker implements AutoCloseable {
   /** Runs one task on the worker's thread. */
   protected void run(final Runnable task) {
     task.run();
-  }
-
-  /** Wraps a repeatable step. Only a worker with a real thread can wait for free memory. */
-  protected Runnable repeatable(final Runnable step) {
-    return step;
   }
 
   /** Runs the oldest queued task on the calling thread. Returns false if there is none. */

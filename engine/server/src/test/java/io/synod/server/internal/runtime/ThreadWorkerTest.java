@@ -7,11 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.util.Iterator;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.LangUtil;
 import org.junit.jupiter.api.Test;
@@ -73,22 +70,6 @@ class ThreadWorkerTest {
   }
 
   @Test
-  void shouldRepeatALoopOnlyAfterALackOfMemory() {
-    final Error fatal = new LinkageError("expected");
-    final Iterator<Error> errors = List.of(new OutOfMemoryError(), fatal).iterator();
-    final ThreadSupervisor supervisor =
-        ThreadSupervisor.supervise(
-            () -> {
-              final ThreadWorker worker = new ThreadWorker("test");
-              worker.startRepeatable(() -> LangUtil.rethrowUnchecked(errors.next()));
-              worker.join();
-              return ThreadSupervisor.current();
-            });
-
-    assertSame(fatal, assertThrows(IllegalStateException.class, supervisor::check).getCause());
-  }
-
-  @Test
   void shouldDiscardQueuedTasksWhenClosed() {
     final ThreadWorker worker = new ThreadWorker("test");
     final AtomicBoolean hasRun = new AtomicBoolean();
@@ -104,18 +85,5 @@ class ThreadWorkerTest {
 
     assertFalse(hasRun.get());
     assertThrows(IllegalStateException.class, () -> worker.execute(() -> {}));
-  }
-
-  @Test
-  void shouldRepeatATaskThatLacksMemoryUntilItIsClosed() throws InterruptedException {
-    final CountDownLatch attempts = new CountDownLatch(3);
-    try (ThreadWorker worker = new ThreadWorker("test")) {
-      worker.executeRepeatable(
-          () -> {
-            attempts.countDown();
-            throw new OutOfMemoryError();
-          });
-      assertTrue(attempts.await(1, TimeUnit.MINUTES));
-    }
   }
 }

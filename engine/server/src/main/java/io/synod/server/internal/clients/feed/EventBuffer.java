@@ -4,6 +4,7 @@ import io.synod.codec.frame.EventMessage;
 import io.synod.server.internal.statemachine.EventSink;
 import io.synod.server.internal.statemachine.Histories;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -39,6 +40,7 @@ final class EventBuffer implements EventSink {
   private static final int HIGH_WATER_MARK = CAPACITY / 4 * 3;
 
   private final EventMessage message = new EventMessage();
+  private final AtomicLong messages = new AtomicLong();
   private final EventGate gate;
   private final LongPredicate lacks;
   private final Consumer<BooleanSupplier> syncer;
@@ -52,7 +54,6 @@ final class EventBuffer implements EventSink {
   private Runnable backPressure = YieldingIdleStrategy.INSTANCE::idle;
   private long reportedThrough;
   private long skipped;
-  private long messages;
 
   /** The last reported event that did not pass through this buffer, and has to be fetched. */
   private long bypassedThrough;
@@ -85,7 +86,7 @@ final class EventBuffer implements EventSink {
     }
     message.encode(ring.buffer(), index, number, clusterTimeNs, buffer, offset, length);
     ring.commit(index);
-    messages++;
+    messages.lazySet(messages.get() + 1);
     if (number > reportedThrough + 1) {
       bypassedThrough = number - 1;
     }
@@ -103,7 +104,7 @@ final class EventBuffer implements EventSink {
       if (index > 0) {
         ring.buffer().putLong(index, through);
         ring.commit(index);
-        messages++;
+        messages.lazySet(messages.get() + 1);
         bypassedThrough = through;
         reportedThrough = through;
       }
@@ -140,15 +141,15 @@ final class EventBuffer implements EventSink {
   @Override
   public void discardHeld() {
     if (reportedThrough > gate.heldAfter()) {
-      gate.discardHeld(messages);
+      gate.discardHeld(messages.get());
       reportedThrough = gate.heldAfter();
     }
   }
 
   @Override
   public void sync() {
-    final long end = ring == null ? 0 : ring.producerPosition();
-    syncer.accept(() -> end == 0 || gate.hasPassed(ring, end));
+    final long end = messages.get();
+    syncer.accept(() -> gate.hasPassed(end));
   }
 
   @Override

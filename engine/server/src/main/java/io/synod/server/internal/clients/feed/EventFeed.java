@@ -12,7 +12,6 @@ import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.clients.feed.EventQueue.OutOfSpaceException;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.runtime.ErrorLogger;
-import io.synod.server.internal.runtime.NodeThread;
 import io.synod.server.internal.runtime.SideFunction;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.runtime.metrics.Metric;
@@ -83,12 +82,6 @@ public final class EventFeed implements AutoCloseable {
   private final ThreadWorker opener = new ThreadWorker("synod-open-events");
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
-  private final Runnable faultReporter = NodeThread.repeatable(this::reportFault);
-  private final Runnable storeLoop = NodeThread.repeatable(this::storeUntilClosed);
-
-  /** The loop must not begin again after this, because Chronicle may have written a part. */
-  private final RuntimeException tornWrite =
-      new IllegalStateException("the heap was full while a file was being written");
 
   /** Null until the first attempt to open the feed has ended. */
   private volatile SideFunction storage;
@@ -110,6 +103,9 @@ public final class EventFeed implements AutoCloseable {
   private volatile String problem = "";
   private volatile boolean isWaitingForSpace;
   private long outOfSpaceNs;
+
+  /** Whether the thread has ended in order, so that no event is partly written. */
+  private boolean isDrained;
 
   /**
    * Opens the queue and starts the feed's thread, or does so later if that is not possible now.
@@ -323,7 +319,7 @@ public final class EventFeed implements AutoCloseable {
   }
 
   private void syncAtEnd() {
-    if (queue != null && problem.isEmpty()) {
+    if (isDrained && problem.isEmpty()) {
       // After a failure, the next start puts the queue in doubt.
       CloseHelper.quietClose(() -> queue.closeSynced(disk));
     }
@@ -368,11 +364,14 @@ public final class EventFeed implements AutoCloseable {
 
   private void run() {
     try {
-      storeLoop.run();
+      storeUntilClosed();
+      isDrained = true;
     } catch (final Exception | AssertionError | InternalError e) {
       // A fault of the feed's files must not keep the node from voting. Any other error fails it.
       fault = e;
-      faultReporter.run();
+      problem =
+          "the event feed stores no more events until the node is restarted: " + e.getMessage();
+      logger.onError(problem, e);
     } finally {
       hasEnded = true;
       buffer.hasReader(false);
@@ -380,8 +379,7 @@ public final class EventFeed implements AutoCloseable {
   }
 
   private void storeUntilClosed() {
-    // If the heap was full, a part of another node's response may have been lost.
-    requests.close();
+
     final IdleStrategy idle = new BackoffIdleStrategy(SPINS, YIELDS, MIN_PARK_NS, MAX_PARK_NS);
     while (isRunning) {
       idle.idle(doWork());
@@ -389,12 +387,6 @@ public final class EventFeed implements AutoCloseable {
     while (buffer.read(handler, READ_LIMIT, false) > 0) {
       // Drain the buffer. A restart does not publish the events before the last snapshot again.
     }
-  }
-
-  private void reportFault() {
-    problem =
-        "the event feed stores no more events until the node is restarted: " + fault.getMessage();
-    logger.onError(problem, fault);
   }
 
   private int doWork() {
@@ -526,11 +518,7 @@ public final class EventFeed implements AutoCloseable {
       first = message.number();
     }
     final EventBuffer.Lineage state = buffer.lineage();
-    try {
-      queue.open(state == null ? first : Math.min(first - 1, lastSafeStored(state)) + 1);
-    } catch (final OutOfMemoryError e) {
-      throw tornWrite;
-    }
+    queue.open(state == null ? first : Math.min(first - 1, lastSafeStored(state)) + 1);
     if (state != null) {
       histories.set(state.histories());
     }
@@ -545,11 +533,7 @@ public final class EventFeed implements AutoCloseable {
         isWaitingForSpace = false;
         problem = "";
       }
-      try {
-        queue.append(event);
-      } catch (final OutOfMemoryError e) {
-        throw tornWrite;
-      }
+      queue.append(event);
     }
 
     @Override

@@ -21,8 +21,8 @@ final class EventGate {
   private final EventSpill spill;
   private final LongPredicate lacks;
   private final EventMessage message = new EventMessage();
-  private final ControlledMessageHandler passer = keepingMessage(this::pass);
-  private final ControlledMessageHandler spiller = keepingMessage(this::spill);
+  private final ControlledMessageHandler passer = this::pass;
+  private final ControlledMessageHandler spiller = this::spill;
   private ControlledMessageHandler target;
   private final AtomicLong passedMessages = new AtomicLong();
   private volatile long heldAfter = Long.MAX_VALUE;
@@ -60,9 +60,12 @@ final class EventGate {
     discardedMessages = messages;
   }
 
-  /** Whether all messages before a position in the ring have passed, other than held ones. */
-  boolean hasPassed(final OneToOneRingBuffer ring, final long position) {
-    return isHolding() || (ring.consumerPosition() >= position && spill.isEmpty());
+  /**
+   * Whether so many messages have passed, other than held ones. The position of the ring cannot
+   * tell, because the ring skips a message whose handler throws.
+   */
+  boolean hasPassed(final long messages) {
+    return isHolding() || passedMessages.get() >= messages;
   }
 
   /**
@@ -91,17 +94,6 @@ final class EventGate {
     final long before = ring.consumerPosition();
     final int count = ring.controlledRead(passer, limit);
     return ring.consumerPosition() > before ? Math.max(1, count) : 0;
-  }
-
-  /** The ring buffer would skip a message if its handler threw, even for a passing lack of heap. */
-  private static ControlledMessageHandler keepingMessage(final ControlledMessageHandler handler) {
-    return (type, source, index, length) -> {
-      try {
-        return handler.onMessage(type, source, index, length);
-      } catch (final OutOfMemoryError e) {
-        return Action.ABORT;
-      }
-    };
   }
 
   private boolean isHolding() {

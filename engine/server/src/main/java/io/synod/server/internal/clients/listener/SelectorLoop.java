@@ -9,8 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
 
 /**
- * A thread that serves TCP connections. It sleeps in a selector, and it survives any fault of one
- * cycle.
+ * A thread that serves TCP connections. It sleeps in a selector, and it survives any fault that a
+ * caller or a file may cause in one cycle.
  */
 public abstract class SelectorLoop implements AutoCloseable {
   /** The interval in which deadlines are checked. */
@@ -39,7 +39,7 @@ public abstract class SelectorLoop implements AutoCloseable {
   protected abstract void onClose();
 
   public final void start() {
-    thread.startRepeatable(this::run);
+    thread.start(this::run);
   }
 
   @Override
@@ -60,7 +60,11 @@ public abstract class SelectorLoop implements AutoCloseable {
           tickNs = nowNs;
           onTick(nowNs);
         }
-      } catch (final IOException | RuntimeException | LinkageError | VirtualMachineError e) {
+      } catch (final IOException
+          | RuntimeException
+          | LinkageError
+          | InternalError
+          | StackOverflowError e) {
         logger.onError("could not serve its TCP port, and keeps trying", e);
         LockSupport.parkNanos(PAUSE_NS);
       }

@@ -13,11 +13,6 @@ public interface AdminService extends AutoCloseable {
   /** Sets the reason that {@code /ready} gives until a node is served. */
   void notReady(String reason);
 
-  /** Sends the server a request, and closes the server and returns true if it does not respond. */
-  default boolean closeIfUnresponsive() {
-    return false;
-  }
-
   @Override
   void close();
 }

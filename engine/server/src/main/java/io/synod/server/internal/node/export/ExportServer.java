@@ -121,8 +121,9 @@ public final class ExportServer implements AutoCloseable {
     final ThreadWorker thread = new ThreadWorker("synod-log-server");
     try {
       threads.add(thread);
-      thread.startRepeatable(() -> run(stream, thread));
+      thread.start(() -> run(stream, thread));
     } catch (final OutOfMemoryError e) {
+      // The host limits the number of threads, and a caller must not be able to stop the node.
       threads.remove(thread);
       ExportConnection.refuse(stream, "it cannot start another thread; try again later");
     }
@@ -137,7 +138,7 @@ public final class ExportServer implements AutoCloseable {
       }
     } catch (final IOException e) {
       // The subscriber reports the end of its connection, and tries another node.
-    } catch (final RuntimeException | OutOfMemoryError e) {
+    } catch (final RuntimeException e) {
       // The subscriber would repeat its request on every node, so only its connection may fail.
       stream.close();
       logger.onError("could not serve a subscriber of its log, and has closed its connection", e);

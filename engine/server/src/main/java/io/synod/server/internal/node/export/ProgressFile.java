@@ -99,7 +99,7 @@ public final class ProgressFile implements AutoCloseable {
   private synchronized void startSaving() {
     if (thread == null && maxLagMs > 0 && !isClosed) {
       thread = new ThreadWorker("synod-archive-progress");
-      thread.startRepeatable(this::run);
+      thread.start(this::run);
     }
   }
 

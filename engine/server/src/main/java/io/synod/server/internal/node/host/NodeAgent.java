@@ -708,8 +708,7 @@ public final class NodeAgent implements Agent {
         if (watchFailure == null) {
           group.watchdog().check(System.nanoTime(), stalledNs(), this);
         }
-      } catch (final OutOfMemoryError ignored) {
-        // The callback has filled the heap, and must fail alone. A keep-alive may be lost.
+
       } catch (final RuntimeException | Error e) {
         watchFailure = e;
       }

@@ -24,6 +24,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * left its cluster. A failure ends the duty cycle, but does not change the phase.
  */
 abstract class NodeLoop implements AutoCloseable {
+  /** G1 reuses memory only in whole regions, and gives an array of this length one of its own. */
+  private static final int RESERVE_BYTES =
+      (int) Math.max(1 << 20, Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 2048));
+
   final NodeConfig config;
   final NodeAgent agent;
   final NodeLogger logger;
@@ -34,6 +38,10 @@ abstract class NodeLoop implements AutoCloseable {
   private final NodeServices services;
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.RUNNING);
   private volatile Throwable failure;
+
+  /** A failure frees this, so that a node whose heap is full can still log, close and end. */
+  @SuppressWarnings("UnusedVariable")
+  private byte[] reserve = new byte[RESERVE_BYTES];
 
   NodeLoop(
       final NodeConfig config,
@@ -92,6 +100,7 @@ abstract class NodeLoop implements AutoCloseable {
   }
 
   final void onFailure(final Throwable cause) {
+    reserve = null;
     failure = cause;
     if (cause instanceof RestartRequiredException) {
       logger.onWarning("is stopping: " + cause.getMessage());

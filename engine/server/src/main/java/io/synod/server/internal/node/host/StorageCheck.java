@@ -78,7 +78,7 @@ public final class StorageCheck implements AutoCloseable {
   }
 
   public void start() {
-    thread.startRepeatable(this::run);
+    thread.start(this::run);
   }
 
   /**

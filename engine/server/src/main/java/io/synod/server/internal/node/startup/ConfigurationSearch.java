@@ -71,7 +71,7 @@ public final class ConfigurationSearch implements AutoCloseable {
     this.group = group;
     this.logger = logger;
     worker = new ThreadWorker("synod-discovery-" + config.nodeId());
-    worker.startRepeatable(this::run);
+    worker.start(this::run);
   }
 
   /** Returns what may explain the lack of a history or a leader. Any thread may call this. */

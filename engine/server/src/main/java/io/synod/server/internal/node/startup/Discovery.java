@@ -209,7 +209,7 @@ public final class Discovery {
   private CompletableFuture<Answer> start(final Endpoint node, final ControlMessage request) {
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
     new ThreadWorker("synod-discovery-request")
-        .startRepeatable(
+        .start(
             () -> {
               try {
                 answer.complete(call(node, request));

@@ -67,7 +67,7 @@ public final class ControlServer implements AutoCloseable {
   public ControlServer(final Handler handler, final ErrorLogger logger) {
     this.logger = logger;
     this.handler = handler;
-    worker.startRepeatable(this::run);
+    worker.start(this::run);
   }
 
   /** Takes over an open connection, without blocking. Any thread may call this. */
@@ -148,11 +148,11 @@ public final class ControlServer implements AutoCloseable {
     }
   }
 
-  /** No failure of one call may end the thread. */
+  /** No request may end the thread. */
   private boolean serveOrClose(final Call call) {
     try {
       return serve(call);
-    } catch (final RuntimeException | Error e) {
+    } catch (final RuntimeException e) {
       call.stream.close();
       logger.onError("could not answer a control request, and has closed its connection", e);
       return true;

@@ -20,7 +20,6 @@ import java.util.function.UnaryOperator;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.status.Position;
 
@@ -71,9 +70,6 @@ final class AeronInternals {
   private static final Field MAPPER =
       requiredField(Aeron.Context.class.getName(), "logBuffersFactory");
 
-  /** A runner ends its agent for good after any error, and the driver creates its own runners. */
-  private static final Field RUNNER_AGENT = requiredField(AgentRunner.class.getName(), "agent");
-
   /** Only Aeron 1.51 has this switch for a thread that Synod does not need. */
   private static final String ASYNC_EXECUTOR = "asyncExecutorEnabled";
 
@@ -96,11 +92,6 @@ final class AeronInternals {
 
   static void logFactory(final MediaDriver.Context context, final LogFactory factory) {
     set(LOG_FACTORY, context, factory);
-  }
-
-  /** Replaces the agent of a runner that has not started. */
-  static void agent(final AgentRunner runner, final Agent agent) {
-    set(RUNNER_AGENT, runner, agent);
   }
 
   private static void set(final Field field, final Object owner, final Object value) {

@@ -16,6 +16,7 @@ import io.synod.server.internal.peers.cipher.KeyRing;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.NodeEvent;
 import io.synod.server.internal.runtime.NodeLibraries;
+import io.synod.server.internal.runtime.NodeThread;
 import io.synod.server.internal.runtime.OwnedDirectory;
 import io.synod.server.internal.runtime.ThreadSupervisor;
 import io.synod.server.internal.runtime.UninterruptibleFiles;
@@ -253,7 +254,7 @@ public final class AeronRuntime implements AutoCloseable {
       final int socketBufferBytes,
       final Path directory,
       final ErrorLogger listener) {
-    final ThreadFactory threads = DedicatedAgent::newThread;
+    final ThreadFactory threads = loop -> new NodeThread(loop, "synod-driver");
     final MediaDriver.Context context =
         new MediaDriver.Context()
             .aeronDirectoryName(directory.toString())

@@ -89,7 +89,7 @@ final class ControlConnection implements AutoCloseable {
 
   void start() {
     if (keys != null || settings.crashHints()) {
-      worker.startRepeatable(this::run);
+      worker.start(this::run);
     }
   }
 

@@ -74,8 +74,8 @@ final class PeerLink implements AutoCloseable {
     connection = new ControlConnection(settings, peer, access, runtime.keys(), activity);
     monitor = new PeerMonitor(settings, runtime.keys(), peer, activity, connection, listener);
     // A thread that the node's thread started would inherit its CPU affinity.
-    runtime.worker().execute(() -> startThread(monitor::start, listener));
-    runtime.worker().execute(() -> startThread(connection::start, listener));
+    runtime.worker().execute(monitor::start);
+    runtime.worker().execute(connection::start);
   }
 
   /** Whether this link leads to a member at its current address. */
@@ -189,19 +189,6 @@ final class PeerLink implements AutoCloseable {
   @Override
   public void close() {
     CloseHelper.quietCloseAll(monitor, connection, broadcast, control, bulk);
-  }
-
-  private void startThread(final Runnable start, final ErrorLogger listener) {
-    try {
-      start.run();
-    } catch (final OutOfMemoryError e) {
-      listener.onWarning(
-          "cannot start a thread for its link to node "
-              + peer.id()
-              + ", and keeps trying; raise the limit on threads or memory: "
-              + e.getMessage());
-      throw e;
-    }
   }
 
   private void watchBroadcast(final long nowNs) {

@@ -133,7 +133,7 @@ final class PeerMonitor implements AutoCloseable {
   }
 
   void start() {
-    worker.startRepeatable(this::run);
+    worker.start(this::run);
   }
 
   /** The last known route, or null if there has been none. A new object means a change. */

@@ -22,8 +22,6 @@ final class TermBufferWorker implements Executor, AutoCloseable {
    */
   private static final long FREE_DELAY_MS = 5_000;
 
-  private static final long RETRY_DELAY_MS = 1_000;
-
   private record Prepared(ReservedTermBuffers log, boolean isSparse) {}
 
   private final Queue<Prepared> prepared = new ConcurrentLinkedQueue<>();
@@ -45,7 +43,7 @@ final class TermBufferWorker implements Executor, AutoCloseable {
         new ScheduledThreadPoolExecutor(
             1,
             loop -> {
-              thread = new NodeThread(() -> runLoop(loop), threadName);
+              thread = new NodeThread(loop, threadName);
               return thread;
             });
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -68,11 +66,7 @@ final class TermBufferWorker implements Executor, AutoCloseable {
         : CompletableFuture.runAsync(() -> create(termLength, isSparse), executor);
   }
 
-  /**
-   * Runs a short task that must not run on the node's thread, such as starting another thread. The
-   * task is repeated after an {@link OutOfMemoryError}. A limit on threads causes that error too
-   * and may last, so other tasks run meanwhile.
-   */
+  /** Runs a short task that must not run on the node's thread, such as starting another thread. */
   @Override
   public void execute(final Runnable task) {
     executor.execute(supervised(task));
@@ -129,40 +123,16 @@ final class TermBufferWorker implements Executor, AutoCloseable {
   }
 
   private void later(final Runnable task) {
-    if (!trySchedule(task, FREE_DELAY_MS)) {
-      task.run();
-    }
-  }
-
-  /** Returns false if this worker is closed. */
-  private boolean trySchedule(final Runnable task, final long delayMs) {
     try {
-      final var unused = executor.schedule(supervised(task), delayMs, TimeUnit.MILLISECONDS);
-      return true;
+      final var unused = executor.schedule(supervised(task), FREE_DELAY_MS, TimeUnit.MILLISECONDS);
     } catch (final RejectedExecutionException e) {
-      return false;
-    }
-  }
-
-  private Runnable supervised(final Runnable task) {
-    final Runnable attempt = NodeThread.repeatable(() -> runOrPostpone(task));
-    return () -> NodeThread.runTask(attempt);
-  }
-
-  private void runOrPostpone(final Runnable task) {
-    try {
       task.run();
-    } catch (final OutOfMemoryError e) {
-      trySchedule(task, RETRY_DELAY_MS);
     }
   }
 
-  private static void runLoop(final Runnable loop) {
-    try {
-      loop.run();
-    } catch (final OutOfMemoryError e) {
-      // Waiting for a task allocates. The executor replaces its thread, and loses no task.
-    }
+  /** The executor would keep the failure of a task in a future that nobody reads. */
+  private static Runnable supervised(final Runnable task) {
+    return () -> NodeThread.runTask(task);
   }
 
   private void discard(final Prepared log) {

@@ -20,12 +20,17 @@ public interface Disk {
   /** The host's file system. */
   Disk SYSTEM =
       new Disk() {
-        /** Callers repeat a step that lacks memory, so that error must not hide a failed sync. */
+        /**
+         * The error may stand for an IOException that found no room, and a restart must not hide
+         * that.
+         */
         private final IOException unknownOutcome =
             new IOException("a sync may have failed while the heap was full");
 
         private void force(final FileChannel channel, final boolean withMetadata)
             throws IOException {
+          // A channel allocates in its first operation. A full heap then is not a failed sync.
+          channel.size();
           try {
             channel.force(withMetadata);
           } catch (final OutOfMemoryError e) {

@@ -80,7 +80,7 @@ final class Pretoucher implements AutoCloseable {
       CloseHelper.quietClose(channel);
       throw ex;
     }
-    worker.startRepeatable(this::prepareAhead);
+    worker.start(this::prepareAhead);
   }
 
   /**

@@ -71,7 +71,7 @@ final class ReadAhead implements AutoCloseable {
           read(i, maps.map(segments.get(i)));
         }
       }
-    } catch (final JournalException | InternalError | OutOfMemoryError ex) {
+    } catch (final JournalException | InternalError ex) {
       // If the problem lasts, recovery will hit it too and report it.
     }
   }

@@ -57,11 +57,7 @@ public final class RedoFile implements AutoCloseable {
     if (!isReady && !isBeingCreated) {
       worker = host.workers().create("synod-redo-file");
       isBeingCreated = true;
-      try {
-        worker.start(this::run);
-      } catch (final OutOfMemoryError ex) {
-        isBeingCreated = false;
-      }
+      worker.start(this::run);
     }
   }
 
@@ -154,9 +150,7 @@ public final class RedoFile implements AutoCloseable {
             UninterruptibleFiles.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
         isReady = true;
       }
-    } catch (final OutOfMemoryError ignored) {
-      // As with a full disk, the next segment tries again.
-    } catch (final IOException | RuntimeException | Error ex) {
+    } catch (final IOException | RuntimeException ex) {
       failure = ex;
     } finally {
       isBeingCreated = false;

@@ -91,7 +91,7 @@ final class RedoLog implements Syncer {
     this.segments = segments;
     file = new RedoFile(host, settings);
     worker = host.workers().create("synod-redo");
-    worker.startRepeatable(this::run);
+    worker.start(this::run);
   }
 
   @Override
@@ -184,12 +184,11 @@ final class RedoLog implements Syncer {
           worker.idle();
         }
       }
-    } catch (final OutOfMemoryError ex) {
-      throw ex;
-    } catch (final Throwable ex) {
+    } catch (final IOException | RuntimeException ex) {
       failure = ex;
+    } finally {
+      CloseHelper.quietClose(current == null ? null : current.channel);
     }
-    CloseHelper.quietClose(current == null ? null : current.channel);
   }
 
   /** Copies a segment's new bytes to the log or, if that is impossible, requests a segment sync. */

@@ -97,7 +97,7 @@ final class SegmentPreallocator implements AutoCloseable {
     earlier.stream()
         .skip(Math.max(0, earlier.size() - 2))
         .forEach(each -> release(() -> Fallocate.releaseUnwritten(each.file())));
-    worker.startRepeatable(this::run);
+    worker.start(this::run);
     return first;
   }
 
@@ -214,7 +214,7 @@ final class SegmentPreallocator implements AutoCloseable {
       checkSpace();
       next.set(prepare(segment, lengths, false));
       outOfSpaceReason = null;
-    } catch (final IOException | RuntimeException | Error ex) {
+    } catch (final IOException | RuntimeException | InternalError | AssertionError ex) {
       outOfSpaceReason = describe(ex);
     }
   }

@@ -44,6 +44,7 @@ final class SegmentSyncer implements Syncer {
   private long promisePosition;
   private int marksUntilSynced;
   private volatile boolean isClosed;
+  private volatile boolean hasEnded;
 
   /** The segment that the worker syncs, or null. */
   private OpenSegment newest;
@@ -62,7 +63,7 @@ final class SegmentSyncer implements Syncer {
     this.mark = mark;
     this.synced = synced;
     worker = host.workers().create("synod-sync");
-    worker.startRepeatable(this::run);
+    worker.start(this::run);
   }
 
   @Override
@@ -83,7 +84,7 @@ final class SegmentSyncer implements Syncer {
     waiting = Thread.currentThread();
     request(position);
     while (synced < position && failure == null) {
-      worker.await();
+      awaitWorker();
     }
     waiting = null;
     return failure == null;
@@ -96,7 +97,7 @@ final class SegmentSyncer implements Syncer {
     waiting = Thread.currentThread();
     try {
       while (failure == null && !tryMark(synced, ballot)) {
-        worker.await();
+        awaitWorker();
       }
       if (markWanted > mark.position()) {
         worker.wake();
@@ -168,13 +169,23 @@ final class SegmentSyncer implements Syncer {
           worker.idle();
         }
       }
-    } catch (final OutOfMemoryError ex) {
-      throw ex;
-    } catch (final Throwable ex) {
+    } catch (final IOException | RuntimeException ex) {
       fail(ex);
+    } finally {
+      hasEnded = true;
+      CloseHelper.quietCloseAll(newest == null ? null : newest.channel, mark);
+      begun.forEach(each -> CloseHelper.quietClose(each.channel));
     }
-    CloseHelper.quietCloseAll(newest == null ? null : newest.channel, mark);
-    begun.forEach(each -> CloseHelper.quietClose(each.channel));
+  }
+
+  /**
+   * A thread that an error has ended stops the node, but unlike a failed fsync it loses nothing.
+   */
+  private void awaitWorker() {
+    if (hasEnded && failure == null) {
+      throw new IllegalStateException("the thread synod-sync has ended; restart the node");
+    }
+    worker.await();
   }
 
   /**
@@ -185,12 +196,7 @@ final class SegmentSyncer implements Syncer {
     if (!isMarking.compareAndSet(false, true)) {
       return false;
     }
-    try {
-      mark.write(Math.max(position, mark.position()), Math.max(promised, mark.promised()));
-    } catch (final OutOfMemoryError ex) {
-      isMarking.set(false);
-      throw ex;
-    }
+    mark.write(Math.max(position, mark.position()), Math.max(promised, mark.promised()));
     isMarking.set(false);
     return true;
   }

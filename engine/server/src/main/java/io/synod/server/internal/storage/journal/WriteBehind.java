@@ -46,7 +46,7 @@ final class WriteBehind implements AutoCloseable {
     this.piece = piece;
     this.pageCache = pageCache;
     worker = workers.create("synod-writeback");
-    worker.startRepeatable(this::run);
+    worker.start(this::run);
   }
 
   /**

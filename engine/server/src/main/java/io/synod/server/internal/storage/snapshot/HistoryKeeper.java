@@ -72,7 +72,7 @@ final class HistoryKeeper {
       gapThrough = gap;
       heldBytes = held;
       isUpdating = true;
-      worker.executeRepeatable(() -> update(held, gap));
+      worker.execute(() -> update(held, gap));
     }
   }
 
@@ -95,7 +95,7 @@ final class HistoryKeeper {
       history.trim(held);
       final Start found = findStart(Math.max(gap, history.unbrokenAfter()));
       worker.complete(() -> onUpdated(found));
-    } catch (final IOException | RuntimeException | OutOfMemoryError e) {
+    } catch (final IOException | RuntimeException e) {
       logger.onError("could not read its history and will retry after the next snapshot", e);
       worker.complete(() -> onUpdated(Start.UNKNOWN));
     }

@@ -166,7 +166,7 @@ final class LogCompactor {
     if (pendingDeletion != null) {
       final LogSpace.Deletion truncation = pendingDeletion;
       isDeleting = true;
-      worker.executeRepeatable(() -> delete(truncation));
+      worker.execute(() -> delete(truncation));
     }
   }
 
@@ -251,7 +251,7 @@ final class LogCompactor {
     try {
       truncation.run();
       worker.complete(this::onDeleted);
-    } catch (final RuntimeException | Error e) {
+    } catch (final RuntimeException e) {
       worker.complete(() -> onFailed(e));
     }
   }

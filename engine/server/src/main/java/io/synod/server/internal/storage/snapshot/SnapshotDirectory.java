@@ -146,7 +146,7 @@ public final class SnapshotDirectory {
           }
         }
       }
-    } catch (final IOException | SnapshotException | OutOfMemoryError ignored) {
+    } catch (final IOException | SnapshotException ignored) {
       // The node then keeps its log until it has newer snapshots.
     }
   }

@@ -162,7 +162,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
         loader.start(directory.newest());
       }
       if (task.isOnRequest()) {
-        worker.executeRepeatable(this::verifyOlder);
+        worker.execute(this::verifyOlder);
       }
     }
   }

@@ -233,7 +233,7 @@ final class SnapshotServer implements AutoCloseable {
     part.sent = 0;
     part.isReading = true;
     peer.askedFrom += part.length;
-    worker.executeRepeatable(() -> read(part));
+    worker.execute(() -> read(part));
   }
 
   private int send(final long nowNs) {
@@ -274,7 +274,7 @@ final class SnapshotServer implements AutoCloseable {
     if (source != null) {
       drop(peer);
       peer.source = null;
-      worker.executeRepeatable(() -> CloseHelper.quietClose(source.channel));
+      worker.execute(() -> CloseHelper.quietClose(source.channel));
     }
   }
 

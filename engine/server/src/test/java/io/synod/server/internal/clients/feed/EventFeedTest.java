@@ -199,23 +199,20 @@ class EventFeedTest {
     assertThrows(IllegalStateException.class, failTheThread(new LinkageError("expected"))::check);
   }
 
+  /** A snapshot would otherwise cover the event, and the restart would not publish it again. */
   @Test
-  void shouldStoreEveryEventAfterTheHeapWasFull() {
-    final AtomicLong failures = new AtomicLong(3);
+  void shouldRefuseToSyncAnEventOnWhichItsThreadHasDied() {
     final FreeSpaceProbe probe =
         ignored -> {
-          if (failures.getAndDecrement() > 0) {
+          if (Thread.currentThread() instanceof NodeThread) {
             throw new OutOfMemoryError("expected");
           }
           return Long.MAX_VALUE;
         };
     try (EventFeed feed = feed(settings(), probe)) {
-      publish(feed.events(), 1, 10);
-      feed.events().sync();
-      assertEquals("", feed.problem());
+      publish(feed.events(), 1, 1);
+      assertThrows(UncheckedIOException.class, feed.events()::sync);
     }
-
-    assertEquals(LongStream.rangeClosed(1, 10).boxed().toList(), tail());
   }
 
   /** The other node may be just as busy, so this one must not count on fetching events from it. */

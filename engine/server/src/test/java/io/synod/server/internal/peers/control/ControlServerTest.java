@@ -4,7 +4,6 @@ import static io.synod.test.Await.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.net.protocol.ByteStream;
@@ -28,7 +27,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
@@ -95,26 +93,6 @@ class ControlServerTest {
 
       assertTrue(port.listener.connections() <= ControlServer.MAX_CALLERS + 1);
       assertEquals(ANSWER, ControlClient.exchange(honest, Describe.ANONYMOUS));
-    }
-  }
-
-  @Test
-  void shouldOutliveAnErrorInOneCall() throws IOException {
-    final AtomicBoolean hasFailed = new AtomicBoolean();
-    try (TestService faulty =
-        new TestService(
-            7,
-            null,
-            (request, caller) -> {
-              if (!hasFailed.getAndSet(true)) {
-                throw new OutOfMemoryError("expected by the test");
-              }
-              return ANSWER;
-            })) {
-      assertThrows(
-          IOException.class, () -> TestService.ask(faulty.endpoint(), null, Describe.ANONYMOUS));
-      assertEquals(ANSWER, TestService.ask(faulty.endpoint(), null, Describe.ANONYMOUS));
-      assertEquals(1, faulty.errors().size());
     }
   }
 

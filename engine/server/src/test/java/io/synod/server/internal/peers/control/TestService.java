@@ -11,7 +11,6 @@ import io.synod.server.internal.clients.listener.ListenerLimits;
 import io.synod.server.internal.peers.transport.RecordingListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 
 /** A real TCP port that offers the service for members, without a node. */
 public final class TestService implements AutoCloseable {
@@ -57,10 +56,6 @@ public final class TestService implements AutoCloseable {
             Greeting.hello(Service.MEMBER, Greeting.ANY_NODE, Greeting.ANY_CLUSTER),
             tls,
             SocketStream.Owner.NONE));
-  }
-
-  List<String> errors() {
-    return logger.errors();
   }
 
   public int port() {

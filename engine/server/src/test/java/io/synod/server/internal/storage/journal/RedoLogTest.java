@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.synod.api.Durability;
-import io.synod.server.internal.runtime.NodeThread;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.Checksum;
 import io.synod.server.internal.storage.datadir.Disk;
@@ -66,30 +65,25 @@ class RedoLogTest {
     assertIntact(left, next);
   }
 
-  /** The first attempt of each background thread to sync a file lacks memory. */
+  /** A failed fsync would keep the node from starting again. */
   @Test
-  void shouldSyncVotesAlthoughTheHeapIsFullForMoments() throws IOException {
-    final Set<String> attempts = ConcurrentHashMap.newKeySet();
-    try (Journal journal = open();
-        disk) {
+  void shouldNotTakeTheDeathOfTheSyncThreadForAFailedFsync() throws IOException {
+    try (disk) {
+      final Journal journal = open();
       votes(journal);
       disk.fail(
           path -> {
-            if (Thread.currentThread() instanceof NodeThread thread
-                && thread.getName().matches("synod-(sync|redo)")
-                && attempts.add(thread.getName() + path)) {
-              throw new OutOfMemoryError();
+            if (Thread.currentThread().getName().equals("synod-sync")) {
+              throw new OutOfMemoryError("expected");
             }
             return false;
           });
-      for (int i = 0; i <= WorstDisk.SEGMENT_LENGTH_WITH_LONG_LOG / LONG_VOTE; i++) {
-        countLongVotes(journal, 1);
-      }
-      journal.sync();
-      sync(journal, VOTES);
 
-      assertTrue(attempts.size() > 2, attempts::toString);
-      assertIntact(crash(), Durability.DURABLE);
+      assertThrows(IllegalStateException.class, journal::close);
+
+      assertFalse(journal.hasFsyncFailed());
+      disk.fail(path -> false);
+      assertIntact(directory(), Durability.DURABLE);
     }
   }
 

@@ -100,7 +100,7 @@ class CompactionTest {
   private long reported;
   private long spareBytes = Long.MAX_VALUE;
   private final FixedPhase replay = new FixedPhase();
-  private boolean isHeapFull;
+
   private long nowNs;
 
   @AfterEach
@@ -310,23 +310,7 @@ class CompactionTest {
   }
 
   @Test
-  void shouldRetryADeletionAfterTheHeapWasFull() {
-    start(SERVERS, 0, 1, 0);
-    followThrough(100);
-    truncations = through -> new ShortOfMemory(journal.truncate(through));
-    take();
-    pass(RETRY_NS);
-    work(ofFiles);
-    assertTrue(errors.toString().contains("OutOfMemoryError"), errors::toString);
-
-    pass(LONG_NS);
-    work(ofFiles);
-
-    assertTrue(files() <= 2);
-  }
-
-  @Test
-  void shouldReportAnUnreadableHistoryAfterTheHeapWasFull() throws IOException {
+  void shouldReportAnUnreadableHistory() throws IOException {
     historyBytes = 1;
     start(SERVERS, 0, 1, 0);
     followThrough(20);
@@ -335,7 +319,6 @@ class CompactionTest {
     work(ofFiles);
     final Path loop = temp.resolve("journal").resolve("snapshots");
     Files.createSymbolicLink(loop, loop);
-    isHeapFull = true;
 
     pass(RETRY_NS);
     work(ofFiles);
@@ -740,29 +723,6 @@ class CompactionTest {
         .length;
   }
 
-  /** A deletion whose first attempt fails. */
-  private static final class ShortOfMemory implements LogSpace.Deletion {
-    private final LogSpace.Deletion deletion;
-    private int attempts;
-
-    ShortOfMemory(final LogSpace.Deletion deletion) {
-      this.deletion = deletion;
-    }
-
-    @Override
-    public boolean isEmpty() {
-      return deletion.isEmpty();
-    }
-
-    @Override
-    public void run() {
-      if (++attempts == 1) {
-        throw new OutOfMemoryError("expected");
-      }
-      deletion.run();
-    }
-  }
-
   private final class Others extends SilentSnapshotSender {
     @Override
     public boolean fetchSnapshot(final int to, final long instance, final long position) {
@@ -814,10 +774,7 @@ class CompactionTest {
 
     @Override
     public void onError(final String words, final Throwable cause) {
-      if (isHeapFull) {
-        isHeapFull = false;
-        throw new OutOfMemoryError("expected");
-      }
+
       errors.add(words + ": " + cause);
     }
   }

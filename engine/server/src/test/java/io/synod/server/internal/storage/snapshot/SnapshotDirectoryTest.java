@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -422,25 +421,6 @@ class SnapshotDirectoryTest {
       assertThrows(
           IllegalArgumentException.class, () -> reader.read(new UnsafeBuffer(new byte[60]), 0, 60));
     }
-  }
-
-  @Test
-  void shouldKeepTheLogIfOlderSnapshotsCannotBeVerifiedForLackOfMemory() {
-    final SnapshotDisk disk =
-        new SnapshotDisk() {
-          @Override
-          public void sync(final Path path) {}
-
-          @Override
-          public List<Path> list(final Path directory) {
-            throw new OutOfMemoryError("expected");
-          }
-        };
-    final SnapshotDirectory snapshots = new SnapshotDirectory(temp, CLUSTER, 2, disk);
-
-    CompletableFuture.runAsync(snapshots::verifyOlder).join();
-
-    assertEquals(0, snapshots.coveredThrough());
   }
 
   private SnapshotDirectory open(final int kept) {

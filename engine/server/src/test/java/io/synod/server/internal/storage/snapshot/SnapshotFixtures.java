@@ -14,7 +14,6 @@ import io.synod.paxos.ReplicaTracer;
 import io.synod.paxos.SilentSender;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
-import io.synod.server.internal.runtime.NodeThread;
 import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.ReplySink;
@@ -99,11 +98,6 @@ final class SnapshotFixtures {
 
     @Override
     public void idle() {}
-
-    @Override
-    protected Runnable repeatable(final Runnable step) {
-      return NodeThread.repeatable(step);
-    }
   }
 
   static final class Counter implements StateMachine {

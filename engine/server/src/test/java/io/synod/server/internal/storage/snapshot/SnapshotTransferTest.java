@@ -11,9 +11,7 @@ import io.synod.paxos.Quorums;
 import io.synod.server.internal.runtime.ThreadWorker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -347,34 +345,6 @@ class SnapshotTransferTest {
       sentBy[2] = 0;
       start();
     }
-  }
-
-  @Test
-  void shouldServeAPartAfterTheHeapWasFull() throws IOException {
-    final AtomicBoolean hasFailed = new AtomicBoolean();
-    final SnapshotDisk disk =
-        new SnapshotDisk() {
-          @Override
-          public void sync(final Path path) {}
-
-          @Override
-          public SeekableByteChannel open(final Path file, final OpenOption... options)
-              throws IOException {
-            if (!hasFailed.getAndSet(true)) {
-              throw new OutOfMemoryError("expected");
-            }
-            return SYSTEM.open(file, options);
-          }
-        };
-    servers[1] = new SnapshotServer(settings(1), disk, new FromServer(1), worker, source::file);
-    servers[1].newest(INSTANCE, total);
-    deaf = 2;
-
-    fetcher.look(nowNs += RETRY_NS);
-    drive(() -> fetched == INSTANCE);
-
-    assertEquals(0, sentBy[2]);
-    assertSame();
   }
 
   private void start() {
