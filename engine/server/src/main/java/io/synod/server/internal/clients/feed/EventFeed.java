@@ -46,7 +46,7 @@ import org.agrona.concurrent.IdleStrategy;
  * from the other nodes.
  *
  * <p>A feed can wait for its first event or subscriber. Until then it has no files and no buffer,
- * and its only thread is parked.
+ * and its thread is parked.
  */
 public final class EventFeed implements AutoCloseable {
   /** The name of the feed's directory within the data directory. */
@@ -79,14 +79,19 @@ public final class EventFeed implements AutoCloseable {
   private final FeedNodes sources;
   private final EventRequests requests;
   private final Queue<SocketStream> arrivals = new ConcurrentLinkedQueue<>();
-  private final ThreadWorker opener = new ThreadWorker("synod-open-events");
+
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
+
+  /** Completes after the first attempt to open the feed, or if none will be made. */
+  private final CompletableFuture<Void> attempted = new CompletableFuture<>();
 
   /** Null until the first attempt to open the feed has ended. */
   private volatile SideFunction storage;
 
   private volatile boolean isWanted;
+  private volatile boolean isOpen;
+  private volatile boolean mayOpen = true;
   private volatile Throwable fault;
   private EventQueue queue;
   private StoredHistories histories;
@@ -160,11 +165,17 @@ public final class EventFeed implements AutoCloseable {
       buffer.hasReader(true);
       buffer.onAllocated(this::onDemand);
       // A thread that the node's thread started later would inherit its pinned core.
-      opener.start(() -> openOnDemand(attempt));
+      worker.start(
+          () -> {
+            openOnDemand(attempt);
+            runOnceOpen();
+          });
       listener.serve(Service.FEED, this::onFirstSubscriber);
     } else {
       buffer.allocate();
       storage = attempt.get();
+      attempted.complete(null);
+      worker.start(this::runOnceOpen);
     }
   }
 
@@ -180,12 +191,12 @@ public final class EventFeed implements AutoCloseable {
 
   private void onDemand() {
     isWanted = true;
-    opener.wake();
+    worker.wake();
   }
 
   private void openOnDemand(final Supplier<SideFunction> attempt) {
     while (!isWanted && isRunning) {
-      opener.idle();
+      worker.idle();
     }
     try {
       if (isWanted) {
@@ -199,6 +210,17 @@ public final class EventFeed implements AutoCloseable {
           arrivals.remove().close();
         }
       }
+      attempted.complete(null);
+    }
+  }
+
+  /** If the first attempt has failed, the {@link SideFunction} may open the feed later. */
+  private void runOnceOpen() {
+    while (!isOpen && mayOpen) {
+      worker.idle();
+    }
+    if (isOpen) {
+      run();
     }
   }
 
@@ -234,7 +256,8 @@ public final class EventFeed implements AutoCloseable {
     order = opened;
     server.open();
     buffer.hasReader(true);
-    worker.start(this::run);
+    isOpen = true;
+    worker.wake();
   }
 
   /**
@@ -309,12 +332,12 @@ public final class EventFeed implements AutoCloseable {
   @Override
   public void close() {
     isRunning = false;
-    opener.wake();
-    opener.join();
+    worker.wake();
+    attempted.join();
     CloseHelper.close(storage);
-    if (order != null) {
-      worker.join();
-    }
+    mayOpen = false;
+    worker.wake();
+    worker.join();
     CloseHelper.closeAll(server, requests, this::syncAtEnd, queue, spill);
   }
 
@@ -340,7 +363,7 @@ public final class EventFeed implements AutoCloseable {
    */
   private void sync(final BooleanSupplier isStored) {
     if (isWanted) {
-      opener.join();
+      attempted.join();
     }
     if (order == null) {
       return;

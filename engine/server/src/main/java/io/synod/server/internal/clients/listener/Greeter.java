@@ -4,6 +4,7 @@ import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Greeting.Status;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
+import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.runtime.FairShare;
 import io.synod.server.internal.runtime.RoundRobin;
 import java.io.IOException;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
- * Accepts connections and takes them through the greeting and the TLS handshake.
+ * Accepts connections and takes them through the greeting and the TLS handshake. It also polls the
+ * members' {@link ControlServer}.
  *
  * <p>Unfinished connections are grouped into parties, by address and by service. The parties take
  * turns at the processor, and if there are too many connections, the largest party loses one. A
@@ -31,6 +33,7 @@ import org.agrona.CloseHelper;
 final class Greeter extends SelectorLoop {
   private static final int MAX_ACCEPTS_PER_CYCLE = 64;
   private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long CONTROL_POLL_MS = 2;
   private static final int MAX_DISCARDED = 16 * 1024;
   private static final byte TLS_HANDSHAKE_RECORD = 22;
 
@@ -79,6 +82,8 @@ final class Greeter extends SelectorLoop {
 
   private final Consumer<SelectionKey> onReady = this::onReady;
   private volatile long unfinished;
+  private volatile ControlServer control;
+  private boolean hasControlCalls;
 
   Greeter(final Port port, final ServerSocketChannel server, final Forwarder forwarder)
       throws IOException {
@@ -93,10 +98,14 @@ final class Greeter extends SelectorLoop {
     return unfinished;
   }
 
+  void poll(final ControlServer members) {
+    control = members;
+  }
+
   @Override
   protected void doWork() throws IOException {
     if (runnable.isEmpty()) {
-      selector.select(onReady, TICK_MS);
+      selector.select(onReady, hasControlCalls ? CONTROL_POLL_MS : TICK_MS);
     } else {
       selector.selectNow(onReady);
     }
@@ -104,6 +113,7 @@ final class Greeter extends SelectorLoop {
     while (!runnable.isEmpty() && System.nanoTime() - startNs < SLICE_NS) {
       handshake(runnable.poll());
     }
+    hasControlCalls = control != null && control.poll();
     unfinished = greetings.total() + handshakes.total();
   }
 

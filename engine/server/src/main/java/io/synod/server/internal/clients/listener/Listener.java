@@ -5,6 +5,7 @@ import io.synod.net.protocol.Greeting;
 import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
+import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.runtime.metrics.Metrics;
@@ -95,6 +96,12 @@ public final class Listener implements AutoCloseable {
    */
   public void serve(final Service service, final Consumer<SocketStream> handler) {
     port.handlers.compute(service, (key, old) -> handler);
+  }
+
+  /** Offers the service for members, and runs it on the listener's thread. The caller closes it. */
+  public void serveMembers(final ControlServer members) {
+    greeter.poll(members);
+    serve(Service.MEMBER, members::accept);
   }
 
   /** Tells callers that this node will not offer a service, so that they need not wait for it. */

@@ -2,7 +2,6 @@ package io.synod.server.internal.node.export;
 
 import io.synod.server.internal.replica.group.ArchiveProgress;
 import io.synod.server.internal.runtime.ErrorLogger;
-import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Keeps the {@link ArchiveProgress} in the data directory, so that a restart does not hide a dead
@@ -23,15 +21,15 @@ public final class ProgressFile implements AutoCloseable {
   static final String NAME = "archive-progress";
 
   private static final int LENGTH = 3 * Long.BYTES;
-  private static final long SAVE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
   private final Path file;
   private final ArchiveProgress progress;
   private final long maxLagMs;
   private final ErrorLogger logger;
-  private ThreadWorker thread;
+
   private byte[] saved = {};
-  private volatile boolean isClosed;
+  private volatile boolean hasArchiver;
+  private boolean isClosed;
 
   /**
    * Restores the progress, on the node's thread and before its first duty cycle.
@@ -57,7 +55,7 @@ public final class ProgressFile implements AutoCloseable {
         final long gaps = bytes.getLong();
         final long oldestNs = bytes.getLong();
         progress.restore(archivedThrough, gaps, oldestNs > 0 ? oldestNs : ArchiveProgress.NONE);
-        startSaving();
+        hasArchiver = true;
       }
     } catch (final IOException e) {
       warn(e);
@@ -84,34 +82,20 @@ public final class ProgressFile implements AutoCloseable {
 
   void report(final long archivedThrough, final long gaps) {
     progress.report(archivedThrough, gaps);
-    startSaving();
+    hasArchiver = maxLagMs > 0;
   }
 
   @Override
   public synchronized void close() {
-    isClosed = true;
-    if (thread != null) {
-      thread.wake();
-      thread.join();
-    }
-  }
-
-  private synchronized void startSaving() {
-    if (thread == null && maxLagMs > 0 && !isClosed) {
-      thread = new ThreadWorker("synod-archive-progress");
-      thread.start(this::run);
-    }
-  }
-
-  private void run() {
-    while (!isClosed) {
-      save();
-      LockSupport.parkNanos(isClosed ? 0 : SAVE_INTERVAL_NS);
-    }
     save();
+    isClosed = true;
   }
 
-  private void save() {
+  /** Stores the progress if it has changed. This may block, and any thread may call it. */
+  public synchronized void save() {
+    if (!hasArchiver || isClosed) {
+      return;
+    }
     final byte[] bytes =
         ByteBuffer.allocate(LENGTH)
             .putLong(progress.archivedThrough())

@@ -510,7 +510,7 @@ public final class NodeAgent implements Agent {
             journal::pendingSyncNs,
             threads,
             SystemNanoClock.INSTANCE);
-    storage.start();
+    storage.start(archiveProgress::save);
   }
 
   private void logRecovery(final long startNs) {

@@ -99,7 +99,7 @@ final class NodeServices implements AutoCloseable {
             agent.archiveProgress(),
             logger);
     listener.serve(Service.EXPORT, exportServer::accept);
-    listener.serve(Service.MEMBER, control::accept);
+    listener.serveMembers(control);
     if (config.hasHttp()) {
       adminServer.serve(node);
     }

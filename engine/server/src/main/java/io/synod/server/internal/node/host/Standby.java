@@ -1,7 +1,6 @@
 package io.synod.server.internal.node.host;
 
 import io.synod.api.StateMachine;
-import io.synod.net.protocol.Service;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.admin.AdminProvider;
@@ -82,7 +81,7 @@ public final class Standby {
         NodeLauncher.checkStart(bootstrapConfig, stateMachines.get(), logger);
       }
       listener.identify(0, config.clusterId());
-      listener.serve(Service.MEMBER, control::accept);
+      listener.serveMembers(control);
       do {
         if (ClusterBootstrap.hasBegun(config, discovery)) {
           return false;

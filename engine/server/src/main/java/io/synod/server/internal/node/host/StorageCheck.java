@@ -77,8 +77,9 @@ public final class StorageCheck implements AutoCloseable {
     dueNs = clock.nanoTime();
   }
 
-  public void start() {
-    thread.start(this::run);
+  /** Starts the thread, which also runs a short write to the data directory after each check. */
+  public void start(final Runnable write) {
+    thread.start(() -> run(write));
   }
 
   /**
@@ -106,9 +107,10 @@ public final class StorageCheck implements AutoCloseable {
     dueNs = clock.nanoTime() + INTERVAL_NS;
   }
 
-  private void run() {
+  private void run(final Runnable write) {
     while (!isClosed) {
       check();
+      write.run();
       LockSupport.parkNanos(INTERVAL_NS);
     }
     CloseHelper.quietClose(scratch);

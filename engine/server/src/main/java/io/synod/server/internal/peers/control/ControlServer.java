@@ -6,24 +6,20 @@ import io.synod.server.internal.peers.control.ControlMessage.Link;
 import io.synod.server.internal.peers.control.ControlMessage.Refusal;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.FairShare;
-import io.synod.server.internal.runtime.ThreadWorker;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
- * Answers the requests to the service for members, on a thread of its own. A slow caller delays no
- * other. The connections are few and short, so the thread polls them while there are any.
+ * Answers the requests to the service for members, on the listener's thread. A slow caller delays
+ * no other. The connections are few and short, so that thread polls them while there are any.
  */
 public final class ControlServer implements AutoCloseable {
   /** If more callers wait, the party with the most loses its oldest call. */
   static final int MAX_CALLERS = 64;
 
   private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(ControlClient.TIMEOUT_MS);
-  private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /** Decides what a caller may know and do. It runs on the server's thread. */
+  /** Decides what a caller may know and do. It must not block. */
   public interface Handler {
     /**
      * Returns the answer to a request.
@@ -45,10 +41,6 @@ public final class ControlServer implements AutoCloseable {
     ControlMessage answer;
     ByteBuffer unsent;
 
-    // The server's lock guards these two fields.
-    boolean isBeingServed;
-    boolean isDropped;
-
     Call(final SocketStream stream) {
       this.stream = stream;
     }
@@ -56,18 +48,14 @@ public final class ControlServer implements AutoCloseable {
 
   private final Handler handler;
   private final ErrorLogger logger;
-  private final ThreadWorker worker = new ThreadWorker("synod-control");
 
-  /** Guarded by this server's lock, which the handler is never called with. */
   private final FairShare<Call> calls = new FairShare<>();
 
-  private volatile boolean isClosed;
+  private boolean isClosed;
 
-  /** Starts the thread. */
   public ControlServer(final Handler handler, final ErrorLogger logger) {
     this.logger = logger;
     this.handler = handler;
-    worker.start(this::run);
   }
 
   /** Takes over an open connection, without blocking. Any thread may call this. */
@@ -80,24 +68,29 @@ public final class ControlServer implements AutoCloseable {
     if (calls.total() > MAX_CALLERS) {
       final Call victim = calls.victim();
       calls.remove(victim);
-      victim.isDropped = true;
-      if (!victim.isBeingServed) {
-        victim.stream.close();
+      victim.stream.close();
+    }
+  }
+
+  /** Advances every call without blocking, and returns true if any has yet to end. */
+  public synchronized boolean poll() {
+    if (calls.total() == 0) {
+      return false;
+    }
+    for (final Call call : calls.items()) {
+      if (serveOrClose(call)) {
+        calls.remove(call);
       }
     }
-    worker.wake();
+    return calls.total() > 0;
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     isClosed = true;
-    worker.wake();
-    worker.join();
-    synchronized (this) {
-      for (final Call call : calls.items()) {
-        calls.remove(call);
-        call.stream.close();
-      }
+    for (final Call call : calls.items()) {
+      calls.remove(call);
+      call.stream.close();
     }
   }
 
@@ -114,41 +107,7 @@ public final class ControlServer implements AutoCloseable {
     return peer.role() != Identity.Role.MEMBER && peer.role() != Identity.Role.OPERATOR;
   }
 
-  private void run() {
-    while (!isClosed) {
-      for (final Call call : waiting()) {
-        if (begin(call)) {
-          end(call, serveOrClose(call));
-        }
-      }
-      // A handler that has waited for a lock may have consumed the wake-up of close().
-      if (waiting().isEmpty() && !isClosed) {
-        worker.idle();
-      } else {
-        LockSupport.parkNanos(POLL_INTERVAL_NS);
-      }
-    }
-  }
-
-  private synchronized List<Call> waiting() {
-    return calls.items();
-  }
-
-  private synchronized boolean begin(final Call call) {
-    call.isBeingServed = true;
-    return !call.isDropped;
-  }
-
-  private synchronized void end(final Call call, final boolean hasEnded) {
-    call.isBeingServed = false;
-    if (hasEnded) {
-      calls.remove(call);
-    } else if (call.isDropped) {
-      call.stream.close();
-    }
-  }
-
-  /** No request may end the thread. */
+  /** A request that fails must not disturb the other calls. */
   private boolean serveOrClose(final Call call) {
     try {
       return serve(call);

@@ -1,9 +1,6 @@
 package io.synod.server.internal.peers.control;
 
-import static io.synod.test.Await.await;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.net.protocol.ByteStream;
@@ -26,9 +23,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +84,7 @@ class ControlServerTest {
       }
 
       calls.forEach(server::accept);
+      port.listener.serveMembers(server);
 
       assertTrue(port.listener.connections() <= ControlServer.MAX_CALLERS + 1);
       assertEquals(ANSWER, ControlClient.exchange(honest, Describe.ANONYMOUS));
@@ -118,39 +113,6 @@ class ControlServerTest {
     request[0] = (byte) (request[0] + 8);
 
     assertEquals(ANSWER, send(ByteBuffer.wrap(Arrays.copyOf(request, request.length + 8))));
-  }
-
-  /** A handler that waits for a lock or a future consumes the thread's wake-up in the same way. */
-  @Test
-  void shouldCloseAlthoughItsHandlerHasConsumedTheWakeUp() throws Exception {
-    final CountDownLatch isAsked = new CountDownLatch(1);
-    final CountDownLatch mayAnswer = new CountDownLatch(1);
-    final TestService slow =
-        new TestService(
-            7,
-            null,
-            (request, caller) -> {
-              isAsked.countDown();
-              assertDoesNotThrow(() -> mayAnswer.await());
-              LockSupport.parkNanos(1);
-              return ANSWER;
-            });
-    streams.add(TestService.connect(slow.endpoint(), null));
-    streams.get(0).write(ControlCodec.encode(Describe.ANONYMOUS), TIMEOUT_MS);
-    isAsked.await();
-    final Thread closer = new Thread(slow::close);
-    closer.setDaemon(true);
-    closer.start();
-    await(
-        () ->
-            Stream.of(closer.getStackTrace())
-                    .anyMatch(frame -> frame.getClassName().equals(ControlServer.class.getName()))
-                && closer.getState() == Thread.State.TIMED_WAITING);
-
-    mayAnswer.countDown();
-
-    closer.join(TIMEOUT_MS);
-    assertFalse(closer.isAlive());
   }
 
   private ControlMessage send(final ByteBuffer request) throws IOException {

@@ -36,7 +36,7 @@ public final class TestService implements AutoCloseable {
     }
     server = new ControlServer(handler, logger);
     listener.identify(0, clusterId);
-    listener.serve(Service.MEMBER, server::accept);
+    listener.serveMembers(server);
   }
 
   /** Sends one request to a node. TLS may be null. */
