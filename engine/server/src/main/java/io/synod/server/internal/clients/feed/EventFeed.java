@@ -11,6 +11,7 @@ import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.clients.feed.EventQueue.OutOfSpaceException;
 import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.clients.listener.PortTimeouts;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.SideFunction;
 import io.synod.server.internal.runtime.ThreadWorker;
@@ -53,9 +54,6 @@ public final class EventFeed implements AutoCloseable {
   public static final String DIRECTORY = "feed";
 
   private static final int READ_LIMIT = 256;
-
-  /** Missing events count as lost if no node has supplied any of them for this long. */
-  private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** The interval at which a full disk is checked for free space. */
   private static final long SPACE_CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -235,7 +233,10 @@ public final class EventFeed implements AutoCloseable {
     }
     final EventOrder opened =
         new EventOrder(
-            queue.isInDoubt() ? 0 : queue.next(), requests, TIMEOUT_NS, new EventWriter());
+            queue.isInDoubt() ? 0 : queue.next(),
+            requests,
+            PortTimeouts.MISSING_EVENTS_NS,
+            new EventWriter());
     try {
       server =
           new FeedServer(

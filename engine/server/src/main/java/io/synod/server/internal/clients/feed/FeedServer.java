@@ -12,6 +12,7 @@ import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.clients.feed.Subscriber.State;
 import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.clients.listener.PortTimeouts;
 import io.synod.server.internal.clients.listener.SelectorLoop;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.FairShare;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -35,11 +35,6 @@ import org.agrona.DirectBuffer;
  * reads one page of older events for one of the others.
  */
 final class FeedServer extends SelectorLoop {
-  private static final long HEARTBEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-  private static final long SILENCE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
-
-  /** After this time, a node without a leader serves only a subscriber that states no history. */
-  private static final long CONFIRMATION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final int MAX_REASON_LENGTH = 256;
 
@@ -131,7 +126,7 @@ final class FeedServer extends SelectorLoop {
 
   /** Returns true if a filter or the disk has blocked the thread for long. Any thread may ask. */
   boolean isStuck() {
-    return System.nanoTime() - tickNs > SILENCE_TIMEOUT_NS;
+    return System.nanoTime() - tickNs > PortTimeouts.FEED_SILENCE_NS;
   }
 
   int connections() {
@@ -167,7 +162,7 @@ final class FeedServer extends SelectorLoop {
           subscriber.isAdmitted ? admission.refusal(subscriber.stream.peer()) : null;
       if (refusal != null) {
         refuse(subscriber, RefusalCode.DENIED, refusal);
-      } else if (nowNs - subscriber.heardNs >= SILENCE_TIMEOUT_NS) {
+      } else if (nowNs - subscriber.heardNs >= PortTimeouts.FEED_SILENCE_NS) {
         close(subscriber);
       } else if (subscriber.state == State.DECIDING && subscriber.verdict == null) {
         decide(subscriber);
@@ -299,7 +294,8 @@ final class FeedServer extends SelectorLoop {
     if (subscriber.state != State.CONFIRMING) {
       return;
     }
-    final boolean isLate = nowNs - subscriber.confirmingSinceNs >= CONFIRMATION_TIMEOUT_NS;
+    final boolean isLate =
+        nowNs - subscriber.confirmingSinceNs >= PortTimeouts.FEED_CONFIRMATION_NS;
     if (subscriber.confirmation == null || (isLate && subscriber.historyId == 0)) {
       begin(subscriber);
     } else if (isLate) {
@@ -350,7 +346,7 @@ final class FeedServer extends SelectorLoop {
         subscriber.next = end;
       }
       subscriber.pageEnd = subscriber.next < end ? 0 : subscriber.next;
-      subscriber.sentNs = System.nanoTime() - HEARTBEAT_INTERVAL_NS;
+      subscriber.sentNs = System.nanoTime() - PortTimeouts.FEED_HEARTBEAT_NS;
     }
   }
 
@@ -505,7 +501,7 @@ final class FeedServer extends SelectorLoop {
       final boolean lacksNext = ahead != EventOrder.NONE && subscriber.next >= order.next();
       subscriber.state = State.IDLE;
       subscriber.sendPosition(lacksNext ? Math.max(subscriber.next, ahead) : subscriber.next);
-    } else if (nowNs - subscriber.sentNs >= HEARTBEAT_INTERVAL_NS) {
+    } else if (nowNs - subscriber.sentNs >= PortTimeouts.FEED_HEARTBEAT_NS) {
       subscriber.sentNs = nowNs;
       subscriber.sendPosition(subscriber.next);
     }

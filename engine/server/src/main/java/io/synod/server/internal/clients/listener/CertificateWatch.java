@@ -5,16 +5,14 @@ import io.synod.net.tls.TlsContext;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.NodeEvent;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 
 /** Reloads a node's TLS files and reports their problems. It runs on the listener's thread. */
 final class CertificateWatch {
-  private static final long RELOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final TlsContext tls;
   private final ErrorLogger logger;
   private Identity own;
-  private long reloadedNs = System.nanoTime() - RELOAD_INTERVAL_NS;
+  private long reloadedNs = System.nanoTime() - PortTimeouts.CERTIFICATE_RELOAD_NS;
   private volatile String warning = "";
   private volatile boolean isRefused;
 
@@ -35,7 +33,7 @@ final class CertificateWatch {
   }
 
   void onTick(final long nowNs) {
-    if (nowNs - reloadedNs >= RELOAD_INTERVAL_NS) {
+    if (nowNs - reloadedNs >= PortTimeouts.CERTIFICATE_RELOAD_NS) {
       reloadedNs = nowNs;
       reload();
     }

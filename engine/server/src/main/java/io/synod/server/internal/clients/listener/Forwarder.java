@@ -28,7 +28,6 @@ import org.agrona.CloseHelper;
 final class Forwarder extends SelectorLoop {
   private static final int BUFFER_LENGTH = 16 * 1024;
   private static final int MAX_ARRIVALS = 256;
-  private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
   /** One of the two sockets of a pipe. */
   private static final class Side {
@@ -133,7 +132,8 @@ final class Forwarder extends SelectorLoop {
   private boolean isOverdue(final Pipe pipe, final long nowNs) {
     final long handshakeNs = TimeUnit.MILLISECONDS.toNanos(port.limits.handshakeTimeoutMs());
     return !pipe.isAnswered
-        && nowNs - pipe.openedNs >= (pipe.dialer == null ? handshakeNs : CONNECT_TIMEOUT_NS);
+        && nowNs - pipe.openedNs
+            >= (pipe.dialer == null ? handshakeNs : PortTimeouts.FORWARD_CONNECT_NS);
   }
 
   private void admit(final Pipe pipe) {

@@ -22,7 +22,6 @@ public record ListenerLimits(
   static final int MEMBER_ROOM = 128;
 
   private static final int MAX_UNFINISHED = 1024;
-  private static final long HANDSHAKE_TIMEOUT_MS = 10_000;
 
   /** For the journal, the snapshots, the feed's queue, the admin API, and the JVM itself. */
   private static final int RESERVED_DESCRIPTORS = 512;
@@ -55,7 +54,7 @@ public record ListenerLimits(
         (int) unfinished,
         (int) connections,
         (int) forwarded,
-        HANDSHAKE_TIMEOUT_MS,
+        PortTimeouts.HANDSHAKE_MS,
         silenceTimeoutMs);
   }
 }

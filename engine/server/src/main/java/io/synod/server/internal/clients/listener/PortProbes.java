@@ -5,7 +5,6 @@ import io.synod.net.protocol.Greeting;
 import io.synod.net.socket.SocketStream;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
 /**
@@ -13,7 +12,6 @@ import org.agrona.CloseHelper;
  * #isFailing} may be called by another thread than the forwarder's.
  */
 final class PortProbes implements AutoCloseable {
-  private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** A node refuses a hello without a service at once, and logs nothing. */
   private static final Greeting HELLO =
@@ -67,7 +65,7 @@ final class PortProbes implements AutoCloseable {
   private static Probe advance(final Probe probe, final Endpoint member, final long nowNs) {
     probe.stream.advance();
     final boolean isDone = member == null || probe.stream.welcome() != null;
-    if (!isDone && nowNs - probe.startNs < INTERVAL_NS) {
+    if (!isDone && nowNs - probe.startNs < PortTimeouts.PROBE_INTERVAL_NS) {
       return probe;
     }
     probe.stream.close();

@@ -7,6 +7,7 @@ import io.synod.paxos.Member;
 import io.synod.server.internal.clients.frontend.ConnectionLimits;
 import io.synod.server.internal.clients.listener.Listener;
 import io.synod.server.internal.clients.listener.ListenerLimits;
+import io.synod.server.internal.clients.listener.PortTimeouts;
 import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.config.NodeSettings;
 import io.synod.server.internal.node.startup.EndpointCheck;
@@ -20,8 +21,6 @@ import java.util.stream.Collectors;
 
 /** Sets up a node's {@link Listener} from its settings and its configuration. */
 final class NodeListener {
-  /** A subscriber of the feed sends a keep-alive only once a second. */
-  private static final long MIN_SILENCE_MS = 3_000;
 
   /** The connections that have been accepted, but not yet judged by their service. */
   private static final int MAX_ARRIVING = 64;
@@ -46,7 +45,9 @@ final class NodeListener {
     final int wanted = Math.max(clients, subscribers) + subscribers + MAX_ARRIVING;
     final ListenerLimits limits =
         ListenerLimits.of(
-            wanted, Math.max(MIN_SILENCE_MS, config.get(NodeSettings.SESSION_TIMEOUT_MS)));
+            wanted,
+            Math.max(
+                PortTimeouts.MIN_FORWARD_SILENCE_MS, config.get(NodeSettings.SESSION_TIMEOUT_MS)));
     if (clientRoom(config, limits) < config.sessionLimit()) {
       logger.onWarning(
           "can serve only "

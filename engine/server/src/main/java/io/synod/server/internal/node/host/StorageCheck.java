@@ -3,6 +3,7 @@ package io.synod.server.internal.node.host;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.NodeManifest;
+import io.synod.server.internal.storage.datadir.StorageTimeouts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,12 +25,10 @@ import org.agrona.concurrent.NanoClock;
  * on a thread of their own, because any access to a hung disk may block.
  */
 public final class StorageCheck implements AutoCloseable {
-  /** A disk that needs a second or two for a sync is slow, but elections still succeed with it. */
-  static final long HUNG_NS = TimeUnit.SECONDS.toNanos(5);
 
   static final String HUNG =
       "has a disk that hangs: a write or sync in data.dir has not returned for "
-          + TimeUnit.NANOSECONDS.toSeconds(HUNG_NS)
+          + TimeUnit.NANOSECONDS.toSeconds(StorageTimeouts.HUNG_DISK_NS)
           + " s; repair the disk, or replace the node";
 
   /**
@@ -37,8 +36,6 @@ public final class StorageCheck implements AutoCloseable {
    * syncs.
    */
   static final int MAX_MISSED_PINGS = 10;
-
-  private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
   private final ThreadWorker thread = new ThreadWorker("synod-storage-check");
   private final ByteBuffer content = ByteBuffer.allocateDirect(Long.BYTES);
@@ -87,7 +84,8 @@ public final class StorageCheck implements AutoCloseable {
    * blocks nor allocates.
    */
   public String fault() {
-    return Math.max(clock.nanoTime() - dueNs, journalPendingNs.getAsLong()) >= HUNG_NS
+    return Math.max(clock.nanoTime() - dueNs, journalPendingNs.getAsLong())
+            >= StorageTimeouts.HUNG_DISK_NS
         ? HUNG
         : finding;
   }
@@ -97,21 +95,21 @@ public final class StorageCheck implements AutoCloseable {
   public void close() {
     isClosed = true;
     thread.wake();
-    thread.join(INTERVAL_NS);
+    thread.join(StorageTimeouts.DISK_CHECK_INTERVAL_NS);
   }
 
   /** Runs all checks once. */
   void check() {
     threads.forEach(WatchedThread::ping);
     finding = find();
-    dueNs = clock.nanoTime() + INTERVAL_NS;
+    dueNs = clock.nanoTime() + StorageTimeouts.DISK_CHECK_INTERVAL_NS;
   }
 
   private void run(final Runnable write) {
     while (!isClosed) {
       check();
       write.run();
-      LockSupport.parkNanos(INTERVAL_NS);
+      LockSupport.parkNanos(StorageTimeouts.DISK_CHECK_INTERVAL_NS);
     }
     CloseHelper.quietClose(scratch);
   }

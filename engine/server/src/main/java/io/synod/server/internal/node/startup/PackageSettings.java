@@ -17,6 +17,7 @@ import io.synod.server.internal.replica.group.GroupConfig;
 import io.synod.server.internal.replica.health.HealthSettings;
 import io.synod.server.internal.storage.datadir.Enrollment;
 import io.synod.server.internal.storage.datadir.Host;
+import io.synod.server.internal.storage.datadir.StorageTimeouts;
 import io.synod.server.internal.storage.datadir.StoredMembership;
 import io.synod.server.internal.storage.journal.DiskQuota;
 import io.synod.server.internal.storage.journal.JournalSettings;
@@ -175,7 +176,7 @@ public final class PackageSettings {
         SnapshotSettings.PART_LENGTH,
         // The receiver's buffers may be shorter than this node's, but not than the first settings.
         Math.min(SnapshotSettings.CHUNK_LENGTH, config.configuration().agreed().maxValueLength()),
-        SnapshotSettings.RETRY_NS,
+        StorageTimeouts.SNAPSHOT_RETRY_NS,
         config.diskReserveBytes(),
         // The journal can only keep whole segments.
         config.historyMaxBytes() / config.segmentLength() * config.segmentLength(),

@@ -40,9 +40,7 @@ import org.agrona.concurrent.NoOpLock;
  * create, use or close the runtime.
  */
 public final class AeronRuntime implements AutoCloseable {
-  private static final long EXTERNAL_CONNECT_MS = 5_000;
   private static final long DRIVER_TIMER_MS = 100;
-  private static final long LINGER_MS = 100;
 
   /** The guard and the tuning reach private fields of the driver, which any release may change. */
   private static final String TESTED_VERSION = "1.51.";
@@ -97,7 +95,8 @@ public final class AeronRuntime implements AutoCloseable {
     if (settings.driverMode() == DriverMode.EXTERNAL) {
       final Path path = settings.aeronDirectory();
       final Aeron.Context client = new ExternalDriverClock(path).configure(new Aeron.Context());
-      final Aeron aeron = connect(settings, client, path, null, EXTERNAL_CONNECT_MS, errors);
+      final Aeron aeron =
+          connect(settings, client, path, null, TransportTimeouts.EXTERNAL_CONNECT_MS, errors);
       listener.onWarning(
           "with driver.mode=external, datagrams are not validated and any sender can crash the"
               + " media driver or fill its directory; admit only trusted hosts to this node's UDP"
@@ -277,7 +276,7 @@ public final class AeronRuntime implements AutoCloseable {
             .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(DRIVER_TIMER_MS))
             .imageLivenessTimeoutNs(
                 TimeUnit.MILLISECONDS.toNanos(settings.limits().imageLivenessMs()))
-            .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(LINGER_MS))
+            .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(TransportTimeouts.LINGER_MS))
             .conductorIdleStrategy(settings.driverIdle().create())
             .senderIdleStrategy(settings.driverIdle().create())
             .receiverIdleStrategy(settings.driverIdle().create())

@@ -36,7 +36,6 @@ import org.agrona.CloseHelper;
  * is due, so nothing waits for TCP's timers. If a call fails, the present keys stay in use.
  */
 final class ControlConnection implements AutoCloseable {
-  private static final long QUICK_RETRY_MS = 100;
 
   /** After this many failed calls in a row, the calls follow at the interval for faulty links. */
   private static final int QUICK_RETRIES = 20;
@@ -170,7 +169,8 @@ final class ControlConnection implements AutoCloseable {
       if (connection != null) {
         watch(intervalMs);
       } else {
-        final long pauseMs = failures < QUICK_RETRIES ? QUICK_RETRY_MS : intervalMs;
+        final long pauseMs =
+            failures < QUICK_RETRIES ? TransportTimeouts.QUICK_RETRY_MS : intervalMs;
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(pauseMs, intervalMs)));
       }
     }

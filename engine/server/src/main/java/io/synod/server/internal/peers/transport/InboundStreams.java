@@ -14,7 +14,6 @@ final class InboundStreams {
   /** A peer has one stream at a time, but those that it has replaced linger for a few seconds. */
   static final int MAX_STREAMS = 16;
 
-  private static final long CREATION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final DriverGuard guard;
@@ -68,7 +67,9 @@ final class InboundStreams {
 
   private boolean forgetIfGone(final InboundStream stream, final long nowNs) {
     final boolean isGone =
-        stream.isFreed() || (nowNs - stream.createdNs > CREATION_TIMEOUT_NS && !stream.isBound());
+        stream.isFreed()
+            || (nowNs - stream.createdNs > TransportTimeouts.IMAGE_CREATION_NS
+                && !stream.isBound());
     if (isGone) {
       guard.cancelImage(channel, streamId, stream);
       if (bySessionId.get(stream.sessionId) == stream) {

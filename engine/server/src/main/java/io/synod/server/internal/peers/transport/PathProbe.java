@@ -38,7 +38,6 @@ final class PathProbe implements AutoCloseable {
   private static final int MAX_LOSSES = 8;
 
   private static final int MAX_TIMEOUTS = 4;
-  private static final int ANSWER_TIMEOUT_MS = 250;
   private static final int REORDER_TIMEOUT_MS = 5;
 
   private final DatagramChannel channel;
@@ -139,7 +138,7 @@ final class PathProbe implements AutoCloseable {
     while (losses < MAX_LOSSES) {
       sendLong(length);
       send(SHORT);
-      long answered = receive(first, ANSWER_TIMEOUT_MS);
+      long answered = receive(first, TransportTimeouts.PROBE_ANSWER_MS);
       if (answered >= first && answered % 2 == 1) {
         losses++;
         timeouts = 0;

@@ -11,7 +11,6 @@ import org.agrona.BitUtil;
 /** Builds the Aeron channel URIs between nodes, and calculates the sizes of their buffers. */
 final class PeerChannels {
 
-  private static final long LINGER_MS = 100;
   private static final int TERMS = 3;
 
   /** The space for the files of the media driver itself. */
@@ -112,7 +111,7 @@ final class PeerChannels {
             .publicationWindowLength(windowLength(termBytes))
             .termLength(termBytes)
             .socketSndbufLength(socketBufferBytes)
-            .linger(TimeUnit.MILLISECONDS.toNanos(LINGER_MS))
+            .linger(TimeUnit.MILLISECONDS.toNanos(TransportTimeouts.LINGER_MS))
             .sparse(isSparse)
             .build();
     return new Channel(uri, termBytes, isSparse);

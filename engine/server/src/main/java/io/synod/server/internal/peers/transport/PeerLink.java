@@ -16,11 +16,6 @@ import org.agrona.CloseHelper;
  * reopened whenever the {@link PeerMonitor} finds another address or MTU.
  */
 final class PeerLink implements AutoCloseable {
-  /** A stream is considered to have a gap for this long after the peer's last NAK. */
-  private static final long GAP_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** The media driver closes a socket only after its publications have lingered. */
-  private static final long SOCKET_CLOSE_NS = TimeUnit.MILLISECONDS.toNanos(600);
 
   private final PeerChannels channels;
   private final Member peer;
@@ -197,7 +192,7 @@ final class PeerLink implements AutoCloseable {
     if (broadcastNaks > before) {
       hasBroadcastGap = true;
       broadcastNakNs = nowNs;
-    } else if (nowNs - broadcastNakNs > GAP_TIMEOUT_NS) {
+    } else if (nowNs - broadcastNakNs > TransportTimeouts.GAP_NS) {
       hasBroadcastGap = false;
     }
   }
@@ -208,7 +203,7 @@ final class PeerLink implements AutoCloseable {
         route != null
             && next.remote().equals(route.remote())
             && !next.local().equals(route.local());
-    final long openNs = needsNewSocket ? nowNs + SOCKET_CLOSE_NS : nowNs;
+    final long openNs = needsNewSocket ? nowNs + TransportTimeouts.SOCKET_CLOSE_NS : nowNs;
     route = next;
     broadcast.open(channels.broadcast(next, peerCount), openNs);
     control.open(channels.control(next), openNs);

@@ -74,13 +74,21 @@ public record TransportSettings(
     /** With the default MTU, this is just below the 2^34.5 blocks that TLS 1.3 allows one key. */
     private static final long KEY_DATAGRAMS = 1L << 27;
 
-    private static final long KEY_MS = 3_600_000;
+    public static final Limits DEFAULT = withControlTerm(1 << 20);
+    public static final Limits SMALL = withControlTerm(256 << 10);
 
-    public static final Limits DEFAULT =
-        new Limits(1 << 20, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, KEY_DATAGRAMS, KEY_MS);
-
-    public static final Limits SMALL =
-        new Limits(256 << 10, 2 << 20, 2 << 20, 2_000, 60_000, 1_000, 3_000, KEY_DATAGRAMS, KEY_MS);
+    private static Limits withControlTerm(final int controlTermBytes) {
+      return new Limits(
+          controlTermBytes,
+          2 << 20,
+          2 << 20,
+          TransportTimeouts.IMAGE_LIVENESS_MS,
+          TransportTimeouts.CLIENT_LIVENESS_MS,
+          TransportTimeouts.REOPEN_MS,
+          TransportTimeouts.REJOIN_MS,
+          KEY_DATAGRAMS,
+          TransportTimeouts.KEY_LIFETIME_MS);
+    }
   }
 
   /** The settings of the encoder and the decoder. */

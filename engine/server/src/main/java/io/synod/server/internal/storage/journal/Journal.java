@@ -27,6 +27,7 @@ import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.ManifestMembership;
 import io.synod.server.internal.storage.datadir.NodeManifest;
 import io.synod.server.internal.storage.datadir.SealFile;
+import io.synod.server.internal.storage.datadir.StorageTimeouts;
 import io.synod.server.internal.storage.datadir.TimedDisk;
 import io.synod.server.internal.storage.datadir.TruncationMark;
 import io.synod.server.internal.storage.datadir.UnsafeMark;
@@ -37,7 +38,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemNanoClock;
@@ -60,9 +60,6 @@ import org.agrona.concurrent.SystemNanoClock;
 public final class Journal implements LogStore, AutoCloseable {
   /** The file that marks a directory as a node's data directory. */
   public static final String MANIFEST_FILE_NAME = NodeManifest.FILE_NAME;
-
-  private static final long WRITE_BACK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-  private static final long MARK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final JournalSettings settings;
   private final RecoveryProgress progress;
@@ -430,9 +427,9 @@ public final class Journal implements LogStore, AutoCloseable {
    */
   @Override
   public void doSlowWork(final long nowNs) {
-    if (nowNs - markedNs >= MARK_INTERVAL_NS) {
+    if (nowNs - markedNs >= StorageTimeouts.MARK_INTERVAL_NS) {
       reader.age(appender.segment().tail());
-      if (nowNs - markedNs >= WRITE_BACK_INTERVAL_NS) {
+      if (nowNs - markedNs >= StorageTimeouts.WRITE_BACK_INTERVAL_NS) {
         // After a pause, even the records of the last interval are old.
         reader.age(appender.segment().tail());
       }
@@ -440,7 +437,7 @@ public final class Journal implements LogStore, AutoCloseable {
       syncer.mark();
       appender.measureRate();
     }
-    if (nowNs - writtenBackNs >= WRITE_BACK_INTERVAL_NS) {
+    if (nowNs - writtenBackNs >= StorageTimeouts.WRITE_BACK_INTERVAL_NS) {
       writtenBackNs = nowNs;
       requestSync();
     }

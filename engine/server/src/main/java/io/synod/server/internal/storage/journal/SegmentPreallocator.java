@@ -4,6 +4,7 @@ import io.synod.server.internal.config.Remedies;
 import io.synod.server.internal.runtime.Worker;
 import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.Host;
+import io.synod.server.internal.storage.datadir.StorageTimeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.CloseHelper;
@@ -24,7 +24,6 @@ import org.agrona.CloseHelper;
  * <p>If the disk is full, {@link #doSlowWork} triggers a retry once a second.
  */
 final class SegmentPreallocator implements AutoCloseable {
-  private static final long POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
   private final JournalSettings settings;
   private final SegmentLengths lengths;
@@ -167,7 +166,7 @@ final class SegmentPreallocator implements AutoCloseable {
    * could not create.
    */
   void doSlowWork(final long nowNs) {
-    if (nowNs - checkedNs >= POLL_INTERVAL_NS) {
+    if (nowNs - checkedNs >= StorageTimeouts.SPACE_CHECK_INTERVAL_NS) {
       checkedNs = nowNs;
       isCheckRequested = true;
       worker.wake();

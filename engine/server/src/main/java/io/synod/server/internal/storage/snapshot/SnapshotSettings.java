@@ -32,7 +32,6 @@ public record SnapshotSettings(
     boolean isStateless) {
   public static final int PART_LENGTH = 256 * 1024;
   public static final int CHUNK_LENGTH = 32 * 1024;
-  public static final long RETRY_NS = 250_000_000;
 
   boolean hasInterval() {
     return intervalBytes > 0 || intervalNs > 0;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.NodeManifest;
+import io.synod.server.internal.storage.datadir.StorageTimeouts;
 import io.synod.server.internal.storage.datadir.TimedDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -47,7 +48,7 @@ class StorageCheckTest {
   void shouldTellASlowDiskFromAHungOneAndRecover() {
     syncNs = TimeUnit.SECONDS.toNanos(2);
     check.check();
-    syncNs = 2 * StorageCheck.HUNG_NS;
+    syncNs = 2 * StorageTimeouts.HUNG_DISK_NS;
     check.check();
 
     assertEquals(List.of("", StorageCheck.HUNG), faultsDuringSyncs);
@@ -56,7 +57,7 @@ class StorageCheckTest {
 
   @Test
   void shouldReportAHungSyncOfTheJournalAlthoughItsOwnSyncsReturn() throws IOException {
-    syncNs = 2 * StorageCheck.HUNG_NS;
+    syncNs = 2 * StorageTimeouts.HUNG_DISK_NS;
     journal.sync(directory);
 
     assertEquals(List.of(StorageCheck.HUNG), faultsDuringSyncs);
