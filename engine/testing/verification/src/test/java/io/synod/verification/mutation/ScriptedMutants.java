@@ -92,7 +92,7 @@ final class ScriptedMutants {
               .edit("Leader", "sequence <= this.sequence ? sequence : 0", "sequence")
               .failsTest(FALSE_CLAIM, "shouldNotCountAnAcknowledgementOfLaterProposals"),
           mutant("torn tail not noticed", "a torn tail may have been a vote")
-              .edit("JournalRecovery", "isTorn |= found == ", "isTorn |= false && found == ")
+              .edit("JournalRecovery", "isTorn = true;", "")
               .edit(
                   "Journal",
                   "if (isTorn || directory.isSyncedLost(state.nextRecord)) {",

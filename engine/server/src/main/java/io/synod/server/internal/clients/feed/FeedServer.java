@@ -187,7 +187,9 @@ final class FeedServer extends SelectorLoop {
   private void onReady(final SelectionKey key) {
     final Subscriber subscriber = (Subscriber) key.attachment();
     if (subscriber.state != State.CLOSED) {
-      subscriber.isBlocked &= (key.readyOps() & SelectionKey.OP_WRITE) == 0;
+      if (key.isWritable()) {
+        subscriber.isBlocked = false;
+      }
       receive(subscriber);
     }
   }
@@ -424,7 +426,9 @@ final class FeedServer extends SelectorLoop {
       send(subscriber, page);
       subscriber.sentNs = nowNs;
     }
-    hasBacklog |= !subscriber.isBlocked && (!subscriber.follows || subscriber.next < servedEnd);
+    if (!subscriber.isBlocked && (!subscriber.follows || subscriber.next < servedEnd)) {
+      hasBacklog = true;
+    }
     return readsHistory && mayReadHistory;
   }
 

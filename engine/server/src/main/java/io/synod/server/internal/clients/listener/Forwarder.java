@@ -226,7 +226,9 @@ final class Forwarder extends SelectorLoop {
     if (from.channel.read(scratch.clear()) < 0) {
       throw new EOFException();
     }
-    from.pipe.isAnswered |= from == from.pipe.member;
+    if (from == from.pipe.member) {
+      from.pipe.isAnswered = true;
+    }
     to.channel.write(scratch.flip());
     if (scratch.hasRemaining()) {
       if (to.unsent.capacity() == 0) {

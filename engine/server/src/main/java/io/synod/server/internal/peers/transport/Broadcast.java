@@ -29,7 +29,9 @@ final class Broadcast {
       if (publication.isHalfEmpty()) {
         return true;
       }
-      isConnected |= publication.isConnected();
+      if (publication.isConnected()) {
+        isConnected = true;
+      }
     }
     counts.onRefused(isConnected ? SendFailure.BACK_PRESSURED : SendFailure.NOT_CONNECTED);
     return false;
@@ -41,7 +43,9 @@ final class Broadcast {
     for (int i = 0; i < publications.length; i++) {
       if (!isSkipped[i] || publications[i].isHalfEmpty()) {
         isSkipped[i] = !publications[i].offer(vectors);
-        isTaken |= !isSkipped[i];
+        if (!isSkipped[i]) {
+          isTaken = true;
+        }
       }
     }
     return isTaken;

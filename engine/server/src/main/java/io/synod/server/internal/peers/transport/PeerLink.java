@@ -176,7 +176,9 @@ final class PeerLink implements AutoCloseable {
     for (final PeerPublication publication : publications) {
       publication.revoke();
       publication.doWork(nowNs);
-      isDone &= !publication.isRegistering();
+      if (publication.isRegistering()) {
+        isDone = false;
+      }
     }
     return isDone;
   }

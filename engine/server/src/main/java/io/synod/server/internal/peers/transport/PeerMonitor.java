@@ -179,7 +179,9 @@ final class PeerMonitor implements AutoCloseable {
     final boolean isResolved = !addresses.isEmpty();
     final Problem fault = isResolved || route != null ? probe(addresses) : Problem.NONE;
     // A peer that has just come back gets a new grace period.
-    isFaulty &= hasAnswered == hadAnswered;
+    if (hasAnswered != hadAnswered) {
+      isFaulty = false;
+    }
     if (!isResolved && !hasAnswered) {
       onFault(
           Problem.ofLink(

@@ -109,7 +109,9 @@ final class PeerReceiver implements AutoCloseable {
   boolean tryClose() {
     boolean isClosed = true;
     for (final PeerSubscription subscription : subscriptions) {
-      isClosed &= subscription.tryClose();
+      if (!subscription.tryClose()) {
+        isClosed = false;
+      }
     }
     return isClosed;
   }

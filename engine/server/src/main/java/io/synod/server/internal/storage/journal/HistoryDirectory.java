@@ -254,7 +254,9 @@ public final class HistoryDirectory {
     boolean hasBeginning = unbrokenAfter == 0;
     while (!items.isEmpty() && droppedBytes < wantedBytes) {
       final Item redundant = redundantSnapshot(items, hasBeginning);
-      hasBeginning &= redundant != null;
+      if (redundant == null) {
+        hasBeginning = false;
+      }
       final Item item = redundant == null ? items.get(0) : redundant;
       items.remove(item);
       if (remove(item.file(), recycles && item.isSegment())) {

@@ -160,7 +160,9 @@ final class JournalRecovery {
       memory.readOn(scanner.position());
       scanner.trust(ahead.intactThrough(index, scanner.position()));
       final SegmentScanner.Found found = scanner.next();
-      isUnbroken &= found == SegmentScanner.Found.RECORD;
+      if (found != SegmentScanner.Found.RECORD) {
+        isUnbroken = false;
+      }
       if (isUnbroken) {
         unbrokenEnds[index] = scanner.position();
       }
@@ -169,7 +171,9 @@ final class JournalRecovery {
       } else if (state.nextRecord == successor) {
         isAtEnd = true;
       } else {
-        isTorn |= found == SegmentScanner.Found.CORRUPTION;
+        if (found == SegmentScanner.Found.CORRUPTION) {
+          isTorn = true;
+        }
         isAtEnd = !scanner.resync();
         if (!isAtEnd && isCredible(segment, successor)) {
           onRecord(segment, successor);

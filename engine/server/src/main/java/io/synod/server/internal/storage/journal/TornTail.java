@@ -130,7 +130,9 @@ final class TornTail {
         found = scanner.next();
       }
       // The next segment does not reset this, because it may be preallocated and still empty.
-      isIntact &= found != SegmentScanner.Found.CORRUPTION;
+      if (found == SegmentScanner.Found.CORRUPTION) {
+        isIntact = false;
+      }
     }
     return isIntact || expected <= synced;
   }

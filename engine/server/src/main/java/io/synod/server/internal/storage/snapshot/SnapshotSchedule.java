@@ -79,12 +79,16 @@ public final class SnapshotSchedule {
     }
     boolean isOwn = false;
     while (logBytes >= nextBytes) {
-      isOwn |= isOwn(nextBytes / bytesPerTurn, "because of snapshot.interval.bytes");
+      if (isOwn(nextBytes / bytesPerTurn, "because of snapshot.interval.bytes")) {
+        isOwn = true;
+      }
       nextBytes += bytesPerTurn;
     }
 
     if (clusterTimeNs >= nextNs) {
-      isOwn |= isOwn(clusterTimeNs / nsPerTurn, "because of snapshot.interval.ms");
+      if (isOwn(clusterTimeNs / nsPerTurn, "because of snapshot.interval.ms")) {
+        isOwn = true;
+      }
       nextNs = following(clusterTimeNs, nsPerTurn);
     }
     return isOwn;
