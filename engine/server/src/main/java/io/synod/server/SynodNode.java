@@ -7,12 +7,10 @@ import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.NodeRemovedException;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateHash;
-import io.synod.server.internal.config.NodeConfig;
 import io.synod.server.internal.node.admin.AdminSource;
-import io.synod.server.internal.node.host.NodeInternals;
+import io.synod.server.internal.node.host.Accessors;
 import io.synod.server.internal.node.host.NodeLauncher;
 import io.synod.server.internal.node.host.NodeRunner;
-import io.synod.server.internal.replica.membership.ChangeRequest;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.storage.journal.Journal;
 import java.util.List;
@@ -36,7 +34,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class SynodNode implements AutoCloseable {
   static {
-    NodeInternals.install(new Access());
+    new Accessors<SynodNode, NodeContext, MembershipChange>(
+            node -> node.runner, SynodNode::new, NodeContext::config, MembershipChange::request)
+        .install();
   }
 
   private final NodeRunner runner;
@@ -250,27 +250,5 @@ public final class SynodNode implements AutoCloseable {
   @Override
   public void close() {
     runner.close();
-  }
-
-  private static final class Access implements NodeInternals.Access {
-    @Override
-    public NodeRunner runner(final SynodNode node) {
-      return node.runner;
-    }
-
-    @Override
-    public SynodNode node(final NodeRunner runner) {
-      return new SynodNode(runner);
-    }
-
-    @Override
-    public NodeConfig config(final NodeContext context) {
-      return context.config();
-    }
-
-    @Override
-    public ChangeRequest request(final MembershipChange change) {
-      return change.request();
-    }
   }
 }

@@ -10,53 +10,36 @@ import java.lang.invoke.MethodHandles;
 /**
  * Gives Synod's other modules the internal objects behind the server's public types, so that no
  * public signature names them. As with the JDK's {@code SharedSecrets}, {@link SynodNode} installs
- * the implementation when it is initialised.
+ * the {@link Accessors} when it is initialised.
  */
 public final class NodeInternals {
-  /** The conversions that need access to the package of {@link SynodNode}. */
-  public interface Access {
-    NodeRunner runner(SynodNode node);
-
-    SynodNode node(NodeRunner runner);
-
-    NodeConfig config(NodeContext context);
-
-    ChangeRequest request(MembershipChange change);
-  }
-
-  private static volatile Access access;
 
   private NodeInternals() {}
 
-  /** Only {@link SynodNode} calls this. */
-  public static void install(final Access implementation) {
-    access = implementation;
-  }
-
   public static NodeRunner runner(final SynodNode node) {
-    return access().runner(node);
+    return accessors().runner().apply(node);
   }
 
   /** Returns a new public view of a node. */
   public static SynodNode node(final NodeRunner runner) {
-    return access().node(runner);
+    return accessors().node().apply(runner);
   }
 
   /** Concludes a context, and returns its settings. */
   public static NodeConfig config(final NodeContext context) {
-    return access().config(context);
+    return accessors().config().apply(context);
   }
 
   public static ChangeRequest request(final MembershipChange change) {
-    return access().request(change);
+    return accessors().request().apply(change);
   }
 
-  private static Access access() {
+  private static Accessors<SynodNode, NodeContext, MembershipChange> accessors() {
     try {
       MethodHandles.lookup().ensureInitialized(SynodNode.class);
     } catch (final IllegalAccessException e) {
       throw new AssertionError("SynodNode is public", e);
     }
-    return access;
+    return Accessors.installed();
   }
 }
