@@ -69,7 +69,7 @@ public final class AdminServer implements AdminService {
   private final QueuedThreadPool tlsThreads;
   private final Server server;
 
-  /** Jetty closes a selector for good after an error, so the node fails as for any dead thread. */
+  /** Jetty catches whatever a selector throws, and closes that selector for good. */
   private final class SupervisedSelector extends ManagedSelector {
     SupervisedSelector(final SelectorManager manager, final int id) {
       super(manager, id);
@@ -77,8 +77,8 @@ public final class AdminServer implements AdminService {
 
     @Override
     protected void onSelectFailed(final Throwable cause) {
-      if (cause instanceof Error error) {
-        onThreadFailure(error);
+      if (cause instanceof OutOfMemoryError error) {
+        onFullHeap(error);
       }
     }
   }
@@ -231,7 +231,11 @@ public final class AdminServer implements AdminService {
     server.getScheduler().schedule(check, STUCK_INTERVAL);
   }
 
-  private void onThreadFailure(final Error error) {
+  /**
+   * Jetty may serve nothing afterwards. Other errors are left to it, because a caller may cause
+   * them.
+   */
+  private void onFullHeap(final OutOfMemoryError error) {
     if (supervisor != null) {
       supervisor.onFailure(Thread.currentThread(), error);
     }
@@ -250,8 +254,8 @@ public final class AdminServer implements AdminService {
             busyThreads.add(Thread.currentThread());
             try {
               job.run();
-            } catch (final Error e) {
-              onThreadFailure(e);
+            } catch (final OutOfMemoryError e) {
+              onFullHeap(e);
               throw e;
             } finally {
               busyThreads.remove(Thread.currentThread());
