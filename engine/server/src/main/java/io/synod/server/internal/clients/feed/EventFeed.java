@@ -11,8 +11,8 @@ import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.clients.feed.EventQueue.OutOfSpaceException;
 import io.synod.server.internal.clients.listener.Listener;
+import io.synod.server.internal.clients.listener.PortTimeouts;
 import io.synod.server.internal.runtime.ErrorLogger;
-import io.synod.server.internal.runtime.NodeThread;
 import io.synod.server.internal.runtime.SideFunction;
 import io.synod.server.internal.runtime.ThreadWorker;
 import io.synod.server.internal.runtime.metrics.Metric;
@@ -47,16 +47,13 @@ import org.agrona.concurrent.IdleStrategy;
  * from the other nodes.
  *
  * <p>A feed can wait for its first event or subscriber. Until then it has no files and no buffer,
- * and its only thread is parked.
+ * and its thread is parked.
  */
 public final class EventFeed implements AutoCloseable {
   /** The name of the feed's directory within the data directory. */
   public static final String DIRECTORY = "feed";
 
   private static final int READ_LIMIT = 256;
-
-  /** Missing events count as lost if no node has supplied any of them for this long. */
-  private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** The interval at which a full disk is checked for free space. */
   private static final long SPACE_CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -80,20 +77,19 @@ public final class EventFeed implements AutoCloseable {
   private final FeedNodes sources;
   private final EventRequests requests;
   private final Queue<SocketStream> arrivals = new ConcurrentLinkedQueue<>();
-  private final ThreadWorker opener = new ThreadWorker("synod-open-events");
+
   private final ThreadWorker worker = new ThreadWorker("synod-feed");
   private final ControlledMessageHandler handler = this::onMessage;
-  private final Runnable faultReporter = NodeThread.repeatable(this::reportFault);
-  private final Runnable storeLoop = NodeThread.repeatable(this::storeUntilClosed);
 
-  /** The loop must not begin again after this, because Chronicle may have written a part. */
-  private final RuntimeException tornWrite =
-      new IllegalStateException("the heap was full while a file was being written");
+  /** Completes after the first attempt to open the feed, or if none will be made. */
+  private final CompletableFuture<Void> attempted = new CompletableFuture<>();
 
   /** Null until the first attempt to open the feed has ended. */
   private volatile SideFunction storage;
 
   private volatile boolean isWanted;
+  private volatile boolean isOpen;
+  private volatile boolean mayOpen = true;
   private volatile Throwable fault;
   private EventQueue queue;
   private StoredHistories histories;
@@ -110,6 +106,9 @@ public final class EventFeed implements AutoCloseable {
   private volatile String problem = "";
   private volatile boolean isWaitingForSpace;
   private long outOfSpaceNs;
+
+  /** Whether the thread has ended in order, so that no event is partly written. */
+  private boolean isDrained;
 
   /**
    * Opens the queue and starts the feed's thread, or does so later if that is not possible now.
@@ -164,11 +163,17 @@ public final class EventFeed implements AutoCloseable {
       buffer.hasReader(true);
       buffer.onAllocated(this::onDemand);
       // A thread that the node's thread started later would inherit its pinned core.
-      opener.start(() -> openOnDemand(attempt));
+      worker.start(
+          () -> {
+            openOnDemand(attempt);
+            runOnceOpen();
+          });
       listener.serve(Service.FEED, this::onFirstSubscriber);
     } else {
       buffer.allocate();
       storage = attempt.get();
+      attempted.complete(null);
+      worker.start(this::runOnceOpen);
     }
   }
 
@@ -184,12 +189,12 @@ public final class EventFeed implements AutoCloseable {
 
   private void onDemand() {
     isWanted = true;
-    opener.wake();
+    worker.wake();
   }
 
   private void openOnDemand(final Supplier<SideFunction> attempt) {
     while (!isWanted && isRunning) {
-      opener.idle();
+      worker.idle();
     }
     try {
       if (isWanted) {
@@ -203,6 +208,17 @@ public final class EventFeed implements AutoCloseable {
           arrivals.remove().close();
         }
       }
+      attempted.complete(null);
+    }
+  }
+
+  /** If the first attempt has failed, the {@link SideFunction} may open the feed later. */
+  private void runOnceOpen() {
+    while (!isOpen && mayOpen) {
+      worker.idle();
+    }
+    if (isOpen) {
+      run();
     }
   }
 
@@ -217,7 +233,10 @@ public final class EventFeed implements AutoCloseable {
     }
     final EventOrder opened =
         new EventOrder(
-            queue.isInDoubt() ? 0 : queue.next(), requests, TIMEOUT_NS, new EventWriter());
+            queue.isInDoubt() ? 0 : queue.next(),
+            requests,
+            PortTimeouts.MISSING_EVENTS_NS,
+            new EventWriter());
     try {
       server =
           new FeedServer(
@@ -238,7 +257,8 @@ public final class EventFeed implements AutoCloseable {
     order = opened;
     server.open();
     buffer.hasReader(true);
-    worker.start(this::run);
+    isOpen = true;
+    worker.wake();
   }
 
   /**
@@ -313,17 +333,17 @@ public final class EventFeed implements AutoCloseable {
   @Override
   public void close() {
     isRunning = false;
-    opener.wake();
-    opener.join();
+    worker.wake();
+    attempted.join();
     CloseHelper.close(storage);
-    if (order != null) {
-      worker.join();
-    }
+    mayOpen = false;
+    worker.wake();
+    worker.join();
     CloseHelper.closeAll(server, requests, this::syncAtEnd, queue, spill);
   }
 
   private void syncAtEnd() {
-    if (queue != null && problem.isEmpty()) {
+    if (isDrained && problem.isEmpty()) {
       // After a failure, the next start puts the queue in doubt.
       CloseHelper.quietClose(() -> queue.closeSynced(disk));
     }
@@ -344,7 +364,7 @@ public final class EventFeed implements AutoCloseable {
    */
   private void sync(final BooleanSupplier isStored) {
     if (isWanted) {
-      opener.join();
+      attempted.join();
     }
     if (order == null) {
       return;
@@ -368,11 +388,14 @@ public final class EventFeed implements AutoCloseable {
 
   private void run() {
     try {
-      storeLoop.run();
+      storeUntilClosed();
+      isDrained = true;
     } catch (final Exception | AssertionError | InternalError e) {
       // A fault of the feed's files must not keep the node from voting. Any other error fails it.
       fault = e;
-      faultReporter.run();
+      problem =
+          "the event feed stores no more events until the node is restarted: " + e.getMessage();
+      logger.onError(problem, e);
     } finally {
       hasEnded = true;
       buffer.hasReader(false);
@@ -380,8 +403,7 @@ public final class EventFeed implements AutoCloseable {
   }
 
   private void storeUntilClosed() {
-    // If the heap was full, a part of another node's response may have been lost.
-    requests.close();
+
     final IdleStrategy idle = new BackoffIdleStrategy(SPINS, YIELDS, MIN_PARK_NS, MAX_PARK_NS);
     while (isRunning) {
       idle.idle(doWork());
@@ -389,12 +411,6 @@ public final class EventFeed implements AutoCloseable {
     while (buffer.read(handler, READ_LIMIT, false) > 0) {
       // Drain the buffer. A restart does not publish the events before the last snapshot again.
     }
-  }
-
-  private void reportFault() {
-    problem =
-        "the event feed stores no more events until the node is restarted: " + fault.getMessage();
-    logger.onError(problem, fault);
   }
 
   private int doWork() {
@@ -526,11 +542,7 @@ public final class EventFeed implements AutoCloseable {
       first = message.number();
     }
     final EventBuffer.Lineage state = buffer.lineage();
-    try {
-      queue.open(state == null ? first : Math.min(first - 1, lastSafeStored(state)) + 1);
-    } catch (final OutOfMemoryError e) {
-      throw tornWrite;
-    }
+    queue.open(state == null ? first : Math.min(first - 1, lastSafeStored(state)) + 1);
     if (state != null) {
       histories.set(state.histories());
     }
@@ -545,11 +557,7 @@ public final class EventFeed implements AutoCloseable {
         isWaitingForSpace = false;
         problem = "";
       }
-      try {
-        queue.append(event);
-      } catch (final OutOfMemoryError e) {
-        throw tornWrite;
-      }
+      queue.append(event);
     }
 
     @Override

@@ -511,7 +511,7 @@ public final class NodeAgent implements Agent {
             journal::pendingSyncNs,
             threads,
             SystemNanoClock.INSTANCE);
-    storage.start();
+    storage.start(archiveProgress::save);
   }
 
   private void logRecovery(final long startNs) {
@@ -709,8 +709,7 @@ public final class NodeAgent implements Agent {
         if (watchFailure == null) {
           group.watchdog().check(System.nanoTime(), stalledNs(), this);
         }
-      } catch (final OutOfMemoryError ignored) {
-        // The callback has filled the heap, and must fail alone. A keep-alive may be lost.
+
       } catch (final RuntimeException | Error e) {
         watchFailure = e;
       }

@@ -16,11 +16,6 @@ import org.agrona.CloseHelper;
  * reopened whenever the {@link PeerMonitor} finds another address or MTU.
  */
 final class PeerLink implements AutoCloseable {
-  /** A stream is considered to have a gap for this long after the peer's last NAK. */
-  private static final long GAP_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** The media driver closes a socket only after its publications have lingered. */
-  private static final long SOCKET_CLOSE_NS = TimeUnit.MILLISECONDS.toNanos(600);
 
   private final PeerChannels channels;
   private final Member peer;
@@ -74,8 +69,8 @@ final class PeerLink implements AutoCloseable {
     connection = new ControlConnection(settings, peer, access, runtime.keys(), activity);
     monitor = new PeerMonitor(settings, runtime.keys(), peer, activity, connection, listener);
     // A thread that the node's thread started would inherit its CPU affinity.
-    runtime.worker().execute(() -> startThread(monitor::start, listener));
-    runtime.worker().execute(() -> startThread(connection::start, listener));
+    runtime.worker().execute(monitor::start);
+    runtime.worker().execute(connection::start);
   }
 
   /** Whether this link leads to a member at its current address. */
@@ -181,7 +176,9 @@ final class PeerLink implements AutoCloseable {
     for (final PeerPublication publication : publications) {
       publication.revoke();
       publication.doWork(nowNs);
-      isDone &= !publication.isRegistering();
+      if (publication.isRegistering()) {
+        isDone = false;
+      }
     }
     return isDone;
   }
@@ -191,26 +188,13 @@ final class PeerLink implements AutoCloseable {
     CloseHelper.quietCloseAll(monitor, connection, broadcast, control, bulk);
   }
 
-  private void startThread(final Runnable start, final ErrorLogger listener) {
-    try {
-      start.run();
-    } catch (final OutOfMemoryError e) {
-      listener.onWarning(
-          "cannot start a thread for its link to node "
-              + peer.id()
-              + ", and keeps trying; raise the limit on threads or memory: "
-              + e.getMessage());
-      throw e;
-    }
-  }
-
   private void watchBroadcast(final long nowNs) {
     final long before = broadcastNaks;
     broadcastNaks = broadcast.naks();
     if (broadcastNaks > before) {
       hasBroadcastGap = true;
       broadcastNakNs = nowNs;
-    } else if (nowNs - broadcastNakNs > GAP_TIMEOUT_NS) {
+    } else if (nowNs - broadcastNakNs > TransportTimeouts.GAP_NS) {
       hasBroadcastGap = false;
     }
   }
@@ -221,7 +205,7 @@ final class PeerLink implements AutoCloseable {
         route != null
             && next.remote().equals(route.remote())
             && !next.local().equals(route.local());
-    final long openNs = needsNewSocket ? nowNs + SOCKET_CLOSE_NS : nowNs;
+    final long openNs = needsNewSocket ? nowNs + TransportTimeouts.SOCKET_CLOSE_NS : nowNs;
     route = next;
     broadcast.open(channels.broadcast(next, peerCount), openNs);
     control.open(channels.control(next), openNs);

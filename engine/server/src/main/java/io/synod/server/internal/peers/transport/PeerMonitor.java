@@ -133,7 +133,7 @@ final class PeerMonitor implements AutoCloseable {
   }
 
   void start() {
-    worker.startRepeatable(this::run);
+    worker.start(this::run);
   }
 
   /** The last known route, or null if there has been none. A new object means a change. */
@@ -179,7 +179,9 @@ final class PeerMonitor implements AutoCloseable {
     final boolean isResolved = !addresses.isEmpty();
     final Problem fault = isResolved || route != null ? probe(addresses) : Problem.NONE;
     // A peer that has just come back gets a new grace period.
-    isFaulty &= hasAnswered == hadAnswered;
+    if (hasAnswered != hadAnswered) {
+      isFaulty = false;
+    }
     if (!isResolved && !hasAnswered) {
       onFault(
           Problem.ofLink(
