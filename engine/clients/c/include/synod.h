@@ -223,7 +223,7 @@ SYNOD_API int synod_client_commit(synod_client_t *client, size_t length, uint64_
 
 /**
  * Like synod_client_command, for a query. A timeout of 0 selects query_timeout_ms. The query fails
- * with SYNOD_E_TIMEOUT after that time, or after it has been sent on three lost connections.
+ * with SYNOD_E_TIMEOUT after that time, or earlier if it may have stopped its node.
  */
 SYNOD_API int synod_client_query(synod_client_t *client, synod_consistency_t consistency,
                                  const void *data, size_t length, uint64_t tag,

@@ -22,7 +22,7 @@ struct link {
     bool is_refused; /* The last connection ended because the two sides do not fit together. */
     int failures;
     int64_t max_send_interval_ns;
-    int64_t down_ns, retry_ns, sent_ns, heard_ns, quiet_since_ns;
+    int64_t down_ns, retry_ns, sent_ns, heard_ns, replied_ns, quiet_since_ns;
     int64_t linger_start_ns;     /* Since when the node has been silent during a backlog, or 0. */
     int64_t opened_ns, asked_ns; /* These two are on the awake clock. */
 };
@@ -86,7 +86,10 @@ bool synod_session_connect(synod_client_t *client, struct link *link);
 void synod_session_keep_alive(struct link *link);
 void synod_session_disconnect(synod_client_t *client);
 
-/* Starts again with the oldest requests, but gives up the queries that have had their attempts. */
+/* Gives up the queries that may be why the admitted node has failed or been replaced unannounced.
+ */
+void synod_requests_on_node_lost(synod_client_t *client, const struct link *link);
+/* Starts again with the oldest requests. */
 void synod_requests_on_admitted(synod_client_t *client);
 int synod_requests_send(synod_client_t *client);
 /* Fails the requests whose deadlines have passed, and sends tail-loss probes. */

@@ -315,6 +315,8 @@ static int poll_link(synod_client_t *client, struct link *link)
             client->silent_leaders = MIN(client->silent_leaders + 1, MAX_DOUBLINGS);
     }
     if (work < 0) {
+        if (link == client->leader)
+            synod_requests_on_node_lost(client, link);
         synod_link_fail(client, link, false);
         return 1;
     }

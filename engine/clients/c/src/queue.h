@@ -20,7 +20,10 @@ struct request {
     uint32_t offset, length; /* Of its bytes in the ring. The length is the payload's. */
     enum request_state state;
     synod_consistency_t consistency; /* 0 for a command. */
-    int attempts;                    /* Of a query, on earlier connections. */
+    /* The remaining fields are those of a query. */
+    bool has_lost_node;
+    int64_t sent_ns;
+    const char *failure; /* Why it is given up before its deadline, or NULL. */
 };
 
 /* Requests have consecutive positions from 1. Those from first to just before end are in use. */

@@ -14,8 +14,8 @@
 /* Requests leave this much of the output buffer to the other messages. */
 #define RESERVED_ROOM 256
 
-/* A query may be why a node was lost. */
-#define MAX_QUERY_ATTEMPTS 3
+/* A query that has waited this long for an audible node may have hung that node. */
+#define SUSPECT_WAIT_NS SECOND
 
 static bool is_query(const struct request *request)
 {
@@ -60,8 +60,8 @@ static void give_up(synod_client_t *client, struct request *request)
                  : may_withdraw(client, request) ? SYNOD_E_NOT_SENT
                                                  : SYNOD_E_UNKNOWN;
     const char *cause = client->problem.message;
-    if (request->attempts >= MAX_QUERY_ATTEMPTS)
-        cause = "the query is not resent, because it was in flight on three lost connections";
+    if (request->failure)
+        cause = request->failure;
     else if (client->leader && client->leader->conn.is_behind)
         cause = "the deadline has passed; the callbacks are behind, so shorten their work";
     else if (client->leader)
@@ -163,6 +163,7 @@ static size_t take_batch(synod_client_t *client, struct queue *queue)
             break;
         if (request->number == 0)
             request->number = client->next_sequence++;
+        request->sent_ns = client->now_ns;
         size += request_size(request->length);
     }
     return size;
@@ -201,15 +202,28 @@ static int send_queue(synod_client_t *client, struct queue *queue)
     return work;
 }
 
-void synod_requests_on_admitted(synod_client_t *client)
+void synod_requests_on_node_lost(synod_client_t *client, const struct link *link)
 {
     struct queue *queries = &client->queries;
     for (int64_t position = queries->first; position < queries->unsent; position++) {
         struct request *query = queue_at(queries, position);
-        if (++query->attempts >= MAX_QUERY_ATTEMPTS)
+        if (link->heard_ns - MAX(query->sent_ns, link->replied_ns) >= SUSPECT_WAIT_NS)
+            query->failure = "the query is not resent, because it may have stopped its node, which "
+                             "was lost after the query had waited there for a second; read that "
+                             "node's log before you retry";
+        else if (query->has_lost_node)
+            query->failure =
+                "the query is not resent, because it may have stopped its nodes: it "
+                "was in flight on two that were lost; read their logs before you retry";
+        query->has_lost_node = true;
+        if (query->failure)
             queries->deadline_ns = query->deadline_ns = client->now_ns;
     }
-    synod_queue_rewind(queries);
+}
+
+void synod_requests_on_admitted(synod_client_t *client)
+{
+    synod_queue_rewind(&client->queries);
     synod_queue_rewind(&client->commands);
 }
 
@@ -307,6 +321,7 @@ bool synod_requests_on_replies(synod_client_t *client, const struct frame *frame
         !session_replies_kind(&message, &kind) || kind == session_replyKind_NULL_VALUE)
         return false;
     client->silent_leaders = 0;
+    client->leader->replied_ns = client->now_ns;
     synod_reply_t reply = {.status = status_of(kind),
                            .instance = session_replies_instance(&message)};
     size_t offset = frame->block_length;

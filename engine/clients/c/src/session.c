@@ -194,8 +194,12 @@ static bool on_connected(synod_client_t *client, struct link *link, const struct
         synod_link_fail(client, link, false);
         return true;
     }
+    const struct link *previous = client->leader;
     if (!synod_link_on_admitted(client, link, session_connected_ballot(&message)))
         return true;
+    /* The other nodes may replace a hung leader before this client has noticed its silence. */
+    if (previous && previous->node_id != link->node_id)
+        synod_requests_on_node_lost(client, previous);
     /* A new leader may have counted fewer pushes, if the output depends on the node. */
     int64_t pushed = session_connected_pushedThrough(&message);
     if (session_connected_ballot(&message) > client->highest_ballot)
@@ -278,9 +282,6 @@ static bool on_rejected(synod_client_t *client, struct link *link, const struct 
     bool was_admitting = link->awaits_admission;
     synod_fail(&link->conn.error, is_denied ? SYNOD_E_REFUSED : E_BROKEN,
                "rejected the client: %.*s", SPAN_ARGS(text));
-    /* A node that can send the client away does not hang, so its queries use up no attempt. */
-    if (link == client->leader)
-        synod_queue_rewind(&client->queries);
     synod_link_fail(client, link, true);
     if (reason == session_rejectCode_FENCED) {
         on_fenced(client, session_rejected_latestEpoch(&message));

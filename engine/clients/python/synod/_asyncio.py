@@ -19,13 +19,13 @@ class Pending(asyncio.Future[Reply]):
     applied. The outcome of one that is cancelled later is unknown.
     """
 
-    __slots__ = "sequence", "_payload", "_kind", "_deadline", "_is_sent", "_attempts"
+    __slots__ = "sequence", "_payload", "_kind", "_deadline", "_sent_at", "_has_lost_node"
     sequence: int
     _payload: bytes
     _kind: int
     _deadline: float
-    _is_sent: bool
-    _attempts: int
+    _sent_at: float
+    _has_lost_node: bool
 
     def _claim(self) -> bool:
         return not self.done()

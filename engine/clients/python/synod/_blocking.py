@@ -38,8 +38,8 @@ class _Request(Future[Reply]):
     _payload: bytes
     _kind: int
     _deadline: float
-    _is_sent: bool
-    _attempts: int
+    _sent_at: float
+    _has_lost_node: bool
     _claimed: bool | None = None
 
     def add_done_callback(self, fn: Callable[[Future[Reply]], object]) -> None:

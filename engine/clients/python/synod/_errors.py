@@ -50,7 +50,7 @@ class ReplyTooLongError(SynodError):
 
 
 class QueryTimeoutError(SynodError):
-    """The query's time is up, it may not be resent again, or the client has stopped."""
+    """The query's time is up, it may have stopped its node, or the client has stopped."""
 
 
 class EventsLostError(SynodError):

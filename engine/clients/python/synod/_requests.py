@@ -18,7 +18,15 @@ OutcomeListener = Callable[[int, Reply | SynodError], object]
 DEFAULT_TIMEOUT = 30.0
 _KINDS = {None: 0, "linearizable": 1, "lease": 2, "stale": 3}
 _WRITE_LENGTH = 256 << 10
-_MAX_QUERY_ATTEMPTS = 3  # A query may be why a node was lost.
+_SUSPECT_WAIT = 1.0  # A query that has waited this long for an audible node may have hung it.
+_SUSPECT = (
+    "it is not resent, because it may have stopped its node, which was lost after the query had "
+    "waited there for a second; read that node's log before you retry"
+)
+_LOST_TWICE = (
+    "it is not resent, because it may have stopped its nodes: it was in flight on two that were "
+    "lost; read their logs before you retry"
+)
 
 
 class Request(Protocol):
@@ -28,8 +36,8 @@ class Request(Protocol):
     _payload: bytes
     _kind: int  # It is 0 for a command.
     _deadline: float
-    _is_sent: bool  # Whether the current connection has carried the request.
-    _attempts: int  # Of a query, on earlier connections.
+    _sent_at: float  # When the current connection carried the request, or infinity.
+    _has_lost_node: bool  # Whether a node was lost while it had this query.
 
     def _claim(self) -> bool:
         """Returns whether somebody still waits for the outcome."""
@@ -50,8 +58,9 @@ def prepare(
     """Fills in a command, or a query if there is a consistency."""
     if consistency not in _KINDS:
         raise ValueError(f"the consistency is linearizable, lease or stale, not {consistency!r}")
-    request.sequence = request._attempts = 0
-    request._is_sent = False
+    request.sequence = 0
+    request._sent_at = math.inf
+    request._has_lost_node = False
     request._payload = payload if type(payload) is bytes else bytes(memoryview(payload))
     request._kind = _KINDS[consistency]
     request._deadline = math.inf if timeout is None else monotonic() + timeout
@@ -106,23 +115,23 @@ class Lane:
         """Makes `encode` start again with the oldest request in flight."""
         self._unwritten = deque(self.in_flight.values())
         for request in self._unwritten:
-            request._is_sent = False
+            request._sent_at = math.inf
 
-    def charge_attempt(self) -> None:
-        """Counts the lost connection against its queries, and gives up those that had three."""
-        for query in [each for each in self.in_flight.values() if each._is_sent]:
-            query._attempts += 1
-            if query._attempts >= _MAX_QUERY_ATTEMPTS:
+    def on_node_lost(self, replied_at: float, heard_at: float) -> None:
+        """Gives up the queries that may be the reason why their node was lost."""
+        for query in [each for each in self.in_flight.values() if each._sent_at < math.inf]:
+            is_suspect = heard_at - max(query._sent_at, replied_at) >= _SUSPECT_WAIT
+            if is_suspect or query._has_lost_node:
                 del self.in_flight[query.sequence]
-                why = "it is not resent, because it was in flight on three lost connections"
-                self._failures.add(partial(fail, query, why))
+                self._failures.add(partial(fail, query, _SUSPECT if is_suspect else _LOST_TWICE))
+            query._has_lost_node = True
 
     def encode(self, last: int, max_length: int, confirmed: int) -> bytes:
         """Returns the frames of about 256 KiB of requests, with numbers up to `last`."""
         frames = []
         run: list[bytes] = []
         size = first = kind = 0
-        unwritten = self._unwritten
+        unwritten, now = self._unwritten, monotonic()
         while size < _WRITE_LENGTH and (unwritten or self._admit(last, max_length)):
             if unwritten[0].sequence > last:
                 break
@@ -134,7 +143,7 @@ class Lane:
                 run = []
             if not run:
                 first, kind = request.sequence, request._kind
-            request._is_sent = True
+            request._sent_at = now
             run.append(request._payload)
             size += len(request._payload) + 8
         if run:

@@ -31,6 +31,8 @@ class Link(Connection):
     session_timeout = 10.0
     asked_at = 0.0  # The time of the keep-alive that the node must answer.
     unanswered = 0.0  # The seconds since then, without the pauses of this process.
+    replied_at = -inf  # The time of the last reply to a request.
+    has_rejected = False
     useful = False
 
 
@@ -72,6 +74,10 @@ class Router(Dialer, ABC):
     @abstractmethod
     async def on_frame(self, link: Link, frame: wire.Frame) -> None:
         """Is called for the other frames of the admitted connection."""
+
+    @abstractmethod
+    def on_node_lost(self, link: Link) -> None:
+        """Is called if the admitted node has failed or been replaced, and has not said so."""
 
     def start(self) -> None:
         super().start()
@@ -165,6 +171,8 @@ class Router(Dialer, ABC):
             self.report(route, failure)
         finally:
             link.abort()
+            if link is self.link and not link.has_rejected:
+                self.on_node_lost(link)
             if link in self._links:
                 self._links.remove(link)
             if link is self._target:
@@ -175,8 +183,7 @@ class Router(Dialer, ABC):
     async def _dispatch(self, link: Link, frame: wire.Frame) -> None:
         message, fields, data = frame
         if message is wire.REJECTED:
-            if link is self.link:
-                await self.on_frame(link, frame)
+            link.has_rejected = True
             self._on_rejected(link, fields[0], fields[1], wire.text(data))
         elif message is wire.CLUSTER:
             self._on_cluster(link, fields, data)
@@ -254,6 +261,9 @@ class Router(Dialer, ABC):
             default=None,
         )
         if best and best is not target and not self.error:
+            # The other nodes may replace a hung leader before this client has noticed its silence.
+            if self.link and self.link.node_id != best.node_id:
+                self.on_node_lost(self.link)
             if target:
                 self._links.remove(target)
                 target.abort()

@@ -144,7 +144,6 @@ class Session(Router):
         self._window = min(window, self._max_window) if window > 0 else self._max_window
         self._on_pushed(pushed + self._push_offset)
         commands.rewind()
-        self._queries.charge_attempt()
         self._queries.rewind()
         self.waiting_since = self._probe_at = inf
         self.on_writable()
@@ -168,9 +167,9 @@ class Session(Router):
                 await self._slice.rest()
         elif message is wire.KEEP_ALIVE_ACK:
             self._on_pushed(fields[0] + self._push_offset)
-        elif message is wire.REJECTED:
-            # A node that can send the client away does not hang, so its queries use up no attempt.
-            self._queries.rewind()
+
+    def on_node_lost(self, link: Link) -> None:
+        self._queries.on_node_lost(link.replied_at, link.heard_at)
 
     async def _on_replies(
         self, link: Link, instance: int, kind: int, replies: list[tuple[int, bytes]]
@@ -187,7 +186,7 @@ class Session(Router):
                 break
             progress |= deliver(instance, kind, number, payload)
         if progress:
-            link.useful = True
+            link.useful, link.replied_at = True, monotonic()
             self.loop.call_soon(self._settle, self._replied)
 
     def _on_reply(self, instance: int, kind: int, sequence: int, payload: bytes) -> bool:

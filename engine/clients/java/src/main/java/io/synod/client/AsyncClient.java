@@ -104,7 +104,8 @@ public final class AsyncClient implements AutoCloseable {
   /**
    * Sends a query and waits for its result. An interrupt does not end the wait.
    *
-   * @throws QueryTimeoutException if no result arrived in time. It is safe to retry.
+   * @throws QueryTimeoutException if no result arrived in time, or the query may have stopped its
+   *     node.
    * @throws RejectedException if the state machine rejects the query, or this client is not
    *     authorised to send it.
    * @throws IllegalStateException if called on the client's own thread.

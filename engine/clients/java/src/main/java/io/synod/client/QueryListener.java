@@ -27,7 +27,7 @@ public interface QueryListener {
 
   /**
    * Called if the client gives up a query, because its {@linkplain ClientContext#queryTimeoutMs
-   * deadline} has passed or it may not be resent again. A later result is discarded. By default,
+   * deadline} has passed or it may have stopped its node. A later result is discarded. By default,
    * {@link SynodClient#poll} throws {@link QueryTimeoutException}.
    */
   default void onTimeout(final long number, final String reason) {

@@ -141,8 +141,8 @@ public final class SynodClient implements AutoCloseable {
   /**
    * Copies a query into the send buffer. The next {@link #poll} sends it, and its result goes to
    * the {@link QueryListener}. A query is not written to the log, and times out after {@link
-   * ClientContext#queryTimeoutMs}. It is resent after at most two failovers. Queries have their own
-   * in-flight window, of the same size as that of commands.
+   * ClientContext#queryTimeoutMs}. It is resent after a failover, unless it may have stopped its
+   * node. Queries have their own in-flight window, of the same size as that of commands.
    *
    * @return the query's positive number, one above that of the previous query; or {@link
    *     #NOT_CONNECTED}, {@link #BACK_PRESSURED} or {@link #WINDOW_FULL} if it was not accepted.
@@ -163,7 +163,8 @@ public final class SynodClient implements AutoCloseable {
    *
    * @param timeout the maximum time to wait, including the time to connect. It must be positive.
    * @return the result, from index 0 to the buffer's capacity. It is valid until the next query.
-   * @throws QueryTimeoutException if no result arrived in time. It is safe to retry.
+   * @throws QueryTimeoutException if no result arrived in time, or the query may have stopped its
+   *     node.
    * @throws RejectedException if the state machine rejects the query, or this client is not
    *     authorised to send it.
    * @throws SessionEndedException if the session has ended.

@@ -91,6 +91,11 @@ record Frame(int schema, int template, int version, String block, String rest) {
     return new Frame(schema, template, 9, block + "\377".repeat(11), rest + variable("later"));
   }
 
+  /** Returns true if this frame has the results or the rejections of queries. */
+  boolean isOfQueries() {
+    return template == REPLIES && (block.charAt(12) == 1 || block.charAt(12) == 2);
+  }
+
   /** Returns the number of the last of these {@link #replies}. */
   long lastNumber() {
     return wrap(block.getBytes(ISO_8859_1)).getLong() - 100;

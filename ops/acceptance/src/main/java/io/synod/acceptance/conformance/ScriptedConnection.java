@@ -130,8 +130,7 @@ final class ScriptedConnection {
   void sendReplies() {
     while (!cluster.isHolding() && !replies.isEmpty()) {
       final Frame frame = replies.remove(0);
-      final int kind = frame.block().charAt(12);
-      if (kind != 1 && kind != 2) {
+      if (!frame.isOfQueries()) {
         cluster.repliedThrough = Math.max(cluster.repliedThrough, frame.lastNumber());
       }
       send(frame);

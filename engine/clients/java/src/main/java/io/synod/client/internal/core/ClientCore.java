@@ -348,7 +348,7 @@ public final class ClientCore {
         return;
       }
       commands.onConnected(response);
-      queries.onConnected();
+      queries.rewind();
       if (!isClosed) {
         pushes.onConnected(response.ballot(), response.pushedThrough());
       }
@@ -376,10 +376,9 @@ public final class ClientCore {
       }
     }
 
-    /** A node that can send the client away does not hang, so its queries use up no attempt. */
     @Override
-    public void onRejected(final RejectCode code, final long latestEpoch, final String text) {
-      queries.rewind();
+    public void onNodeLost(final long repliedNs, final long heardNs) {
+      queries.onNodeLost(repliedNs, heardNs);
     }
 
     @Override

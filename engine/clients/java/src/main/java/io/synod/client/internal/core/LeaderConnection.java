@@ -36,6 +36,14 @@ final class LeaderConnection {
     /** A client with a higher epoch has resumed the session. */
     void onFenced(long latestEpoch);
 
+    /**
+     * The node that had admitted the client has failed or been replaced, and has not said so.
+     *
+     * @param repliedNs when the node last replied to a request.
+     * @param heardNs when the node was last audible.
+     */
+    void onNodeLost(long repliedNs, long heardNs);
+
     void onDisconnected(String reason);
 
     void onSessionEnded(String reason);
@@ -298,9 +306,9 @@ final class LeaderConnection {
       if (link.isRefused && !isPermanentlyRejected) {
         noteRejection(reason, areAllRefused());
       }
-      close(link, reason);
+      closeFailed(link, reason);
     } else if (link.isAuthenticated()) {
-      close(
+      closeFailed(
           link,
           "the " + (link == leader ? "leader" : "node") + " at " + link.endpoint + " is silent");
     } else {
@@ -315,7 +323,14 @@ final class LeaderConnection {
 
   private void onMalformed(final NodeLink link) {
     malformed++;
-    close(link, "the node at " + link.endpoint + " sent a malformed frame");
+    closeFailed(link, "the node at " + link.endpoint + " sent a malformed frame");
+  }
+
+  private void closeFailed(final NodeLink link, final String reason) {
+    if (link == leader) {
+      listener.onNodeLost(link.repliedNs(), link.heardNs());
+    }
+    close(link, reason);
   }
 
   /**
@@ -550,6 +565,10 @@ final class LeaderConnection {
         link.close(nowNs);
         return;
       }
+      if (leader != null && leader.nodeId != link.nodeId) {
+        // The other nodes may replace a hung leader before this client has noticed its silence.
+        listener.onNodeLost(leader.repliedNs(), leader.heardNs());
+      }
       leader = link;
       connectionCount++;
       isPermanentlyRejected = false;
@@ -561,9 +580,6 @@ final class LeaderConnection {
     @Override
     public void onRejected(final RejectCode code, final long latestEpoch, final String text) {
       final String reason = "the node at " + link.endpoint + " rejected the client: " + text;
-      if (link == leader) {
-        listener.onRejected(code, latestEpoch, text);
-      }
       // Before Connect, a denial may be due to this node's configuration alone.
       link.isRefused = code == RejectCode.NOT_AUTHENTICATED;
       final boolean isRefusal = link.isRefused && (link.awaitsAdmission || areAllRefused());
@@ -594,6 +610,7 @@ final class LeaderConnection {
         final int offset,
         final int replyLength) {
       if (link == leader && takesReply()) {
+        link.onReply(nowNs);
         listener.onReply(kind, number, instance, buffer, offset, replyLength);
       }
     }

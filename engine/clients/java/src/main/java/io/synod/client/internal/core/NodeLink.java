@@ -54,6 +54,7 @@ final class NodeLink {
   private long openedNs;
   private long sentNs;
   private long heardNs;
+  private long repliedNs;
   private long quietSinceNs;
   private long keepAliveNs;
   private boolean awaitsAnswer;
@@ -127,6 +128,7 @@ final class NodeLink {
   void onOpened(final FrameChannel opened, final long nowNs) {
     channel = opened;
     openedNs = nowNs;
+    repliedNs = nowNs;
     if (failures == 0) {
       downNs = nowNs;
     }
@@ -153,6 +155,19 @@ final class NodeLink {
     heardNs = nowNs;
     quietSinceNs = nowNs;
     awaitsAnswer = false;
+  }
+
+  long heardNs() {
+    return heardNs;
+  }
+
+  void onReply(final long nowNs) {
+    repliedNs = nowNs;
+  }
+
+  /** Returns the time of the last reply to a request, or else of the connection's start. */
+  long repliedNs() {
+    return repliedNs;
   }
 
   void onSent(final long nowNs) {

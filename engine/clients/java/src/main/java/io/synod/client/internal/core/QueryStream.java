@@ -4,16 +4,25 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.QueryListener;
 import io.synod.net.protocol.FrameChannel;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
  * Numbers and buffers queries, and sends them on every new connection until they have a result or
  * time out. A query changes nothing, so two nodes may execute it. It may however be the reason why
- * a node was lost, so it is not resent indefinitely.
+ * a node was lost, so {@link #onNodeLost} keeps it from stopping one node after another.
  */
 final class QueryStream extends Retransmitter {
-  private static final int MAX_ATTEMPTS = 3;
+  /** A query that has waited this long for an audible node may have hung that node. */
+  private static final long SUSPECT_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final String SUSPECT =
+      "the query is not resent, because it may have stopped its node, which was lost after the"
+          + " query had waited there for a second; read that node's log before you retry";
+  private static final String LOST_TWICE =
+      "the query is not resent, because it may have stopped its nodes: it was in flight on two"
+          + " that were lost; read their logs before you retry";
 
   /** Keeps the difference of two deadlines from overflowing. */
   private static final long MAX_TIMEOUT_NS = Long.MAX_VALUE / 4;
@@ -21,7 +30,11 @@ final class QueryStream extends Retransmitter {
   private static final class Query {
     ReadConsistency consistency;
     long deadlineNs;
-    int attemptsLeft;
+    long sentNs;
+    boolean hasLostNode;
+
+    /** Why the query is given up before its deadline, or null. */
+    String failure;
   }
 
   private final QueryListener listener;
@@ -76,7 +89,8 @@ final class QueryStream extends Retransmitter {
     }
     final Query query = query(inFlight.next());
     query.consistency = consistency;
-    query.attemptsLeft = MAX_ATTEMPTS;
+    query.hasLostNode = false;
+    query.failure = null;
     expireAt(query, clock.nanoTime() + Math.min(timeoutNs, MAX_TIMEOUT_NS));
     return inFlight.add(buffer, offset, length);
   }
@@ -85,18 +99,25 @@ final class QueryStream extends Retransmitter {
     inFlight.complete(number);
   }
 
-  /** Charges an attempt to the queries that the previous connection left unanswered. */
-  void onConnected() {
+  /**
+   * Gives up the queries that may be the reason why their node was lost.
+   *
+   * @param repliedNs when the node last replied to any request. It did not hang before then.
+   * @param heardNs when the node was last audible.
+   */
+  void onNodeLost(final long repliedNs, final long heardNs) {
     if (inFlight == null) {
       return;
     }
     for (long number = inFlight.first(); number < nextToSend(); number++) {
       final Query query = query(number);
-      if (--query.attemptsLeft == 0) {
-        expireAt(query, connection.polledNs());
+      if (Math.min(heardNs - query.sentNs, heardNs - repliedNs) >= SUSPECT_WAIT_NS) {
+        giveUp(query, SUSPECT);
+      } else if (query.hasLostNode) {
+        giveUp(query, LOST_TWICE);
       }
+      query.hasLostNode = true;
     }
-    rewind();
   }
 
   /** Makes all queries count as unsent. */
@@ -169,7 +190,16 @@ final class QueryStream extends Retransmitter {
       final long end,
       final int offset,
       final int length) {
+    final long nowNs = clock.nanoTime();
+    for (long number = first; number < end; number++) {
+      query(number).sentNs = nowNs;
+    }
     publisher.queries(channel, first, query(first).consistency, inFlight.buffer(), offset, length);
+  }
+
+  private void giveUp(final Query query, final String reason) {
+    query.failure = reason;
+    expireAt(query, connection.polledNs());
   }
 
   private void expireAt(final Query query, final long deadlineNs) {
@@ -180,8 +210,8 @@ final class QueryStream extends Retransmitter {
   }
 
   private String describeTimeout(final Query query) {
-    if (query.attemptsLeft <= 0) {
-      return "the query is not resent, because it was in flight on three lost connections";
+    if (query.failure != null) {
+      return query.failure;
     }
     return connection.isConnected()
         ? "queryTimeoutMs has passed; the node could not confirm that it is up to date, or is busy"

@@ -364,13 +364,69 @@ class ClientCoreTest {
   }
 
   @Test
-  void shouldSendAQueryToAtMostThreeLeaders() {
+  void shouldResendAQueryOnceIfItsNodeIsLost() {
+    start("a:1").lead(1);
+    query();
+    nodes.get("a:1").stream.close();
+    run(350);
+    final Node second = nodes.get("a:1").lead(1);
+    assertTrue(second.received.contains("Queries"));
+    second.stream.close();
+    assertGivenUp("in flight on two", () -> run(10));
+  }
+
+  @Test
+  void shouldNotResendAQueryThatHasWaitedForAnAudibleNode() {
     final Node leader = start("a:1").lead(1);
     query();
-    leader.name(1, 11).admit(11).name(1, 12).admit(12).name(1, 13);
-    assertThrows(QueryTimeoutException.class, () -> leader.admit(13));
+    leader.stall(1100);
+    assertGivenUp("for a second", () -> run(1000));
+  }
+
+  @Test
+  void shouldNotResendAQueryIfItsHungLeaderIsReplacedBeforeItsTimeout() {
+    final Node leader = start("a:1").lead(1);
+    run(500);
+    final Node next = nodes.get("b:1").accept(2);
+    query();
+    leader.stall(1100);
+    assertGivenUp("for a second", () -> next.name(2, 11).admit(11));
     run(10);
-    assertEquals(3, Collections.frequency(leader.received, "Queries"));
+    assertFalse(next.received.contains("Queries"));
+  }
+
+  @Test
+  void shouldNotBlameAQueryForTheTimeWithoutALeader() {
+    final Node leader = start("a:1").lead(1);
+    final long number = query();
+    leader.name(0, 0);
+    run(3000);
+    leader.name(1, 11).admit(11).stall(100).stream.close();
+    run(350);
+    nodes.get("a:1").lead(1).reply(ReplyKind.QUERY, number);
+    assertEquals(List.of(number), answered);
+  }
+
+  @Test
+  void shouldNotBlameAQueryWhileItsNodeRepliesToOthers() {
+    final Node leader = start("a:1").lead(1);
+    final long first = query();
+    final long second = query();
+    leader.stall(2000).reply(ReplyKind.QUERY, first).stall(500).stream.close();
+    run(350);
+    nodes.get("a:1").lead(1).reply(ReplyKind.QUERY, second);
+    assertEquals(List.of(first, second), answered);
+  }
+
+  @Test
+  void shouldResendAQueryAfterEveryChangeOfLeaderThatItsNodeAnnounces() {
+    final Node leader = start("a:1").lead(1);
+    final long number = query();
+    for (int ballot = 11; ballot < 15; ballot++) {
+      leader.stall(1100).name(1, ballot).admit(ballot);
+    }
+    leader.reply(ReplyKind.QUERY, number);
+    assertEquals(List.of(number), answered);
   }
 
   @Test
@@ -498,6 +554,11 @@ class ClientCoreTest {
     run(16);
     assertEquals(16, answered.size());
     assertFalse(leader.received.contains("Queries"));
+  }
+
+  private static void assertGivenUp(final String cause, final Runnable action) {
+    final String message = assertThrows(QueryTimeoutException.class, action::run).getMessage();
+    assertTrue(message.contains("may have stopped") && message.contains(cause), message);
   }
 
   private long query() {
