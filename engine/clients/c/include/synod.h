@@ -230,6 +230,16 @@ SYNOD_API int synod_client_query(synod_client_t *client, synod_consistency_t con
                                  uint32_t timeout_ms);
 
 /**
+ * Like synod_client_query with SYNOD_STALE, but the node holds the query until it has applied an
+ * instance. The query fails with SYNOD_E_REJECTED if the cluster has not reached that instance.
+ *
+ * @param min_instance the instance of a reply that the result must reflect, or 0 for any.
+ */
+SYNOD_API int synod_client_stale_query(synod_client_t *client, int64_t min_instance,
+                                       const void *data, size_t length, uint64_t tag,
+                                       uint32_t timeout_ms);
+
+/**
  * Sends the new requests, runs the callbacks, and maintains the connections. The session expires if
  * the client is not polled for the cluster's `session.timeout.ms`. If the callbacks take more than
  * about 50 ms, the remaining ones wait for the next poll.

@@ -168,6 +168,13 @@ public:
                                               detail::to_timeout(timeout)));
     }
 
+    [[nodiscard]] bool stale_query(int64_t min_instance, std::string_view data, uint64_t tag = 0,
+                                   milliseconds timeout = {})
+    {
+        return is_accepted(synod_client_stale_query(get(), min_instance, data.data(), data.size(),
+                                                    tag, detail::to_timeout(timeout)));
+    }
+
     int poll() { return polled(synod_client_poll(get())); }
 
     int wait(milliseconds timeout = milliseconds(-1))

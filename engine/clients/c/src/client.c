@@ -145,10 +145,10 @@ int synod_client_command(synod_client_t *client, const void *data, size_t length
     return synod_client_commit(client, length, tag, timeout_ms);
 }
 
-int synod_client_query(synod_client_t *client, synod_consistency_t consistency, const void *data,
-                       size_t length, uint64_t tag, uint32_t timeout_ms)
+static int add_query(synod_client_t *client, synod_consistency_t consistency, int64_t min_instance,
+                     const void *data, size_t length, uint64_t tag, uint32_t timeout_ms)
 {
-    if (consistency < SYNOD_LINEARIZABLE || consistency > SYNOD_STALE)
+    if (consistency < SYNOD_LINEARIZABLE || consistency > SYNOD_STALE || min_instance < 0)
         return SYNOD_E_INVALID;
     void *buffer;
     int result = claim(client, &client->queries, length, &buffer);
@@ -160,8 +160,23 @@ int synod_client_query(synod_client_t *client, synod_consistency_t consistency, 
     struct request *query = synod_queue_commit(&client->queries, length, tag, timeout_ms);
     query->number = client->queries.end - 1;
     query->consistency = consistency;
+    query->min_instance = min_instance;
     client->pending++;
     return 0;
+}
+
+int synod_client_query(synod_client_t *client, synod_consistency_t consistency, const void *data,
+                       size_t length, uint64_t tag, uint32_t timeout_ms)
+{
+    return add_query(client, consistency, 0, data, length, tag, timeout_ms);
+}
+
+int synod_client_stale_query(synod_client_t *client, int64_t min_instance, const void *data,
+                             size_t length, uint64_t tag, uint32_t timeout_ms)
+{
+    /* A node of release 0.1 ignores the instance, but its linearizable result is recent enough. */
+    synod_consistency_t consistency = min_instance > 0 ? SYNOD_LINEARIZABLE : SYNOD_STALE;
+    return add_query(client, consistency, min_instance, data, length, tag, timeout_ms);
 }
 
 int synod_client_poll(synod_client_t *client)

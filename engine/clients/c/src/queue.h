@@ -22,7 +22,7 @@ struct request {
     synod_consistency_t consistency; /* 0 for a command. */
     /* The remaining fields are those of a query. */
     bool has_lost_node;
-    int64_t sent_ns;
+    int64_t min_instance, sent_ns;
     const char *failure; /* Why it is given up before its deadline, or NULL. */
 };
 

@@ -8,8 +8,8 @@
 /* Requests may share a frame up to this many bytes. */
 #define BATCH_LENGTH 16384
 
-/* What precedes the requests in a frame. Commands and Queries have the same block length. */
-#define BATCH_OVERHEAD (LENGTH_SIZE + HEADER_SIZE + 16)
+/* What precedes the requests in a frame. Queries has a longer block than Commands. */
+#define BATCH_OVERHEAD (LENGTH_SIZE + HEADER_SIZE + 24)
 
 /* Requests leave this much of the output buffer to the other messages. */
 #define RESERVED_ROOM 256
@@ -158,7 +158,8 @@ static size_t take_batch(synod_client_t *client, struct queue *queue)
         struct request *request = queue_at(queue, queue->unsent);
         if (size > 0 && (size + request_size(request->length) > BATCH_LENGTH ||
                          request->offset != first->offset + size ||
-                         request->consistency != first->consistency || !is_fit(client, request) ||
+                         request->consistency != first->consistency ||
+                         request->min_instance != first->min_instance || !is_fit(client, request) ||
                          !has_room(client, request, size)))
             break;
         if (request->number == 0)
@@ -179,6 +180,7 @@ static void send_batch(synod_client_t *client, struct queue *queue)
     if (is_query(first) && ENCODE(session_queries, &queries, conn, size)) {
         session_queries_set_number(&queries, first->number);
         session_queries_set_kind(&queries, (enum session_queryConsistency)first->consistency);
+        session_queries_set_minInstance(&queries, first->min_instance);
     } else if (ENCODE(session_commands, &commands, conn, size)) {
         session_commands_set_sequence(&commands, first->number);
         session_commands_set_confirmedThrough(&commands, client->confirmed_through);
@@ -276,7 +278,14 @@ static bool on_result(synod_client_t *client, int64_t number, synod_reply_t repl
     if (number < queue->first || number >= queue->end ||
         queue_at(queue, number)->state != REQUEST_PENDING)
         return false;
-    complete(client, queue_at(queue, number), reply);
+    struct request *query = queue_at(queue, number);
+    /* Only a node of release 0.1 answers instead of rejecting the query itself. */
+    if (reply.status == SYNOD_OK && query->min_instance > 0 && reply.instance < query->min_instance)
+        fail(client, query, SYNOD_E_REJECTED,
+             "the cluster has not reached min_instance; name the instance of a reply from this "
+             "cluster");
+    else
+        complete(client, query, reply);
     return true;
 }
 

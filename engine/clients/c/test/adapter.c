@@ -14,6 +14,7 @@
 struct request {
     struct request *next;
     synod_consistency_t consistency; /* 0 for a command. */
+    int64_t min_instance;            /* 0 for none. */
     int64_t deadline_ns;             /* INT64_MAX for none. */
     char *id;
     size_t length;
@@ -211,6 +212,8 @@ static void enqueue(struct backlog *backlog, char *line, bool is_query)
         request->consistency = strcmp(consistency, "stale") == 0   ? SYNOD_STALE
                                : strcmp(consistency, "lease") == 0 ? SYNOD_LEASE
                                                                    : SYNOD_LINEARIZABLE;
+    if (is_query && strncmp(consistency, "stale:", 6) == 0)
+        request->min_instance = strtoll(consistency + 6, NULL, 10);
     request->deadline_ns = timeout_ms ? now_ns() + timeout_ms * MS : INT64_MAX;
     request->length = parse_bytes(line, request->data, length);
     request->id = strcpy(request->data + length, id);
@@ -254,6 +257,18 @@ static void expire(struct adapter *adapter, struct backlog *backlog, int64_t lim
     }
 }
 
+static int offer(synod_client_t *client, const struct request *request, uint64_t tag,
+                 uint32_t timeout_ms)
+{
+    if (request->min_instance)
+        return synod_client_stale_query(client, request->min_instance, request->data,
+                                        request->length, tag, timeout_ms);
+    if (request->consistency)
+        return synod_client_query(client, request->consistency, request->data, request->length, tag,
+                                  timeout_ms);
+    return synod_client_command(client, request->data, request->length, tag, timeout_ms);
+}
+
 static void submit(struct adapter *adapter, struct backlog *backlog)
 {
     int64_t now = now_ns();
@@ -264,11 +279,7 @@ static void submit(struct adapter *adapter, struct backlog *backlog)
         uint32_t timeout_ms = request->deadline_ns == INT64_MAX
                                   ? 0
                                   : (uint32_t)((request->deadline_ns - now + MS - 1) / MS);
-        int result = request->consistency
-                         ? synod_client_query(adapter->client, request->consistency, request->data,
-                                              request->length, tag, timeout_ms)
-                         : synod_client_command(adapter->client, request->data, request->length,
-                                                tag, timeout_ms);
+        int result = offer(adapter->client, request, tag, timeout_ms);
         if (result == SYNOD_E_FULL)
             return;
         unlink_request(backlog, &backlog->head);

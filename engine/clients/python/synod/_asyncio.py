@@ -19,10 +19,19 @@ class Pending(asyncio.Future[Reply]):
     applied. The outcome of one that is cancelled later is unknown.
     """
 
-    __slots__ = "sequence", "_payload", "_kind", "_deadline", "_sent_at", "_has_lost_node"
+    __slots__ = (
+        "sequence",
+        "_payload",
+        "_kind",
+        "_min_instance",
+        "_deadline",
+        "_sent_at",
+        "_has_lost_node",
+    )
     sequence: int
     _payload: bytes
     _kind: int
+    _min_instance: int
     _deadline: float
     _sent_at: float
     _has_lost_node: bool
@@ -121,14 +130,24 @@ class AsyncClient(BaseClient):
         payload: Payload,
         consistency: Consistency = "linearizable",
         *,
+        min_instance: int = 0,
         timeout: float | None = None,
     ) -> Pending:
         """Sends a query. Its future can fail with QueryTimeoutError or RejectedError.
 
         `timeout` is in seconds, and None means the `query_timeout` of the Config.
+
+        A stale query waits until its node has applied `min_instance`, such as the `instance` of a
+        Reply. It is rejected if the cluster has not reached that instance.
         """
         request = Pending(loop=self._session.loop)
-        prepare(request, payload, consistency or "linearizable", self._query_timeout(timeout))
+        prepare(
+            request,
+            payload,
+            consistency or "linearizable",
+            self._query_timeout(timeout),
+            min_instance,
+        )
         self._session.submit(request)
         return request
 

@@ -37,6 +37,7 @@ class _Request(Future[Reply]):
     sequence: int
     _payload: bytes
     _kind: int
+    _min_instance: int
     _deadline: float
     _sent_at: float
     _has_lost_node: bool
@@ -149,10 +150,17 @@ class Client(BaseClient):
         payload: Payload,
         consistency: Consistency = "linearizable",
         *,
+        min_instance: int = 0,
         timeout: float | None = None,
     ) -> Reply:
-        """Sends a query and waits for its result. Raises QueryTimeoutError or RejectedError."""
-        return self._call(payload, consistency or "linearizable", self._query_timeout(timeout))
+        """Sends a query and waits for its result. Raises QueryTimeoutError or RejectedError.
+
+        A stale query waits until its node has applied `min_instance`, such as the `instance` of a
+        Reply. It is rejected if the cluster has not reached that instance.
+        """
+        return self._call(
+            payload, consistency or "linearizable", self._query_timeout(timeout), min_instance
+        )
 
     def submit(self, payload: Payload, *, timeout: float | None = DEFAULT_TIMEOUT) -> Future[Reply]:
         """Sends a command without waiting. Its future can be cancelled only until it is sent."""
@@ -163,10 +171,13 @@ class Client(BaseClient):
         payload: Payload,
         consistency: Consistency = "linearizable",
         *,
+        min_instance: int = 0,
         timeout: float | None = None,
     ) -> Future[Reply]:
         """Sends a query without waiting."""
-        return self._submit(payload, consistency or "linearizable", self._query_timeout(timeout))
+        return self._submit(
+            payload, consistency or "linearizable", self._query_timeout(timeout), min_instance
+        )
 
     def pushes(self) -> Iterator[Push | MissedPushes]:
         """Iterates until the client is closed. Pushes beyond 64 MiB of unread ones are missed."""
@@ -194,20 +205,30 @@ class Client(BaseClient):
     def __exit__(self, *exc_info: object) -> None:
         self.close()
 
-    def _call(self, payload: Payload, kind: Consistency | None, timeout: float | None) -> Reply:
+    def _call(
+        self,
+        payload: Payload,
+        kind: Consistency | None,
+        timeout: float | None,
+        min_instance: int = 0,
+    ) -> Reply:
         self._worker.check_thread()
-        request = self._submit(payload, kind, timeout)
+        request = self._submit(payload, kind, timeout, min_instance)
         try:
             return request.result()
         finally:
             request.cancel()  # After a KeyboardInterrupt, this withdraws an unsent command.
 
     def _submit(
-        self, payload: Payload, kind: Consistency | None, timeout: float | None
+        self,
+        payload: Payload,
+        kind: Consistency | None,
+        timeout: float | None,
+        min_instance: int = 0,
     ) -> _Request:
         self._worker.check_process()
         request = _Request()
-        prepare(request, payload, kind, timeout)
+        prepare(request, payload, kind, timeout, min_instance)
         with self._worker.lock:
             if self._worker.closed:
                 fail(request, "the client is closed", ClosedError("the client is closed"))

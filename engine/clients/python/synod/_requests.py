@@ -35,6 +35,7 @@ class Request(Protocol):
     sequence: int  # It is 0 as long as the request can be withdrawn.
     _payload: bytes
     _kind: int  # It is 0 for a command.
+    _min_instance: int  # The lowest instance that a query accepts, or 0.
     _deadline: float
     _sent_at: float  # When the current connection carried the request, or infinity.
     _has_lost_node: bool  # Whether a node was lost while it had this query.
@@ -53,16 +54,26 @@ class Request(Protocol):
 
 
 def prepare(
-    request: Request, payload: Payload, consistency: Consistency | None, timeout: float | None
+    request: Request,
+    payload: Payload,
+    consistency: Consistency | None,
+    timeout: float | None,
+    min_instance: int = 0,
 ) -> None:
     """Fills in a command, or a query if there is a consistency."""
     if consistency not in _KINDS:
         raise ValueError(f"the consistency is linearizable, lease or stale, not {consistency!r}")
+    if not isinstance(min_instance, int) or not 0 <= min_instance < 2**63:
+        raise ValueError(f"min_instance must be the instance of a reply, not {min_instance!r}")
+    if min_instance and consistency != "stale":
+        raise ValueError('only a query with the consistency "stale" takes min_instance')
     request.sequence = 0
     request._sent_at = math.inf
     request._has_lost_node = False
     request._payload = payload if type(payload) is bytes else bytes(memoryview(payload))
-    request._kind = _KINDS[consistency]
+    # A node of release 0.1 ignores the instance, but its linearizable result is recent enough.
+    request._kind = _KINDS["linearizable" if min_instance else consistency]
+    request._min_instance = min_instance
     request._deadline = math.inf if timeout is None else monotonic() + timeout
 
 
@@ -130,7 +141,9 @@ class Lane:
         """Returns the frames of about 256 KiB of requests, with numbers up to `last`."""
         frames = []
         run: list[bytes] = []
-        size = first = kind = 0
+        size = first = 0
+        fields: tuple[int, ...] = ()
+        command_fields = (confirmed,)
         unwritten, now = self._unwritten, monotonic()
         while size < _WRITE_LENGTH and (unwritten or self._admit(last, max_length)):
             if unwritten[0].sequence > last:
@@ -138,16 +151,17 @@ class Lane:
             request = unwritten.popleft()
             if request.sequence not in self.in_flight:
                 continue
-            if run and (request.sequence != first + len(run) or request._kind != kind):
-                frames.append(wire.encode_requests(self._message, first, kind or confirmed, run))
+            own = (request._kind, request._min_instance) if request._kind else command_fields
+            if run and (request.sequence != first + len(run) or own != fields):
+                frames.append(wire.encode_requests(self._message, first, fields, run))
                 run = []
             if not run:
-                first, kind = request.sequence, request._kind
+                first, fields = request.sequence, own
             request._sent_at = now
             run.append(request._payload)
             size += len(request._payload) + 8
         if run:
-            frames.append(wire.encode_requests(self._message, first, kind or confirmed, run))
+            frames.append(wire.encode_requests(self._message, first, fields, run))
         return b"".join(frames)
 
     def expire(self, now: float, why: str, cause: SynodError | None = None) -> float:

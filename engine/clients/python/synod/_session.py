@@ -208,10 +208,15 @@ class Session(Router):
     def _on_result(self, instance: int, kind: int, number: int, payload: bytes) -> bool:
         request = self._queries.in_flight.pop(number, None)
         if request and request._claim():
-            if kind == _ANSWERED:
-                request.set_result(Reply(payload, instance, 0))
-            else:
+            if kind != _ANSWERED:
                 request.set_exception(_error(kind, payload))
+            elif instance < request._min_instance:
+                # Only a node of release 0.1 answers instead of rejecting the query itself.
+                why = f"the cluster has not reached instance {request._min_instance}"
+                remedy = "name the instance of a reply from this cluster"
+                request.set_exception(RejectedError(f"{why}, but only {instance}; {remedy}"))
+            else:
+                request.set_result(Reply(payload, instance, 0))
         return request is not None
 
     def _on_pushed(self, through: int) -> None:

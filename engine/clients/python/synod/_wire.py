@@ -15,7 +15,7 @@ MAX_BATCH_LENGTH = 16_384
 
 GREETING = Struct("<4sBBHqq")
 _HEADER = Struct("<iHHHH")
-_SCHEMA_VERSIONS = {7002: 0, 7005: 1}
+_SCHEMA_VERSIONS = {7002: 1, 7005: 1}
 _LENGTH = Struct("<I")
 _REQUEST = Struct("<ii")
 _REPLY = Struct("<qi")
@@ -49,7 +49,7 @@ class Message:
 AUTHENTICATE = Message(7002, 1, "", variable=True)
 CONNECT = Message(7002, 2, "QQqqiB")
 COMMANDS = Message(7002, 3, "qq")
-QUERIES = Message(7002, 4, "qB7x")
+QUERIES = Message(7002, 4, "qB7xq")
 KEEP_ALIVE = Message(7002, 5, "")
 DISCONNECT = Message(7002, 6, "")
 CLUSTER = Message(7002, 12, "iiH", variable=True)
@@ -104,8 +104,10 @@ def take_frame(buffer: bytearray, service: int) -> Frame | None:
     return None
 
 
-def encode_requests(message: Message, first: int, field: int, payloads: Sequence[bytes]) -> bytes:
-    """Packs consecutive requests into frames. `field` is the message's second field."""
+def encode_requests(
+    message: Message, first: int, fields: Sequence[int], payloads: Sequence[bytes]
+) -> bytes:
+    """Packs consecutive requests into frames. `fields` follow the number in each frame."""
     frames: list[bytes] = []
     parts: list[bytes] = []
     size = 0
@@ -113,12 +115,12 @@ def encode_requests(message: Message, first: int, field: int, payloads: Sequence
         length = len(payload)
         padded = (length + 15) & ~7
         if parts and size + padded > MAX_BATCH_LENGTH:
-            frames.append(message.encode(first, field, data=b"".join(parts)))
+            frames.append(message.encode(first, *fields, data=b"".join(parts)))
             first += len(parts) // 3
             parts, size = [], 0
         parts += _REQUEST.pack(length, 2), payload, _PADDING[length & 7]
         size += padded
-    frames.append(message.encode(first, field, data=b"".join(parts)))
+    frames.append(message.encode(first, *fields, data=b"".join(parts)))
     return b"".join(frames)
 
 

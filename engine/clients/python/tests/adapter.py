@@ -131,7 +131,9 @@ class Adapter:
         if verb == "command":
             future = self.client.command(payload, timeout=timeout)
         else:
-            future = self.client.query(payload, cast(synod.Consistency, args[0]), timeout=timeout)
+            kind, _, lowest = args[0].partition(":")
+            consistency, instance = cast(synod.Consistency, kind), int(lowest or 0)
+            future = self.client.query(payload, consistency, min_instance=instance, timeout=timeout)
         future.add_done_callback(partial(report, request_id, self.delay))
 
     async def subscribe(self, directory: str, start: int, words: list[str]) -> None:

@@ -31,6 +31,14 @@ def test_a_future_can_be_cancelled_only_until_it_is_sent(node):
         client.detach()
 
 
+@pytest.mark.parametrize("consistency, instance", [("lease", 1), ("stale", -1), ("stale", None)])
+def test_an_invalid_lowest_instance_is_refused(node, consistency, instance):
+    with synod.Client(node.config) as client:
+        with pytest.raises(ValueError, match="min_instance"):
+            client.query(b"", consistency, min_instance=instance)
+        client.detach()
+
+
 def test_cancelling_a_task_withdraws_only_an_unsent_command(node):
     async def wait(future):
         await future

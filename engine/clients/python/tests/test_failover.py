@@ -94,7 +94,7 @@ def test_a_backlog_does_not_hide_a_silent_leader(node):
 
 @pytest.mark.parametrize("cause", ["deadline", "attempts", "length"])
 def test_slow_callbacks_of_failed_requests_do_not_block_a_failover(node, monkeypatch, cause):
-    monkeypatch.setattr(_requests, "_MAX_QUERY_ATTEMPTS", 1)
+    monkeypatch.setattr(_requests, "_SUSPECT_WAIT", -PATIENCE)
     payload = bytes(2 << 20 if cause == "length" else 0)
     errors, delay = [], 0.02
 

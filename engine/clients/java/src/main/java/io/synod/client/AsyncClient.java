@@ -98,7 +98,7 @@ public final class AsyncClient implements AutoCloseable {
       final int length,
       final ReadConsistency consistency,
       final Duration timeout) {
-    return loop.submit(Request.query(buffer, offset, length, consistency, timeout));
+    return loop.submit(Request.query(buffer, offset, length, consistency, 0, timeout));
   }
 
   /**
@@ -116,7 +116,46 @@ public final class AsyncClient implements AutoCloseable {
       final int length,
       final ReadConsistency consistency,
       final Duration timeout) {
-    return loop.await(Request.query(buffer, offset, length, consistency, timeout));
+    return loop.await(Request.query(buffer, offset, length, consistency, 0, timeout));
+  }
+
+  /** Sends a query like {@link #staleQuery}, but without blocking. */
+  public CompletableFuture<QueryResult> staleQueryAsync(
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final long minInstance,
+      final Duration timeout) {
+    return loop.submit(
+        Request.query(buffer, offset, length, ReadConsistency.STALE, minInstance, timeout));
+  }
+
+  /**
+   * Like {@link #query} with {@link ReadConsistency#STALE}, but the node holds the query until it
+   * has applied an instance.
+   *
+   * @param minInstance the lowest log instance that the result may reflect, such as {@link
+   *     #lastReplyInstance} of the client that has written, or 0 for any.
+   * @throws RejectedException also if the cluster has not reached that instance.
+   * @throws IllegalArgumentException if the instance is negative.
+   */
+  public QueryResult staleQuery(
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final long minInstance,
+      final Duration timeout) {
+    return loop.await(
+        Request.query(buffer, offset, length, ReadConsistency.STALE, minInstance, timeout));
+  }
+
+  /**
+   * Returns the highest log instance that a reply to one of this client's commands has named, or 0.
+   * Pass it to {@link #staleQuery} of any client to read these writes. It does not cover a command
+   * whose reply was evicted or too long.
+   */
+  public long lastReplyInstance() {
+    return loop.lastReplyInstance();
   }
 
   /** Returns true if the leader, or any node for a read-only client, has admitted this client. */

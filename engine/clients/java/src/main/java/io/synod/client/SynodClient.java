@@ -175,10 +175,50 @@ public final class SynodClient implements AutoCloseable {
       final int length,
       final ReadConsistency consistency,
       final Duration timeout) {
-    return calls.query(buffer, offset, length, consistency, timeout);
+    return calls.query(buffer, offset, length, consistency, 0, timeout);
   }
 
-  /** Returns the last log instance that the most recent result of {@link #query} reflects. */
+  /**
+   * Like {@link #offerQuery} with {@link ReadConsistency#STALE}, but the node holds the query until
+   * it has applied an instance. The query is rejected if the cluster has not reached that instance.
+   *
+   * @param minInstance the lowest log instance that the result may reflect, such as {@link
+   *     #lastReplyInstance} of the client that has written, or 0 for any.
+   * @throws IllegalArgumentException if the instance is negative.
+   */
+  public long offerStaleQuery(
+      final DirectBuffer buffer, final int offset, final int length, final long minInstance) {
+    return core.offerStaleQuery(buffer, offset, length, minInstance);
+  }
+
+  /**
+   * Like {@link #query} with {@link ReadConsistency#STALE}, but the node holds the query until it
+   * has applied an instance.
+   *
+   * @param minInstance the lowest log instance that the result may reflect, such as {@link
+   *     #lastReplyInstance} of the client that has written, or 0 for any.
+   * @throws RejectedException also if the cluster has not reached that instance.
+   * @throws IllegalArgumentException if the instance is negative.
+   */
+  public DirectBuffer staleQuery(
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final long minInstance,
+      final Duration timeout) {
+    return calls.query(buffer, offset, length, ReadConsistency.STALE, minInstance, timeout);
+  }
+
+  /**
+   * Returns the highest log instance that a reply to one of this client's commands has named, or 0.
+   * Pass it to {@link #staleQuery} of any client to read these writes. It does not cover a command
+   * whose reply was evicted or too long.
+   */
+  public long lastReplyInstance() {
+    return core.lastReplyInstance();
+  }
+
+  /** Returns the last log instance that the most recent result of a blocking query reflects. */
   public long lastQueryInstance() {
     return calls.lastQueryInstance();
   }

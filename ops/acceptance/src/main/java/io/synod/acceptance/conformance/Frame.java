@@ -23,7 +23,7 @@ record Frame(int schema, int template, int version, String block, String rest) {
   static final int EVENT = 6;
 
   static Frame session(final int template, final String rest, final Object... fixed) {
-    return new Frame(SESSION, template, 0, pack(fixed), rest);
+    return new Frame(SESSION, template, 1, pack(fixed), rest);
   }
 
   static Frame feed(final int template, final String rest, final Object... fixed) {

@@ -43,7 +43,8 @@ public final class JavaAdapter implements Callable<Integer> {
   private static final String END = "end-of-input";
 
   /** A command if the consistency is null, and otherwise a query. */
-  private record Request(String id, long deadlineNs, ReadConsistency consistency, byte[] bytes) {}
+  private record Request(
+      String id, long deadlineNs, ReadConsistency consistency, long minInstance, byte[] bytes) {}
 
   private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private final Deque<Request> waitingCommands = new ArrayDeque<>();
@@ -95,10 +96,8 @@ public final class JavaAdapter implements Callable<Integer> {
   private boolean execute(final String[] words) {
     switch (words[0]) {
       case "connect", "subscribe" -> open(words);
-      case "command" -> waitingCommands.add(request(words, null));
-      case "query" ->
-          waitingQueries.add(
-              request(words, ReadConsistency.valueOf(words[3].toUpperCase(Locale.ROOT))));
+      case "command" -> waitingCommands.add(request(words, null, 0));
+      case "query" -> waitingQueries.add(query(words));
       case "probes" -> out.println("probes " + (client == null ? 0 : client.tailLossProbes()));
       case "detach", "close", END -> {
         exit(words[0]);
@@ -121,10 +120,18 @@ public final class JavaAdapter implements Callable<Integer> {
     }
   }
 
-  private static Request request(final String[] words, final ReadConsistency consistency) {
+  private static Request query(final String[] words) {
+    final String[] kind = words[3].toUpperCase(Locale.ROOT).split(":", 2);
+    return request(
+        words, ReadConsistency.valueOf(kind[0]), kind.length == 1 ? 0 : Long.parseLong(kind[1]));
+  }
+
+  private static Request request(
+      final String[] words, final ReadConsistency consistency, final long minInstance) {
     final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[2]));
     final long deadlineNs = System.nanoTime() + (timeoutNs == 0 ? Long.MAX_VALUE / 2 : timeoutNs);
-    return new Request(words[1], deadlineNs, consistency, Adapter.bytes(words[words.length - 1]));
+    return new Request(
+        words[1], deadlineNs, consistency, minInstance, Adapter.bytes(words[words.length - 1]));
   }
 
   private void open(final String[] words) {
@@ -200,12 +207,8 @@ public final class JavaAdapter implements Callable<Integer> {
   private void offer(final Deque<Request> waiting, final Map<Long, Request> inFlight) {
     while (isAnnounced && !waiting.isEmpty()) {
       final Request request = waiting.peek();
-      final UnsafeBuffer buffer = new UnsafeBuffer(request.bytes);
       try {
-        final long number =
-            request.consistency == null
-                ? client.offer(buffer, 0, buffer.capacity())
-                : client.offerQuery(buffer, 0, buffer.capacity(), request.consistency);
+        final long number = offer(request);
         if (number < 0) {
           return;
         }
@@ -215,6 +218,16 @@ public final class JavaAdapter implements Callable<Integer> {
       }
       waiting.remove();
     }
+  }
+
+  private long offer(final Request request) {
+    final UnsafeBuffer buffer = new UnsafeBuffer(request.bytes);
+    if (request.consistency == null) {
+      return client.offer(buffer, 0, buffer.capacity());
+    }
+    return request.minInstance == 0
+        ? client.offerQuery(buffer, 0, buffer.capacity(), request.consistency)
+        : client.offerStaleQuery(buffer, 0, buffer.capacity(), request.minInstance);
   }
 
   private void expire() {

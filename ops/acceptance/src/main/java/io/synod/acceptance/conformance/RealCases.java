@@ -57,6 +57,7 @@ final class RealCases implements AutoCloseable {
   void addTo(final Map<String, CaseRun.Script> cases) {
     cases.put(PREFIX + "failovers", this::failovers);
     cases.put(PREFIX + "queries-and-pushes", this::queriesAndPushes);
+    cases.put(PREFIX + "read-own-writes", this::readOwnWrites);
     cases.put(PREFIX + "resume", this::resume);
     cases.put(PREFIX + "new-member", this::newMember);
   }
@@ -114,6 +115,19 @@ final class RealCases implements AutoCloseable {
       }
     }
     client.end("close");
+  }
+
+  private void readOwnWrites(final CaseRun trial) {
+    final TestedClient writer = trial.start("connect " + directory());
+    final TestedClient reader = trial.start("connect " + directory() + " read-only");
+    final long before = count(trial, writer);
+    for (int i = 1; i <= 20; i++) {
+      final String count = Frame.pack(before + i);
+      final long instance = writer.expectReply(writer.command(0, "c"), count);
+      reader.expectReply(reader.query(0, "stale:" + instance, "q"), count);
+    }
+    reader.expectFailure(reader.query(0, "stale:" + Long.MAX_VALUE, "q"), "rejected");
+    writer.end("close");
   }
 
   /**

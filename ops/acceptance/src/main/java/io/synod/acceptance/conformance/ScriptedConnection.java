@@ -16,7 +16,7 @@ import org.agrona.CloseHelper;
 /** A node's side of one connection. It checks each frame of the client, and answers it. */
 final class ScriptedConnection {
   private static final int PAGE_EVENTS = 20;
-  private static final int[] SESSION_BLOCKS = {-1, 0, 37, 16, 16, 0, 0};
+  private static final int[] SESSION_BLOCKS = {-1, 0, 37, 16, 24, 0, 0};
 
   final Wire wire;
   ScriptedCluster.Node node;
@@ -247,7 +247,7 @@ final class ScriptedConnection {
       final int template = frame.getShort();
       final boolean isKnown = template >= 1 && template <= (isFeed ? 2 : 6);
       trial.require(
-          frame.getInt() == (isFeed ? Frame.FEED | 1 << Short.SIZE : Frame.SESSION)
+          frame.getInt() == ((isFeed ? Frame.FEED : Frame.SESSION) | 1 << Short.SIZE)
               && isKnown
               && block == (isFeed ? (template == 1 ? 17 : 0) : SESSION_BLOCKS[template]),
           "A frame must have the message header of one of the client's messages.");
@@ -299,7 +299,7 @@ final class ScriptedConnection {
       }
       case 2 -> onConnect(frame);
       case 3 -> onCommands(frame.getLong(), frame.getLong(), requests(frame));
-      case 4 -> onQueries(frame.getLong(), frame.getLong(), requests(frame));
+      case 4 -> onQueries(frame.getLong(), frame.getLong(), frame.getLong(), requests(frame));
       case 5 -> {
         keepAlives++;
         send(Frame.session(18, "", isAdmitted ? cluster.pushedThrough : 0L));
@@ -425,11 +425,18 @@ final class ScriptedConnection {
     }
   }
 
-  /** Answers each query with its kind and its payload, the last one first. It rejects "bad". */
-  private void onQueries(final long first, final long kind, final List<String> payloads) {
+  /**
+   * Answers each query with its kind, its payload and its lowest instance if any, the last one
+   * first. It rejects "bad". Like a node of release 0.1, it does not wait for the instance.
+   */
+  private void onQueries(
+      final long first, final long kind, final long minInstance, final List<String> payloads) {
     trial.require(first >= 1 && kind >= 1 && kind <= 3, "Queries must have a number and a kind.");
+    trial.require(
+        minInstance == 0 || (minInstance > 0 && kind == 1),
+        "Queries with a lowest instance must have the kind 1.");
     for (int i = payloads.size() - 1; i >= 0; i--) {
-      final String result = kind + payloads.get(i);
+      final String result = kind + payloads.get(i) + (minInstance == 0 ? "" : "@" + minInstance);
       trial.require(
           cluster.queries.computeIfAbsent(first + i, none -> result).equals(result),
           "A query's number must never be used for another query.");

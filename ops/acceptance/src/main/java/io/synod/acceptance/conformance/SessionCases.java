@@ -29,6 +29,7 @@ final class SessionCases {
     cases.put("deadline-unknown", SessionCases::unknown);
     cases.put("queries", SessionCases::queries);
     cases.put("queries-read-only", SessionCases::readOnly);
+    cases.put("queries-lowest-instance", SessionCases::lowestInstance);
     cases.put("pushes", SessionCases::pushes);
     cases.put("frames-of-a-later-release", SessionCases::laterRelease);
     cases.put("frames-longest", trial -> longest(new ScriptedCluster(trial, 1)));
@@ -228,6 +229,21 @@ final class SessionCases {
     client.expectFailure(client.command(200, "write"), "not-sent");
     cluster.crash(cluster.await("The client must stay connected.", each -> each.isAdmitted).node);
     client.expectReply(client.query(0, "linearizable", "c"), "1c");
+  }
+
+  /** The results of a scripted node have instances just above 100. */
+  private static void lowestInstance(final CaseRun trial) throws IOException {
+    final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
+    final TestedClient client = cluster.connect("read-only");
+    for (final String kind :
+        List.of("stale:101", "stale:7", "linearizable", "stale:5000000000", "stale")) {
+      client.query(0, kind, "q");
+    }
+    client.expectReply(1, "1q@101");
+    client.expectReply(2, "1q@7");
+    client.expectReply(3, "1q");
+    client.expectFailure(4, "rejected");
+    client.expectReply(5, "3q");
   }
 
   private static void pushes(final CaseRun trial) throws IOException {

@@ -98,10 +98,13 @@ public final class BlockingCalls {
       final int offset,
       final int length,
       final ReadConsistency consistency,
+      final long minInstance,
       final Duration timeout) {
     core.checkMayPoll();
     final long deadlineNs = Failures.deadlineNs(timeout);
-    long number = core.offerQuery(buffer, offset, length, consistency, ClientCore.UNTIL_CANCELLED);
+    long number =
+        core.offerQuery(
+            buffer, offset, length, consistency, minInstance, ClientCore.UNTIL_CANCELLED);
     while (number < 0) {
       if (core.isPermanentlyRejected()) {
         throw new QueryTimeoutException("query not sent: " + core.connectionProblem(), null);
@@ -110,7 +113,9 @@ public final class BlockingCalls {
         throw Failures.queryTimeout(core, number, consistency, timeout);
       }
       pollOrIdle();
-      number = core.offerQuery(buffer, offset, length, consistency, ClientCore.UNTIL_CANCELLED);
+      number =
+          core.offerQuery(
+              buffer, offset, length, consistency, minInstance, ClientCore.UNTIL_CANCELLED);
     }
     awaitedQuery = number;
     failure = null;

@@ -24,6 +24,9 @@ public final class Request<T> {
   /** Null for a command. */
   final ReadConsistency consistency;
 
+  /** The lowest instance that a stale query accepts, or 0. */
+  final long minInstance;
+
   final Duration timeout;
   final long deadlineNs;
   final CompletableFuture<T> future = new CompletableFuture<>();
@@ -35,10 +38,12 @@ public final class Request<T> {
   private Request(
       final UnsafeBuffer bytes,
       final ReadConsistency consistency,
+      final long minInstance,
       final Duration timeout,
       final ResultFactory<T> factory) {
     this.bytes = bytes;
     this.consistency = consistency;
+    this.minInstance = minInstance;
     this.timeout = timeout;
     this.factory = factory;
     deadlineNs = Failures.deadlineNs(timeout);
@@ -46,7 +51,8 @@ public final class Request<T> {
 
   public static Request<DirectBuffer> command(
       final DirectBuffer buffer, final int offset, final int length, final Duration timeout) {
-    return new Request<>(copy(buffer, offset, length), null, timeout, (bytes, instance) -> bytes);
+    return new Request<>(
+        copy(buffer, offset, length), null, 0, timeout, (bytes, instance) -> bytes);
   }
 
   public static Request<QueryResult> query(
@@ -54,9 +60,11 @@ public final class Request<T> {
       final int offset,
       final int length,
       final ReadConsistency consistency,
+      final long minInstance,
       final Duration timeout) {
     Objects.requireNonNull(consistency, "consistency");
-    return new Request<>(copy(buffer, offset, length), consistency, timeout, QueryResult::new);
+    return new Request<>(
+        copy(buffer, offset, length), consistency, minInstance, timeout, QueryResult::new);
   }
 
   boolean isCommand() {

@@ -82,6 +82,7 @@ public final class RequestLoop {
   private long lastOfferResult = OfferResult.NOT_CONNECTED;
   private long deadlinesCheckedNs = System.nanoTime();
   private volatile long nextSequence;
+  private volatile long lastReplyInstance;
   private volatile boolean isStopping;
   private volatile boolean isDetaching;
   private volatile boolean isReplaying;
@@ -155,6 +156,10 @@ public final class RequestLoop {
 
   public long nextSequence() {
     return Thread.currentThread() == thread && end == null ? core.nextSequence() : nextSequence;
+  }
+
+  public long lastReplyInstance() {
+    return lastReplyInstance;
   }
 
   /** Stops the loop and, unless it is the caller, waits for it. An interrupt is preserved. */
@@ -252,7 +257,12 @@ public final class RequestLoop {
           request.isCommand()
               ? core.offer(request.bytes, 0, length)
               : core.offerQuery(
-                  request.bytes, 0, length, request.consistency, ClientCore.UNTIL_CANCELLED);
+                  request.bytes,
+                  0,
+                  length,
+                  request.consistency,
+                  request.minInstance,
+                  ClientCore.UNTIL_CANCELLED);
       if (number < 0) {
         lastOfferResult = number;
         return false;
@@ -381,6 +391,14 @@ public final class RequestLoop {
     }
   }
 
+  /**
+   * Publishes the instance of a command's outcome first, because its caller may read it at once.
+   */
+  private Request<?> takeCommand(final long sequence) {
+    lastReplyInstance = core.lastReplyInstance();
+    return commands.remove(sequence);
+  }
+
   private static void notifyLate(final Runnable callback) {
     try {
       callback.run();
@@ -400,7 +418,7 @@ public final class RequestLoop {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
-      final Request<?> request = commands.remove(sequence);
+      final Request<?> request = takeCommand(sequence);
       if (request == null) {
         lateReplies.onReply(sequence, instance, buffer, offset, length);
       } else {
@@ -410,7 +428,7 @@ public final class RequestLoop {
 
     @Override
     public void onRejected(final long sequence, final String reason) {
-      final Request<?> request = commands.remove(sequence);
+      final Request<?> request = takeCommand(sequence);
       if (request == null) {
         notifyLate(() -> lateReplies.onRejected(sequence, reason));
       } else {
@@ -420,7 +438,7 @@ public final class RequestLoop {
 
     @Override
     public void onFailed(final long sequence, final long instance, final String exception) {
-      final Request<?> request = commands.remove(sequence);
+      final Request<?> request = takeCommand(sequence);
       if (request == null) {
         notifyLate(() -> lateReplies.onFailed(sequence, instance, exception));
       } else {
@@ -430,7 +448,7 @@ public final class RequestLoop {
 
     @Override
     public void onReplyTooLong(final long sequence, final int maxLength) {
-      final Request<?> request = commands.remove(sequence);
+      final Request<?> request = takeCommand(sequence);
       if (request == null) {
         notifyLate(() -> lateReplies.onReplyTooLong(sequence, maxLength));
       } else {
@@ -440,7 +458,7 @@ public final class RequestLoop {
 
     @Override
     public void onReplyEvicted(final long sequence) {
-      final Request<?> request = commands.remove(sequence);
+      final Request<?> request = takeCommand(sequence);
       if (request == null) {
         notifyLate(() -> lateReplies.onReplyEvicted(sequence));
       } else {

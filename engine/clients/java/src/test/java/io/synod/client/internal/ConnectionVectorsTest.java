@@ -104,7 +104,7 @@ class ConnectionVectorsTest {
                 sent(
                     to ->
                         publisher.queries(
-                            to, 1, ReadConsistency.LINEARIZABLE, entry, 0, entry.capacity())),
+                            to, 1, ReadConsistency.LINEARIZABLE, 0, entry, 0, entry.capacity())),
             "keep-alive", sent(publisher::keepAlive),
             "disconnect", sent(publisher::disconnect)));
   }

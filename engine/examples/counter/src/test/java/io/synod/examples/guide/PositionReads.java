@@ -22,6 +22,14 @@ public final class PositionReads {
     return result.buffer().getLong(0);
   }
 
+  /** Returns a position that reflects every command for which the writer has a reply. */
+  static long ownPosition(AsyncClient writer, AsyncClient reader, int account) {
+    UnsafeBuffer query = new UnsafeBuffer(new byte[Integer.BYTES]);
+    query.putInt(0, account);
+    long written = writer.lastReplyInstance();
+    return reader.staleQuery(query, 0, Integer.BYTES, written, TIMEOUT).buffer().getLong(0);
+  }
+
   /** Starts a client that sends its queries to the given node, whether or not it leads. */
   static AsyncClient readOnlyClient(String node) {
     return AsyncClient.launch(

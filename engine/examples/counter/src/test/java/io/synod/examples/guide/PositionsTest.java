@@ -41,6 +41,7 @@ class PositionsTest {
       assertThrows(RejectedException.class, () -> PositionReads.position(reader, -1));
       assertEquals(70, PositionReads.position(writer, 7));
       assertEquals(5, PositionReads.position(reader, 8));
+      assertEquals(70, PositionReads.ownPosition(writer, reader, 7));
       assertEquals("", node.failure());
     }
     assertNotEquals(new PositionsMachine().stateHash(), machine.stateHash());

@@ -51,6 +51,7 @@ public final class ClientCore {
   private long epoch;
 
   private int leaderId = -1;
+  private long lastReplyInstance;
   private long duplicateReplies;
   private boolean isClosed;
   private boolean isDetached;
@@ -121,11 +122,35 @@ public final class ClientCore {
       final int length,
       final ReadConsistency consistency,
       final long timeoutNs) {
+    return offerQuery(buffer, offset, length, consistency, 0, timeoutNs);
+  }
+
+  /** Offers a query. The lowest instance must be 0 unless the query is stale. */
+  public long offerQuery(
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final ReadConsistency consistency,
+      final long minInstance,
+      final long timeoutNs) {
     Objects.requireNonNull(consistency, "consistency");
+    if (minInstance < 0) {
+      throw new IllegalArgumentException(
+          "minInstance=" + minInstance + " must be the instance of a reply, or 0 for any");
+    }
     commands.checkLength(length);
     buffer.boundsCheck(offset, length);
     session.checkNotEnded();
-    return queries.offer(buffer, offset, length, consistency, timeoutNs);
+    return queries.offer(buffer, offset, length, consistency, minInstance, timeoutNs);
+  }
+
+  public long offerStaleQuery(
+      final DirectBuffer buffer, final int offset, final int length, final long minInstance) {
+    return offerQuery(buffer, offset, length, ReadConsistency.STALE, minInstance, queryTimeoutNs);
+  }
+
+  public long lastReplyInstance() {
+    return lastReplyInstance;
   }
 
   /** Drops a query. If it was sent already, its result is discarded. */
@@ -417,9 +442,22 @@ public final class ClientCore {
       }
       if (kind == ReplyKind.QUERY || kind == ReplyKind.REJECTED_QUERY) {
         queries.onResult(number, kind == ReplyKind.QUERY, instance, buffer, offset, length);
-      } else if (!commands.complete(number)) {
+      } else if (commands.complete(number)) {
+        lastReplyInstance = Math.max(lastReplyInstance, instance);
+        onOutcome(kind, number, instance, buffer, offset, length);
+      } else {
         duplicateReplies++;
-      } else if (kind == ReplyKind.COMMAND) {
+      }
+    }
+
+    private void onOutcome(
+        final ReplyKind kind,
+        final long number,
+        final long instance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      if (kind == ReplyKind.COMMAND) {
         replies.onReply(number, instance, buffer, offset, length);
       } else if (kind == ReplyKind.FAILED_COMMAND) {
         replies.onFailed(number, instance, buffer.getStringWithoutLengthAscii(offset, length));

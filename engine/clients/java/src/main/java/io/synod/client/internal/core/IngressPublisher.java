@@ -69,16 +69,26 @@ public final class IngressPublisher {
     channel.send(head, HEADER + CommandsEncoder.BLOCK_LENGTH, buffer, offset, length);
   }
 
-  /** Sends consecutive queries, each formatted as a {@link CommandEntry}. */
+  /**
+   * Sends consecutive queries, each formatted as a {@link CommandEntry}.
+   *
+   * @param minInstance the lowest instance that stale queries accept, or 0 for any.
+   */
   public void queries(
       final FrameChannel channel,
       final long number,
       final ReadConsistency kind,
+      final long minInstance,
       final DirectBuffer buffer,
       final int offset,
       final int length) {
     head.setMemory(HEADER, QueriesEncoder.BLOCK_LENGTH, (byte) 0);
-    queries.wrapAndApplyHeader(head, 0, header).number(number).kind(ENCODED[kind.ordinal()]);
+    // A node of release 0.1 ignores the instance, but its linearizable result is recent enough.
+    queries
+        .wrapAndApplyHeader(head, 0, header)
+        .number(number)
+        .kind(minInstance > 0 ? QueryConsistency.LINEARIZABLE : ENCODED[kind.ordinal()])
+        .minInstance(minInstance);
     channel.send(head, HEADER + QueriesEncoder.BLOCK_LENGTH, buffer, offset, length);
   }
 

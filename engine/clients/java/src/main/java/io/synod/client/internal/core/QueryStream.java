@@ -29,6 +29,7 @@ final class QueryStream extends Retransmitter {
 
   private static final class Query {
     ReadConsistency consistency;
+    long minInstance;
     long deadlineNs;
     long sentNs;
     boolean hasLostNode;
@@ -71,6 +72,7 @@ final class QueryStream extends Retransmitter {
       final int offset,
       final int length,
       final ReadConsistency consistency,
+      final long minInstance,
       final long timeoutNs) {
     if (!connection.isConnected()) {
       return OfferResult.NOT_CONNECTED;
@@ -89,6 +91,7 @@ final class QueryStream extends Retransmitter {
     }
     final Query query = query(inFlight.next());
     query.consistency = consistency;
+    query.minInstance = minInstance;
     query.hasLostNode = false;
     query.failure = null;
     expireAt(query, clock.nanoTime() + Math.min(timeoutNs, MAX_TIMEOUT_NS));
@@ -166,18 +169,30 @@ final class QueryStream extends Retransmitter {
     if (inFlight == null || !inFlight.complete(number)) {
       return;
     }
-    if (isAnswered) {
-      listener.onResult(number, instance, buffer, offset, length);
-    } else {
+    final long minInstance = query(number).minInstance;
+    if (!isAnswered) {
       listener.onRejected(number, buffer.getStringWithoutLengthAscii(offset, length));
+    } else if (instance < minInstance) {
+      // Only a node of release 0.1 answers instead of rejecting the query itself.
+      listener.onRejected(
+          number,
+          "the cluster has not reached instance "
+              + minInstance
+              + ", but only "
+              + instance
+              + "; name the instance of a reply from this cluster");
+    } else {
+      listener.onResult(number, instance, buffer, offset, length);
     }
   }
 
-  /** All queries in a message have the same consistency. */
+  /** All queries in a message have the same consistency and the same lowest instance. */
   @Override
   long limitBatch(final long first, final long end) {
     long limit = first + 1;
-    while (limit < end && query(limit).consistency == query(first).consistency) {
+    while (limit < end
+        && query(limit).consistency == query(first).consistency
+        && query(limit).minInstance == query(first).minInstance) {
       limit++;
     }
     return limit;
@@ -194,7 +209,9 @@ final class QueryStream extends Retransmitter {
     for (long number = first; number < end; number++) {
       query(number).sentNs = nowNs;
     }
-    publisher.queries(channel, first, query(first).consistency, inFlight.buffer(), offset, length);
+    final Query head = query(first);
+    publisher.queries(
+        channel, first, head.consistency, head.minInstance, inFlight.buffer(), offset, length);
   }
 
   private void giveUp(final Query query, final String reason) {

@@ -13,6 +13,7 @@ import io.synod.client.ConnectionListener;
 import io.synod.client.PushListener;
 import io.synod.client.QueryListener;
 import io.synod.client.QueryTimeoutException;
+import io.synod.client.RejectedException;
 import io.synod.client.SessionEndedException;
 import io.synod.codec.client.ClusterEncoder;
 import io.synod.codec.client.ConnectDecoder;
@@ -427,6 +428,24 @@ class ClientCoreTest {
     }
     leader.reply(ReplyKind.QUERY, number);
     assertEquals(List.of(number), answered);
+  }
+
+  @Test
+  void shouldRejectAResultBelowTheLowestInstance() {
+    final Node leader = start("a:1").lead(1);
+    final UnsafeBuffer bytes = new UnsafeBuffer(new byte[1]);
+    core.offer(bytes, 0, 1);
+    run(1);
+    leader.reply(1);
+    assertEquals(1, core.lastReplyInstance());
+    final long reached = core.offerStaleQuery(bytes, 0, 1, 1);
+    final long unreached = core.offerStaleQuery(bytes, 0, 1, 2);
+    run(1);
+    assertEquals(2, Collections.frequency(leader.received, "Queries"));
+    leader.reply(ReplyKind.QUERY, reached);
+    assertThrows(RejectedException.class, () -> leader.reply(ReplyKind.QUERY, unreached));
+    assertEquals(List.of(reached), answered);
+    assertThrows(IllegalArgumentException.class, () -> core.offerStaleQuery(bytes, 0, 1, -1));
   }
 
   @Test

@@ -36,6 +36,9 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** The few connections that are read ahead of the others must leave frames for those. */
   private static final int MAX_FRAMES_AHEAD = MAX_FRAMES_PER_CYCLE / 8;
 
+  /** Clients of release 0.1 send no lowest instance. */
+  private static final int FIRST_QUERIES_BLOCK_LENGTH = QueriesDecoder.minInstanceEncodingOffset();
+
   private static final String NEEDS_REQUESTS =
       " must end with whole requests: an int32 length, the int32 2, the payload, and padding to 8 bytes";
 
@@ -323,8 +326,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onQueries(final DirectBuffer buffer, final int offset, final int length) {
-    if (rejectUnless(
-            frame.hasBlock(QueriesDecoder.BLOCK_LENGTH), "Queries.blockLength is too small")
+    if (rejectUnless(frame.hasBlock(FIRST_QUERIES_BLOCK_LENGTH), "Queries.blockLength is too small")
         || rejectUnless(
             isNumber(queries.wrapAndApplyHeader(buffer, offset, frame.header()).number()),
             "Queries.number must be positive and below 2^62")

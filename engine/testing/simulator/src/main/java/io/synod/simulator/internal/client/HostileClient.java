@@ -77,7 +77,7 @@ public final class HostileClient implements ClientNetwork.Receiver {
 
   public void queries(
       final long first, final ReadConsistency consistency, final List<byte[]> queries) {
-    publisher.queries(channel, first, consistency, entries, 0, encode(queries));
+    publisher.queries(channel, first, consistency, 0, entries, 0, encode(queries));
     channel.flush();
   }
 
