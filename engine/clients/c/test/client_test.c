@@ -440,13 +440,24 @@ static void resends_a_query_after_an_old_acknowledgement(void)
 {
     struct peer *leader = start_backlog(10);
     CHECK(synod_client_query(client, SYNOD_STALE, "query", 5, 1, 0) == 0);
-    acknowledge_until(leader, 10);
+    fake_frame(leader, 7002, 18, "8", (int64_t)0);
     leader->has_ended = true;
     while (synod_client_status(client).is_connected)
         run(1);
     leader = admit(0);
     run(1);
     CHECK(replies == 0 && has_sent(leader, "query"));
+}
+
+static void gives_up_a_query_that_has_waited_for_an_audible_node(void)
+{
+    struct peer *leader = start_backlog(10);
+    CHECK(synod_client_query(client, SYNOD_STALE, "query", 5, 1, 0) == 0);
+    acknowledge_until(leader, 10);
+    leader->has_ended = true;
+    while (synod_client_status(client).is_connected)
+        run(1);
+    CHECK(replies == 1 && last.status == SYNOD_E_TIMEOUT);
 }
 
 static void check_invalid(synod_options_t options, const char *cause)
@@ -503,6 +514,7 @@ int main(void)
     leaves_only_a_silent_leader_during_a_backlog();
     reads_a_reply_that_arrived_during_the_last_callback();
     resends_a_query_after_an_old_acknowledgement();
+    gives_up_a_query_that_has_waited_for_an_audible_node();
     names_the_invalid_option();
     synod_client_close(client);
 }
