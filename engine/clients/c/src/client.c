@@ -1,4 +1,7 @@
-#include "client.h"
+#include "link.h"
+#include "links.h"
+#include "requests.h"
+#include "session.h"
 
 #include <stdlib.h>
 
@@ -70,14 +73,6 @@ int synod_client_open(synod_client_t **client, const synod_options_t *options, s
         *client = NULL;
     }
     return result;
-}
-
-/* The pending requests fail at the end of a poll, because the caller may be a callback. */
-void synod_client_stop(synod_client_t *client, int code)
-{
-    client->stop_code = client->stop_code ? client->stop_code : code;
-    client->has_claim = false;
-    synod_links_close(client);
 }
 
 void synod_client_detach(synod_client_t *client, char token[SYNOD_TOKEN_SIZE])

@@ -1,10 +1,11 @@
 /*
- * The state of a client. Four files work on it:
+ * The state of a client. Five files work on it, and each calls only those below it:
  *
  *   client.c    the public functions
  *   links.c     finds the leader, and keeps the connections alive
  *   session.c   handles the nodes' messages, and the admission to the session
  *   requests.c  sends commands and queries, and reports their outcomes
+ *   link.c      records what happens to a link, and stops the client
  */
 #ifndef SYNOD_CLIENT_H
 #define SYNOD_CLIENT_H
@@ -62,45 +63,6 @@ struct synod_client {
 
     struct cluster cluster;
 };
-
-/* Stops the client for good, with the message that is in client->problem. */
-void synod_client_stop(synod_client_t *client, int code);
-
-bool synod_links_init(synod_client_t *client);
-void synod_links_tick(synod_client_t *client);
-int synod_links_poll(synod_client_t *client);
-void synod_links_interest(synod_client_t *client, synod_interest_t *interest, int64_t due_ns);
-void synod_links_close(synod_client_t *client);
-void synod_link_on_authenticated(synod_client_t *client, struct link *link);
-void synod_link_on_leader(synod_client_t *client, struct link *link, int leader_id, int64_t ballot);
-/* Returns false if the client has a better link already. */
-bool synod_link_on_admitted(synod_client_t *client, struct link *link, int64_t ballot);
-/* Closes a link because of its connection's error. A rejection is a node's own explanation. */
-void synod_link_fail(synod_client_t *client, struct link *link, bool is_rejection);
-
-int synod_session_init(synod_client_t *client, synod_error_t *error);
-/* Handles the complete frames of a link for one slice. Returns their count, or an error. */
-int synod_session_receive(synod_client_t *client, struct link *link);
-void synod_session_authenticate(synod_client_t *client, struct link *link);
-bool synod_session_connect(synod_client_t *client, struct link *link);
-void synod_session_keep_alive(struct link *link);
-void synod_session_disconnect(synod_client_t *client);
-
-/* Gives up the queries that may be why the admitted node has failed or been replaced unannounced.
- */
-void synod_requests_on_node_lost(synod_client_t *client, const struct link *link);
-/* Starts again with the oldest requests. */
-void synod_requests_on_admitted(synod_client_t *client);
-int synod_requests_send(synod_client_t *client);
-/* Fails the requests whose deadlines have passed, and sends tail-loss probes. */
-int synod_requests_check(synod_client_t *client);
-/* Returns the time at which one of the two functions above has work to do. */
-int64_t synod_requests_due_ns(synod_client_t *client);
-/* Returns false if the frame is malformed. If it sets is_behind, pass the frame again later. */
-bool synod_requests_on_replies(synod_client_t *client, const struct frame *frame);
-void synod_requests_fail_all(synod_client_t *client);
-/* Stops the client if a command is too long that the session's previous client may have sent. */
-void synod_requests_stop_replay(synod_client_t *client);
 
 static inline bool client_has_requests(const synod_client_t *client)
 {

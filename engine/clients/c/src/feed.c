@@ -152,7 +152,8 @@ static bool reach(synod_feed_t *feed, struct source *source, int64_t number)
         feed->missing_since_ns = feed->next_ask_ns = feed->awake_ns;
     feed->ahead = MIN(feed->ahead, number);
     source->tried_at = source->lacks = feed->next;
-    feed->is_live_blocked |= source == feed->live;
+    if (source == feed->live)
+        feed->is_live_blocked = true;
     return false;
 }
 
@@ -211,7 +212,8 @@ static int on_event(synod_feed_t *feed, struct source *source, const struct fram
     if (source == feed->live)
         feed->live_event_ns = feed->awake_ns;
     if (reach(feed, source, event.number) && event.number == feed->next) {
-        feed->has_page_advanced |= source == feed->asked;
+        if (source == feed->asked)
+            feed->has_page_advanced = true;
         advance(feed, event.number + 1);
         feed->cluster.options.on_message(feed->cluster.options.user, &event);
     }

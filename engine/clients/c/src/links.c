@@ -4,7 +4,11 @@
  * handshake and no timeout. If a node names a leader that the client cannot reach, the client
  * connects through that node. It keeps trying the direct path, which takes over when it works.
  */
-#include "client.h"
+#include "links.h"
+
+#include "link.h"
+#include "requests.h"
+#include "session.h"
 
 #include <stdlib.h>
 
@@ -17,49 +21,15 @@
 
 #define IDLE_KEEP_ALIVE_NS SECOND
 
-/* The unit of the delays between connection attempts. */
-#define PACE_NS (100 * MS)
-
-/* For this long, a rejection is reported in preference to less informative problems. */
-#define REJECTION_TTL_NS (2 * SECOND)
-
 /* A node may need this many leader timeouts for a handshake, if many clients connect at once. */
 #define HANDSHAKE_TIMEOUTS 20
 
 /* A read returns one TLS record, and a poll takes at most this many. */
 #define MAX_READS 64
 
-/* Of a delay or a timeout, after consecutive failures. */
-#define MAX_DOUBLINGS 5
-
 #ifndef OUTPUT_BATCH_LENGTH
 #define OUTPUT_BATCH_LENGTH (64 << 10)
 #endif
-
-#define FOR_EACH_LINK(each, client)                                                                \
-    for (struct link *each = (client)->links;                                                      \
-         each <= (client)->links + (client)->cluster.node_count; each++)
-
-static bool is_open(const struct link *link)
-{
-    return link->conn.state != CONN_CLOSED;
-}
-
-static bool is_forwarded(const synod_client_t *client, const struct link *link)
-{
-    return link == client->links;
-}
-
-/* The link must not be the forwarded one. */
-static struct node *node_of(synod_client_t *client, const struct link *link)
-{
-    return &client->cluster.nodes[link - client->links - 1];
-}
-
-static int64_t age_ns(const synod_client_t *client, const struct link *link)
-{
-    return client->awake_ns - link->opened_ns;
-}
 
 bool synod_links_init(synod_client_t *client)
 {
@@ -74,128 +44,6 @@ bool synod_links_init(synod_client_t *client)
     client->now_ns = client->leader_lost_ns = clock_ns(CLOCK_MONOTONIC);
     client->rejected_ns = client->now_ns - REJECTION_TTL_NS;
     return client->buffers != NULL;
-}
-
-/* Attempts that fail in quick succession back off exponentially. */
-static void close_link(synod_client_t *client, struct link *link)
-{
-    if (!is_open(link))
-        return;
-    synod_conn_close(&link->conn);
-    if (link->is_authenticated) {
-        link->down_ns = client->now_ns;
-        link->failures = age_ns(client, link) > PACE_NS ? 0 : link->failures;
-    }
-    link->retry_ns = client->now_ns + (link->failures ? PACE_NS / 16 << link->failures : 0);
-    link->failures = MIN(link->failures + 1, MAX_DOUBLINGS);
-    link->is_authenticated = link->awaits_admission = link->awaits_answer = false;
-    link->leader_id = 0;
-    link->ballot = link->linger_start_ns = 0;
-}
-
-void synod_links_close(synod_client_t *client)
-{
-    client->leader = NULL;
-    FOR_EACH_LINK (link, client)
-        close_link(client, link);
-}
-
-/* The link has stopped being useful for the reason in its connection's error. */
-static void note_problem(synod_client_t *client, struct link *link, bool is_rejection)
-{
-    if (link == client->leader) {
-        client->leader = NULL;
-        client->leader_lost_ns = client->now_ns;
-        client->rejected_ns = client->now_ns - REJECTION_TTL_NS;
-    }
-    if (client->leader || client->stop_code)
-        return;
-    client->next_open_ns = client->now_ns;
-    if (is_rejection)
-        client->rejected_ns = client->now_ns;
-    if (is_rejection || client->now_ns - client->rejected_ns >= REJECTION_TTL_NS)
-        synod_conn_describe(&link->conn, &client->problem);
-}
-
-/* One node's address may have been reused, which says nothing about the cluster. */
-static bool are_all_refused(synod_client_t *client)
-{
-    FOR_EACH_LINK (link, client)
-        if (!is_forwarded(client, link) && node_is_current(node_of(client, link)) &&
-            !link->is_refused)
-            return false;
-    return true;
-}
-
-void synod_link_fail(synod_client_t *client, struct link *link, bool is_rejection)
-{
-    link->is_refused = link->conn.error.code == SYNOD_E_REFUSED;
-    close_link(client, link);
-    note_problem(client, link, is_rejection || link->is_refused);
-    /* After an admission a refusal may pass, as when a certificate is renewed. */
-    if (link->is_refused && client->admissions == 0 && are_all_refused(client))
-        synod_client_stop(client, SYNOD_E_REFUSED);
-}
-
-/* Returns another authenticated link to the same node, or NULL. */
-static struct link *twin_of(synod_client_t *client, const struct link *link)
-{
-    FOR_EACH_LINK (other, client)
-        if (other != link && other->is_authenticated && other->node_id == link->node_id)
-            return other;
-    return NULL;
-}
-
-void synod_link_on_authenticated(synod_client_t *client, struct link *link)
-{
-    if (!link->is_authenticated)
-        link->sent_ns = client->now_ns;
-    link->is_authenticated = true;
-    link->is_refused = false;
-    FOR_EACH_LINK (other, client)
-        if (!is_open(other) && !is_forwarded(client, other) && node_of(client, other)->member.id)
-            other->node_id = node_of(client, other)->member.id;
-    struct link *twin = twin_of(client, link);
-    struct link *spare = twin && is_forwarded(client, twin) ? twin : link;
-    if (twin && spare == client->leader) {
-        synod_fail(&spare->conn.error, E_BROKEN, "is about to be reached directly");
-        synod_link_fail(client, spare, false);
-    } else if (twin) {
-        close_link(client, spare);
-    }
-}
-
-void synod_link_on_leader(synod_client_t *client, struct link *link, int leader_id, int64_t ballot)
-{
-    link->leader_id = leader_id;
-    link->ballot = ballot;
-    link->awaits_admission = false;
-    if (ballot != 0)
-        synod_fail(&link->conn.error, E_BROKEN, "leads, but has not admitted the client yet");
-    else if (leader_id != 0)
-        synod_fail(&link->conn.error, E_BROKEN, "names node %d as the leader", leader_id);
-    else
-        synod_fail(&link->conn.error, E_BROKEN,
-                   "knows no leader; check that a majority of the nodes is running");
-    note_problem(client, link, false);
-}
-
-bool synod_link_on_admitted(synod_client_t *client, struct link *link, int64_t ballot)
-{
-    struct link *leader = client->leader;
-    link->failures = 0;
-    link->awaits_admission = false;
-    link->ballot = ballot;
-    if (leader && leader != link &&
-        (client->cluster.options.read_only || ballot < leader->ballot)) {
-        close_link(client, link);
-        return false;
-    }
-    client->leader = link;
-    /* Standby connections wait, so that they do not delay the first connections of other clients.
-     */
-    client->next_open_ns = client->now_ns + PACE_NS;
-    return true;
 }
 
 /* Returns true if the client expects a message from this node. */
@@ -232,7 +80,7 @@ static bool keep_alive(synod_client_t *client, struct link *link)
         link->asked_ns = client->awake_ns;
     link->awaits_answer = true;
     link->sent_ns = client->now_ns;
-    synod_session_keep_alive(link);
+    synod_link_keep_alive(link);
     return true;
 }
 
@@ -269,7 +117,7 @@ static int read_ahead(synod_client_t *client, struct link *link)
 {
     FOR_EACH_LINK (other, client)
         if (other != link && other->conn.in.data == client->backlog)
-            close_link(client, other);
+            synod_link_close(client, other);
     if (synod_conn_read_ahead(&link->conn, client->backlog))
         on_heard(client, link);
     if (link->linger_start_ns == 0 && link->awaits_answer)
@@ -345,7 +193,7 @@ static bool is_worth_opening(synod_client_t *client, const struct link *link)
     if (is_open(link) || is_forwarded(client, link) || client->now_ns < link->retry_ns)
         return false;
     const struct node *node = node_of(client, link);
-    const struct link *twin = twin_of(client, link);
+    const struct link *twin = synod_link_twin(client, link);
     return (node->is_seed ||
             (node->member.id && (node->member.has_state || !client->cluster.options.read_only))) &&
            (!twin || is_forwarded(client, twin));
@@ -395,7 +243,8 @@ static int open_leader(synod_client_t *client, int leader_id)
             continue;
         if (is_worth_opening(client, link))
             return open_link(client, link, node_of(client, link), 0);
-        must_forward &= is_unreachable(client, link);
+        if (!is_unreachable(client, link))
+            must_forward = false;
     }
     return must_forward ? open_forwarded(client, leader_id) : 0;
 }
@@ -430,7 +279,7 @@ static int follow_leader(synod_client_t *client)
             synod_conn_flush(&link->conn);
             work++;
         } else if (is_useless(client, link)) {
-            close_link(client, link);
+            synod_link_close(client, link);
         }
     }
     return work;

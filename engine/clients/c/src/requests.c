@@ -1,4 +1,6 @@
-#include "client.h"
+#include "requests.h"
+
+#include "link.h"
 
 #include "session/commands.h"
 #include "session/queries.h"
@@ -243,7 +245,7 @@ static int probe(synod_client_t *client, struct queue *queue)
     if (!client->leader ||
         !synod_probe_poll(&queue->probe, queue->unsent, queue->first, client->now_ns))
         return 0;
-    synod_session_keep_alive(client->leader);
+    synod_link_keep_alive(client->leader);
     synod_conn_flush(&client->leader->conn);
     client->probes++;
     return 1;

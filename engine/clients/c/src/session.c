@@ -1,11 +1,13 @@
-#include "client.h"
+#include "session.h"
+
+#include "link.h"
+#include "requests.h"
 
 #include "session/authenticate.h"
 #include "session/cluster.h"
 #include "session/connect.h"
 #include "session/connected.h"
 #include "session/disconnect.h"
-#include "session/keepAlive.h"
 #include "session/keepAliveAck.h"
 #include "session/leader.h"
 #include "session/push.h"
@@ -73,13 +75,6 @@ bool synod_session_connect(synod_client_t *client, struct link *link)
     session_connect_set_window(&message, options->read_only ? 0 : (int32_t)options->window);
     session_connect_set_acceptsPushes(&message, options->on_message != NULL);
     return true;
-}
-
-/* If the buffer is full, the node gets other frames instead, or says that it holds them back. */
-void synod_session_keep_alive(struct link *link)
-{
-    struct session_keepAlive message;
-    (void)ENCODE(session_keepAlive, &message, &link->conn, 0);
 }
 
 /* The session stays if it has replies that no client has seen. If this is lost, it expires. */

@@ -184,7 +184,8 @@ class Session(Router):
                 await asyncio.sleep(0)
             if link.is_aborted or self.error:
                 break
-            progress |= deliver(instance, kind, number, payload)
+            if deliver(instance, kind, number, payload):
+                progress = True
         if progress:
             link.useful, link.replied_at = True, monotonic()
             self.loop.call_soon(self._settle, self._replied)
