@@ -229,7 +229,9 @@ public final class FeedSubscriber implements AutoCloseable {
     problem = answer.problem();
     requestedNs = nowNs;
     refusals = answer.isRefused() ? refusals + 1 : 0;
-    wasServed |= answer.isOfFeed();
+    if (answer.isOfFeed()) {
+      wasServed = true;
+    }
     if (refusals >= nodes.size() && !wasServed) {
       throw new IllegalStateException("no node serves the event feed of this cluster: " + problem);
     }

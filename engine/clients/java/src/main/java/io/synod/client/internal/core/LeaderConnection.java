@@ -196,7 +196,7 @@ final class LeaderConnection {
     for (int i = 0; i < links.size(); i++) {
       final NodeLink link = links.get(i);
       if (link != leader && link.isOpen()) {
-        work += poll(link, leader == null || link.awaitsAdmission, Long.MAX_VALUE);
+        work += poll(link, leader == null || link.awaitsAdmission(), Long.MAX_VALUE);
       }
     }
     return isClosed ? work : work + followLeader() + openNext();
@@ -351,7 +351,7 @@ final class LeaderConnection {
     int work = 0;
     for (int i = 0; i < links.size(); i++) {
       final NodeLink link = links.get(i);
-      if (!link.isAuthenticated() || link == leader || link.awaitsAdmission) {
+      if (!link.isAuthenticated() || link == leader || link.awaitsAdmission()) {
         continue;
       }
       final NodeLink next =
@@ -362,7 +362,7 @@ final class LeaderConnection {
         return work + open(next);
       }
       if (config.readOnly() ? leader == null : link.ballot > (leader == null ? 0 : leader.ballot)) {
-        link.awaitsAdmission = true;
+        link.onAdmissionRequested();
         listener.requestAdmission(link.channel());
         link.channel().flush();
         work++;
@@ -534,9 +534,7 @@ final class LeaderConnection {
       if (config.readOnly()) {
         return;
       }
-      link.leaderId = leaderId;
-      link.ballot = ballot;
-      link.awaitsAdmission = false;
+      link.onLeader(leaderId, ballot);
       final String reason =
           "the node at "
               + link.endpoint
@@ -559,8 +557,7 @@ final class LeaderConnection {
         close(link, "the node at " + link.endpoint + " answered for another session");
         return;
       }
-      link.onAdmitted();
-      link.ballot = response.ballot();
+      link.onAdmitted(response.ballot());
       if (leader != null && leader != link && (config.readOnly() || link.ballot < leader.ballot)) {
         link.close(nowNs);
         return;
@@ -582,7 +579,7 @@ final class LeaderConnection {
       final String reason = "the node at " + link.endpoint + " rejected the client: " + text;
       // Before Connect, a denial may be due to this node's configuration alone.
       link.isRefused = code == RejectCode.NOT_AUTHENTICATED;
-      final boolean isRefusal = link.isRefused && (link.awaitsAdmission || areAllRefused());
+      final boolean isRefusal = link.isRefused && (link.awaitsAdmission() || areAllRefused());
       close(link, reason);
       if (code == RejectCode.FENCED) {
         listener.onFenced(latestEpoch);

@@ -8,6 +8,20 @@ import io.synod.net.protocol.FrameChannel;
  * when to try again. It never waits for TCP's timers, which back off to minutes.
  */
 final class NodeLink {
+  private enum State {
+    /** There is no connection. */
+    CLOSED,
+
+    /** The connection is open, but the node has not authenticated the client yet. */
+    HANDSHAKING,
+
+    /** The link is a standby, unless {@link LeaderConnection} uses it as the admitted one. */
+    AUTHENTICATED,
+
+    /** A Connect has been sent and has not been answered. */
+    ADMITTING
+  }
+
   /** A node may need this many leader timeouts for a handshake, if many clients connect at once. */
   private static final int HANDSHAKE_TIMEOUTS = 20;
 
@@ -35,9 +49,6 @@ final class NodeLink {
   /** The ballot in which the node says that it leads, or 0. */
   long ballot;
 
-  /** True if a Connect has been sent and has not been answered. */
-  boolean awaitsAdmission;
-
   /** True if the last connection ended because the two sides do not fit together. */
   boolean isRefused;
 
@@ -45,8 +56,8 @@ final class NodeLink {
   int deliveredReplies;
 
   private final ClientConfig config;
+  private State state = State.CLOSED;
   private FrameChannel channel;
-  private boolean isAuthenticated;
   private long maxSendIntervalNs;
   private int failures;
   private long downNs;
@@ -74,11 +85,15 @@ final class NodeLink {
   }
 
   boolean isOpen() {
-    return channel != null;
+    return state != State.CLOSED;
   }
 
   boolean isAuthenticated() {
-    return isAuthenticated;
+    return state == State.AUTHENTICATED || state == State.ADMITTING;
+  }
+
+  boolean awaitsAdmission() {
+    return state == State.ADMITTING;
   }
 
   /** Returns true if this link is the better one of two that lead to the same node. */
@@ -88,7 +103,7 @@ final class NodeLink {
 
   /** Returns true if the link has no connection, and it is time for another attempt. */
   boolean mayOpen(final long nowNs) {
-    return channel == null && (failures == 0 || nowNs - retryNs >= 0);
+    return state == State.CLOSED && (failures == 0 || nowNs - retryNs >= 0);
   }
 
   /**
@@ -96,14 +111,14 @@ final class NodeLink {
    * handshake may take longer than a session lives, so a relay must not wait for its end.
    */
   boolean isUnreachable(final long nowNs) {
-    return !isAuthenticated
+    return !isAuthenticated()
         && (failures > 0 || hangs(nowNs))
         && nowNs - downNs >= config.leaderTimeoutNs();
   }
 
   /** Returns true if the current attempt has taken two leader timeouts without success. */
   boolean hangs(final long nowNs) {
-    return channel != null && !isAuthenticated && ageNs(nowNs) >= 2 * config.leaderTimeoutNs();
+    return state == State.HANDSHAKING && ageNs(nowNs) >= 2 * config.leaderTimeoutNs();
   }
 
   boolean hasFailed() {
@@ -114,8 +129,7 @@ final class NodeLink {
    * Returns true for a while if the node has answered, but has not authenticated the client yet.
    */
   boolean isHandshaking(final long nowNs) {
-    return channel != null
-        && !isAuthenticated
+    return state == State.HANDSHAKING
         && !channel.stream().isConnecting()
         && ageNs(nowNs) < PATIENT_PACES * config.paceNs();
   }
@@ -126,6 +140,7 @@ final class NodeLink {
   }
 
   void onOpened(final FrameChannel opened, final long nowNs) {
+    state = State.HANDSHAKING;
     channel = opened;
     openedNs = nowNs;
     repliedNs = nowNs;
@@ -137,21 +152,35 @@ final class NodeLink {
   void onAuthenticated(final int id, final long sessionTimeoutNs, final long nowNs) {
     nodeId = id;
     maxSendIntervalNs = sessionTimeoutNs / 4;
-    if (!isAuthenticated) {
+    if (state == State.HANDSHAKING) {
+      state = State.AUTHENTICATED;
       sentNs = nowNs;
     }
-    isAuthenticated = true;
     isRefused = false;
   }
 
+  void onAdmissionRequested() {
+    state = State.ADMITTING;
+  }
+
+  /** Records whom the node names as the leader, which also answers a request for admission. */
+  void onLeader(final int id, final long ownBallot) {
+    leaderId = id;
+    ballot = ownBallot;
+    endAdmission();
+  }
+
   /** Ends the back-off, because the connection has proved useful. */
-  void onAdmitted() {
+  void onAdmitted(final long ownBallot) {
     failures = 0;
-    awaitsAdmission = false;
+    ballot = ownBallot;
+    endAdmission();
   }
 
   void onHeard(final long nowNs) {
-    isLingering &= isBroken;
+    if (!isBroken) {
+      isLingering = false;
+    }
     heardNs = nowNs;
     quietSinceNs = nowNs;
     awaitsAnswer = false;
@@ -216,7 +245,7 @@ final class NodeLink {
     // case.
     final boolean isSilent =
         nowNs - quietSinceNs >= config.keepAliveIntervalNs() || nowNs - heardNs >= intervalNs;
-    if (!isAuthenticated || (nowNs - sentNs < intervalNs && (awaitsAnswer || !isSilent))) {
+    if (!isAuthenticated() || (nowNs - sentNs < intervalNs && (awaitsAnswer || !isSilent))) {
       return false;
     }
     if (!awaitsAnswer) {
@@ -230,7 +259,7 @@ final class NodeLink {
   /** Returns true if the node has not answered in time. The link must be open. */
   boolean hasTimedOut(final long nowNs) {
     final long timeoutNs = config.leaderTimeoutNs();
-    if (isAuthenticated) {
+    if (isAuthenticated()) {
       return awaitsAnswer && nowNs - keepAliveNs > timeoutNs - config.keepAliveIntervalNs();
     }
     return ageNs(nowNs)
@@ -241,12 +270,12 @@ final class NodeLink {
 
   /** Closes the connection. Attempts that fail in quick succession back off exponentially. */
   void close(final long nowNs) {
-    if (channel == null) {
+    if (state == State.CLOSED) {
       return;
     }
     channel.close();
     channel = null;
-    if (isAuthenticated) {
+    if (isAuthenticated()) {
       downNs = nowNs;
       if (ageNs(nowNs) > config.paceNs()) {
         failures = 0;
@@ -255,13 +284,18 @@ final class NodeLink {
     final long delayNs =
         (config.paceNs() / RETRY_DIVISOR) << Math.min(failures, MAX_RETRY_DOUBLINGS);
     retryNs = failures++ == 0 ? nowNs : nowNs + delayNs;
-    isAuthenticated = false;
-    awaitsAdmission = false;
+    state = State.CLOSED;
     awaitsAnswer = false;
     isBroken = false;
     isLingering = false;
     deliveredReplies = 0;
     leaderId = 0;
     ballot = 0;
+  }
+
+  private void endAdmission() {
+    if (state == State.ADMITTING) {
+      state = State.AUTHENTICATED;
+    }
   }
 }

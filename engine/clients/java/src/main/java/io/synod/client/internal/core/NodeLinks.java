@@ -123,7 +123,9 @@ final class NodeLinks {
         if (isWorthOpening(link, nowNs)) {
           return link;
         }
-        isUnreachable &= link.isUnreachable(nowNs);
+        if (!link.isUnreachable(nowNs)) {
+          isUnreachable = false;
+        }
       }
     }
     return isUnreachable && config.relay() ? relay(namer.leaderId, nowNs) : null;
