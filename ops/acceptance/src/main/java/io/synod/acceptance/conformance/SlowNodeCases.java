@@ -18,28 +18,50 @@ final class SlowNodeCases {
   /** Well above the second after which a query may be the reason why its node is lost. */
   private static final int SUSPECT_MS = 2000;
 
+  private static final String SUSPECT_RULE =
+      "A query that has waited for a second must time out if its node is lost.";
+
   private SlowNodeCases() {}
 
   static void addTo(final Map<String, CaseRun.Script> cases) {
     cases.put(
         "slow-callback",
         repeated(
+            1,
             SlowNodeCases::staysConnected,
             "A client must stay with a node that sends KeepAliveAcks."));
     cases.put("queries-default-deadline", SlowNodeCases::defaultDeadline);
-    cases.put("queries-resent-once", SlowNodeCases::resentOnce);
-    cases.put("queries-hang-their-node", trial -> hangsItsNode(trial, true));
-    cases.put("queries-hang-a-replaced-leader", trial -> hangsItsNode(trial, false));
-    cases.put("queries-without-a-leader", SlowNodeCases::withoutLeader);
-    cases.put("queries-behind-other-replies", SlowNodeCases::behindOtherReplies);
+    cases.put(
+        "queries-resent-once",
+        repeated(
+            1,
+            SlowNodeCases::resendsOnce,
+            "A query must be resent once, and only once, if its node is lost."));
+    cases.put(
+        "queries-hang-their-node", repeated(2, cluster -> givesUp(cluster, true), SUSPECT_RULE));
+    cases.put(
+        "queries-hang-a-replaced-leader",
+        repeated(2, cluster -> givesUp(cluster, false), SUSPECT_RULE));
+    cases.put(
+        "queries-without-a-leader",
+        repeated(
+            2,
+            SlowNodeCases::resendsWithoutLeader,
+            "Neither Leader nor the time without a leader may count against a query."));
+    cases.put(
+        "queries-behind-other-replies",
+        repeated(
+            2,
+            SlowNodeCases::resendsAfterOtherReply,
+            "A reply to another request must start a query's wait again."));
     cases.put("queries-sent-away", SlowNodeCases::sentAway);
   }
 
   /** A pause of the suite makes a correct client reconnect, so the client gets three chances. */
   private static CaseRun.Script repeated(
-      final Predicate<ScriptedCluster> isKept, final String rule) {
+      final int size, final Predicate<ScriptedCluster> isKept, final String rule) {
     return trial -> {
-      for (int chance = 1; !isKept.test(new ScriptedCluster(trial, 1)); chance++) {
+      for (int chance = 1; !isKept.test(new ScriptedCluster(trial, size)); chance++) {
         trial.require(chance < 3, rule);
       }
     };
@@ -84,57 +106,58 @@ final class SlowNodeCases {
     client.expectReply(client.query(0, "stale", "next"), "3next");
   }
 
-  private static void resentOnce(final CaseRun trial) throws IOException {
-    final ScriptedCluster cluster = new ScriptedCluster(trial, 1);
+  private static boolean resendsOnce(final ScriptedCluster cluster) {
     SessionCases.replace(cluster, Frame.REPLIES, List.of(SessionCases.lastBytes("")));
     final TestedClient client = cluster.connect();
-    client.expectReply(client.query(0, "stale", "harmless"), "3harmless");
+    if (!isAnswered(client, client.query(0, "stale", "harmless"))) {
+      return false;
+    }
     SessionCases.replace(
         cluster, Frame.REPLIES, Collections.nCopies(2, SessionCases.lastBytes("")));
-    client.expectFailure(client.query(0, "stale", "fatal"), "timeout");
-    client.roundTrip();
+    return !isAnswered(client, client.query(0, "stale", "fatal"));
   }
 
   /** Node 1 never answers the query, and node 2 would. */
-  private static void hangsItsNode(final CaseRun trial, final boolean crashes) throws IOException {
-    final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
+  private static boolean givesUp(final ScriptedCluster cluster, final boolean crashes) {
     final TestedClient client = cluster.connect();
     final int query = withhold(cluster, client);
-    stall(cluster, SUSPECT_MS, () -> {});
     if (crashes) {
       cluster.crash(cluster.node(1));
     }
     cluster.elect(2, 1);
-    client.expectFailure(query, "timeout");
     client.roundTrip();
+    return !isAnswered(client, query);
   }
 
-  /** Neither an announced change of leader nor the time without one counts against a query. */
-  private static void withoutLeader(final CaseRun trial) throws IOException {
-    final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
+  private static boolean resendsWithoutLeader(final ScriptedCluster cluster) {
     final TestedClient client = cluster.connect();
     final int query = withhold(cluster, client);
-    stall(cluster, SUSPECT_MS, () -> {});
     cluster.elect(0);
     stall(cluster, SUSPECT_MS, () -> {});
     SessionCases.replace(cluster, Frame.REPLIES, List.of(SessionCases.lastBytes("")));
     cluster.elect(2);
-    client.expectReply(query, "1q");
+    return isAnswered(client, query);
   }
 
-  /** A node that still replies to other requests does not hang in the query. */
-  private static void behindOtherReplies(final CaseRun trial) throws IOException {
-    final ScriptedCluster cluster = new ScriptedCluster(trial, 2);
+  private static boolean resendsAfterOtherReply(final ScriptedCluster cluster) {
     final TestedClient client = cluster.connect();
     final int query = withhold(cluster, client);
-    stall(cluster, SUSPECT_MS, () -> {});
     client.roundTrip();
     cluster.crash(cluster.node(1));
     cluster.elect(2);
-    client.expectReply(query, "1q");
+    return isAnswered(client, query);
   }
 
-  /** Sends a query that node 1 receives but never answers, and returns its id. */
+  /** Returns false if the query times out, and fails the case for any other failure. */
+  private static boolean isAnswered(final TestedClient client, final int query) {
+    if (client.outcome(query)[0].equals("reply")) {
+      return true;
+    }
+    client.expectFailure(query, "timeout");
+    return false;
+  }
+
+  /** Lets a query wait at node 1, which stays audible but never answers it. Returns its id. */
   private static int withhold(final ScriptedCluster cluster, final TestedClient client) {
     client.roundTrip();
     cluster.output =
@@ -145,6 +168,7 @@ final class SlowNodeCases {
         };
     final int query = client.query(0, "linearizable", "q");
     cluster.trial.await("The query must be sent.", () -> !cluster.queries.isEmpty());
+    stall(cluster, SUSPECT_MS, () -> {});
     return query;
   }
 
