@@ -13,6 +13,10 @@ import org.agrona.concurrent.NanoClock;
  * waits until a quorum has confirmed the leader and this node has applied the read index (Ongaro's
  * thesis, section 6.4). A leader that holds a lease skips that confirmation for lease queries.
  *
+ * <p>A query that names an instance waits like a linearizable one, but only until this node has
+ * applied that instance. If its round ends first, the cluster has not reached the instance, so the
+ * node needs no deadline for it.
+ *
  * <p>Each client has its own bounded queues, and the clients take turns. A client therefore waits
  * for one slow query of each other client at most, and never for a backlog.
  */
@@ -92,6 +96,9 @@ public final class QueryApplier {
     }
   }
 
+  /** Begins the rejection of a query whose lowest instance does not exist yet. */
+  public static final String UNREACHED = "the cluster has not reached instance ";
+
   /** Bounds a duty cycle's queries even if the clock stands still. */
   private static final int ANSWER_LIMIT = 1024;
 
@@ -168,16 +175,23 @@ public final class QueryApplier {
     return answeredByLease;
   }
 
+  /** Returns true if a query that names this instance need not wait for it. */
+  public boolean hasApplied(final long instance) {
+    return replica.status().appliedThrough() >= instance;
+  }
+
   /**
    * Queues a copy of a query for {@link #doWork}.
    *
    * @param number the client's number for the query.
+   * @param minInstance the instance that ends the wait of a linearizable query, or 0 for none.
    * @return false if the client's queue is full. The caller must offer the query again later.
    */
   public boolean offer(
       final Client client,
       final long number,
       final QueryConsistency kind,
+      final long minInstance,
       final DirectBuffer buffer,
       final int offset,
       final int length) {
@@ -195,7 +209,8 @@ public final class QueryApplier {
     if (!queue.hasRoomFor(length)) {
       return false;
     }
-    queue.add(number, isReady ? NO_ROUND : replica.reads().join(), buffer, offset, length);
+    queue.add(
+        number, isReady ? NO_ROUND : replica.reads().join(), minInstance, buffer, offset, length);
     if (isLeased) {
       answeredByLease++;
     }
@@ -231,14 +246,20 @@ public final class QueryApplier {
 
   private boolean mayAnswer(final QueryQueue queue) {
     return !queue.isEmpty()
-        && queue.round() <= replica.reads().readable()
+        && isRecentEnough(queue)
         && isReadable()
         && sink.hasCapacity(queue.client.id);
   }
 
+  private boolean isRecentEnough(final QueryQueue queue) {
+    return queue.round() <= replica.reads().readable()
+        || (queue.minInstance() > 0 && hasApplied(queue.minInstance()));
+  }
+
   /** Returns false if the query has passed its check, which has used up the time slice. */
   private boolean tryAnswer(final QueryQueue queue) {
-    final String rejection = queue.checkFirst();
+    final String rejection =
+        hasApplied(queue.minInstance()) ? queue.checkFirst() : unreached(queue);
     if (rejection != null) {
       invoker.reject(rejection);
     } else if (!slice.mayCall()) {
@@ -248,6 +269,14 @@ public final class QueryApplier {
     }
     send(queue.client.id, queue.removeFirst());
     return true;
+  }
+
+  private String unreached(final QueryQueue queue) {
+    return UNREACHED
+        + queue.minInstance()
+        + ", but only "
+        + replica.status().appliedThrough()
+        + "; name the instance of a reply from this cluster";
   }
 
   private boolean isReadable() {

@@ -8,8 +8,9 @@ import org.agrona.DirectBuffer;
 final class QueryQueue {
   private static final int NUMBER_OFFSET = 0;
   private static final int ROUND_OFFSET = 8;
-  private static final int LENGTH_OFFSET = 16;
-  private static final int HEADER_LENGTH = 20;
+  private static final int MIN_INSTANCE_OFFSET = 16;
+  private static final int LENGTH_OFFSET = 24;
+  private static final int HEADER_LENGTH = 28;
 
   /** Further queries wait in the client's socket. */
   private static final int MAX_BYTES = 64 << 10;
@@ -43,12 +44,14 @@ final class QueryQueue {
   void add(
       final long number,
       final long round,
+      final long minInstance,
       final DirectBuffer query,
       final int offset,
       final int length) {
     final int index = bytes.claim(HEADER_LENGTH + length);
     bytes.buffer().putLong(index + NUMBER_OFFSET, number);
     bytes.buffer().putLong(index + ROUND_OFFSET, round);
+    bytes.buffer().putLong(index + MIN_INSTANCE_OFFSET, minInstance);
     bytes.buffer().putInt(index + LENGTH_OFFSET, length);
     bytes.buffer().putBytes(index + HEADER_LENGTH, query, offset, length);
   }
@@ -56,6 +59,11 @@ final class QueryQueue {
   /** Returns the read round for which the first query waits. */
   long round() {
     return bytes.buffer().getLong(bytes.head() + ROUND_OFFSET);
+  }
+
+  /** Returns the lowest instance that the first query accepts, or 0 if it names none. */
+  long minInstance() {
+    return bytes.buffer().getLong(bytes.head() + MIN_INSTANCE_OFFSET);
   }
 
   /** Checks the first query unless it has passed already, and returns its rejection or null. */

@@ -24,6 +24,9 @@ final class ClientCoreMutants {
                   "QueryStream",
                   "query.consistency = consistency;",
                   "query.consistency = ReadConsistency.STALE;"),
+          mutant("lowest instance not sent", "a client reads its own writes from any node")
+              .edit("QueryStream", "query.minInstance = minInstance;", "query.minInstance = 0;")
+              .caughtBy("own write"),
           mutant("query result delivered twice", "a query has one result")
               .edit(
                   "QueryStream",

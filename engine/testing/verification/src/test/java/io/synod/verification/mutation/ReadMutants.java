@@ -105,6 +105,12 @@ final class ReadMutants {
           mutant("long query executed", "a query is at most as long as a command")
               .edit("QueryApplier", "if (length > maxQueryLength) {", "if (false) {")
               .needs(Fault.GREEDY_CLIENT),
+          mutant("query not held for its instance", "a query waits for its lowest instance")
+              .edit(
+                  "QueryApplier",
+                  "queue.minInstance() > 0 && hasApplied(queue.minInstance())",
+                  "queue.minInstance() > 0")
+              .caughtBy("contradicts its lowest instance"),
           mutant("lease grant shorter than the lease", "a lease grant lasts as long as the lease")
               .edit("LeaseGrant", ">= settings.durationNs()", ">= settings.durationNs() / 4"),
           mutant("lease checked at a stale time", "a lease is checked just before the query")

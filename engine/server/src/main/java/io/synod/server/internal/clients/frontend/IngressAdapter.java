@@ -341,17 +341,30 @@ final class IngressAdapter implements FrameChannel.Handler {
     if (!connection.isConnected()) {
       return onAccepted(true, run.sequence());
     }
-    if (queries.kind() != QueryConsistency.STALE && !connection.needsLeader) {
+    // The decoder returns a negative number for a version that lacks the field.
+    final long minInstance =
+        frame.hasBlock(QueriesDecoder.BLOCK_LENGTH) ? Math.max(0, queries.minInstance()) : 0;
+    final QueryConsistency kind = minInstance == 0 ? queries.kind() : kindFor(minInstance);
+    if (kind != QueryConsistency.STALE && !connection.needsLeader) {
       connection.needsLeader = true;
       connection.leaderlessSinceNs = clock.nanoTime();
     }
     run.identify(connection.id, 0, queries.number(), 0, connection.acceptedThrough);
     final long first = run.sequence();
     final long allowance = connection.quota.allowance(clock.nanoTime());
-    while (!run.isEmpty() && run.sequence() - first < allowance && offerNextQuery(queries.kind())) {
+    while (!run.isEmpty()
+        && run.sequence() - first < allowance
+        && offerNextQuery(kind, minInstance)) {
       run.advance();
     }
     return onAccepted(run.isEmpty(), first);
+  }
+
+  /** A query that names an instance needs the leader only if this node is behind. */
+  private QueryConsistency kindFor(final long minInstance) {
+    return queryApplier.hasApplied(minInstance)
+        ? QueryConsistency.STALE
+        : QueryConsistency.LINEARIZABLE;
   }
 
   /** Accounts for the requests of the run from {@code first} to its cursor. */
@@ -364,12 +377,13 @@ final class IngressAdapter implements FrameChannel.Handler {
     return isComplete;
   }
 
-  private boolean offerNextQuery(final QueryConsistency kind) {
+  private boolean offerNextQuery(final QueryConsistency kind, final long minInstance) {
     return !connection.replies.isBlocked()
         && queryApplier.offer(
             connection.queries,
             run.sequence(),
             kind,
+            minInstance,
             run.buffer(),
             run.commandOffset(),
             run.length());

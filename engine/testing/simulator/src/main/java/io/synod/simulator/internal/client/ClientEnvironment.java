@@ -9,12 +9,14 @@ import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.agrona.collections.MutableLong;
 
 /**
  * The parts of a run that all simulated clients share.
  *
  * @param queries null if the workload has none.
  * @param features collects the features that the clients have used.
+ * @param lastReplyInstance the highest instance of a command whose reply any client has received.
  */
 record ClientEnvironment(
     SimulatedCluster cluster,
@@ -26,6 +28,7 @@ record ClientEnvironment(
     CommandSource queries,
     ClientRecorder recorder,
     Set<ClientFeature> features,
+    MutableLong lastReplyInstance,
     SeededRandom random) {
 
   /** Records that a feature was used, if the condition holds. */

@@ -12,12 +12,14 @@ import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.ClientListeners;
 import io.synod.codec.client.RejectCode;
 import io.synod.codec.frame.Bytes;
+import io.synod.server.internal.statemachine.QueryApplier;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.plan.ClientFeature;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -35,15 +37,23 @@ class ClientProcess implements ConnectionListener {
           ReadConsistency.LINEARIZABLE,
           ReadConsistency.LEASE,
           ReadConsistency.LEASE,
+          ReadConsistency.STALE,
           ReadConsistency.STALE);
 
-  private record Query(int operation, ReadConsistency consistency, byte[] bytes, long offeredNs) {}
+  /** An instance that no cluster reaches. */
+  private static final long UNREACHABLE = Long.MAX_VALUE;
+
+  private static final double UNREACHABLE_CHANCE = 0.05;
+
+  private record Query(
+      int operation, ReadConsistency consistency, long minInstance, byte[] bytes, long offeredNs) {}
 
   final ClientEnvironment environment;
   final int client;
   private final Map<Long, Query> queries = new TreeMap<>();
   private SimulatedConnector connector;
   private ClientCore core;
+  private long queryTimeoutNs;
   private long asleepUntilNs;
   private boolean isStopped;
 
@@ -62,6 +72,7 @@ class ClientProcess implements ConnectionListener {
       final ReplyListener replies,
       final PushListener pushes,
       final long wallClockOffsetNs) {
+    queryTimeoutNs = config.queryTimeoutNs();
     connector = new SimulatedConnector(environment, client, this::poll);
     core =
         new ClientCore(
@@ -98,7 +109,10 @@ class ClientProcess implements ConnectionListener {
     try {
       for (int i = 0; i < MAX_POLLS && !isStopped && !isAsleep(); i++) {
         connector.limitWindow(Integer.MAX_VALUE);
-        if (core.poll() == 0) {
+        final int work = core.poll();
+        final MutableLong written = environment.lastReplyInstance();
+        written.set(Math.max(written.get(), core.lastReplyInstance()));
+        if (work == 0) {
           return;
         }
       }
@@ -142,17 +156,17 @@ class ClientProcess implements ConnectionListener {
     final ReadConsistency consistency = environment.any(CONSISTENCIES);
     final byte[] query = environment.queries().next(environment.random(), client, 1);
     final DirectBuffer buffer = new UnsafeBuffer(query);
+    final long minInstance = consistency == ReadConsistency.STALE ? drawMinInstance() : 0;
     // A deadline would hide a query that is never answered, so half of the queries have none.
+    final long timeoutNs = environment.random().nextBoolean() ? queryTimeoutNs : Long.MAX_VALUE;
     final long number =
-        environment.random().nextBoolean()
-            ? core.offerQuery(buffer, 0, query.length, consistency)
-            : core.offerQuery(buffer, 0, query.length, consistency, Long.MAX_VALUE);
+        core.offerQuery(buffer, 0, query.length, consistency, minInstance, timeoutNs);
     if (number < 0) {
       return false;
     }
     final boolean isLinearizable = consistency != ReadConsistency.STALE;
     final int operation = environment.recorder().onQuery(client, isLinearizable, query);
-    queries.put(number, new Query(operation, consistency, query, environment.nowNs()));
+    queries.put(number, new Query(operation, consistency, minInstance, query, environment.nowNs()));
     connector.nameQuery(number, operation);
     return true;
   }
@@ -181,14 +195,28 @@ class ClientProcess implements ConnectionListener {
     return new SimulationFailure(violation + " client=" + client);
   }
 
+  /** All clients belong to one application, which wants to read its writes from any node. */
+  private long drawMinInstance() {
+    if (environment.random().chance(UNREACHABLE_CHANCE)) {
+      return UNREACHABLE;
+    }
+    return environment.random().nextBoolean() ? environment.lastReplyInstance().get() : 0;
+  }
+
   private int completeQuery(final long number, final boolean isAnswered, final String rejection) {
     final Query query = queries.remove(number);
     if (query == null) {
       throw failure("a query that is not in flight has a result:");
     }
+    final boolean isUnreached = rejection.startsWith(QueryApplier.UNREACHED);
+    if (isUnreached != (query.minInstance == UNREACHABLE)) {
+      throw failure(
+          "a query's outcome contradicts its lowest instance: minInstance=" + query.minInstance);
+    }
     // A query that exceeds a limit is rejected before the authoriser sees it.
     final boolean isAuthorised = !rejection.startsWith(RejectCode.NOT_AUTHORISED.name());
-    if (!rejection.startsWith(RejectCode.LIMIT.name())
+    if (!isUnreached
+        && !rejection.startsWith(RejectCode.LIMIT.name())
         && isAuthorised != environment.principals().may(client, Operation.QUERY, query.bytes)) {
       throw failure("a query's outcome contradicts the authoriser: answered=" + isAnswered);
     }
@@ -199,6 +227,7 @@ class ClientProcess implements ConnectionListener {
           case STALE -> ClientFeature.STALE_QUERY;
         };
     environment.note(feature, isAnswered);
+    environment.note(ClientFeature.OWN_WRITE_READ, isAnswered && query.minInstance > 0);
     onQueryCompleted();
     return query.operation;
   }
@@ -211,6 +240,10 @@ class ClientProcess implements ConnectionListener {
         final DirectBuffer buffer,
         final int offset,
         final int length) {
+      final Query query = queries.get(number);
+      if (query != null && instance < query.minInstance) {
+        throw failure("a query misses its application's own write: instance=" + instance);
+      }
       final int operation = completeQuery(number, true, "");
       environment.recorder().onAnswer(operation, instance, Bytes.copy(buffer, offset, length));
     }

@@ -77,7 +77,15 @@ public final class HostileClient implements ClientNetwork.Receiver {
 
   public void queries(
       final long first, final ReadConsistency consistency, final List<byte[]> queries) {
-    publisher.queries(channel, first, consistency, 0, entries, 0, encode(queries));
+    queries(first, consistency, 0, queries);
+  }
+
+  public void queries(
+      final long first,
+      final ReadConsistency consistency,
+      final long minInstance,
+      final List<byte[]> queries) {
+    publisher.queries(channel, first, consistency, minInstance, entries, 0, encode(queries));
     channel.flush();
   }
 

@@ -15,6 +15,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.agrona.collections.MutableLong;
 
 /** Creates the clients and readers of a simulated cluster, and schedules their duty cycles. */
 public final class SimulatedClients implements SimulatedCluster.EventSource {
@@ -65,6 +66,7 @@ public final class SimulatedClients implements SimulatedCluster.EventSource {
             queries,
             recorder,
             features,
+            new MutableLong(),
             random);
     for (int i = 0; i < plan.clients(); i++) {
       final SimulatedClient client = new SimulatedClient(environment, i);

@@ -43,7 +43,8 @@ import org.agrona.concurrent.NanoClock;
 final class GroupObserver implements Interceptor, EventSink {
   /** The reasons for which a query may be rejected. The clients check that they apply. */
   private static final Pattern REJECTION =
-      Pattern.compile(RejectCode.NOT_AUTHORISED.name() + "|max.command.length=");
+      Pattern.compile(
+          RejectCode.NOT_AUTHORISED.name() + "|max.command.length=|" + QueryApplier.UNREACHED);
 
   private static final String THROTTLED = RejectCode.LIMIT + ": the query exceeds the rate";
 

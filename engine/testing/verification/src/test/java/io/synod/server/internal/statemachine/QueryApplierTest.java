@@ -139,7 +139,8 @@ class QueryApplierTest {
 
   @Test
   void shouldRejectWhenTheQueryIsTooLong() {
-    assertTrue(queries.offer(client, 1, QueryConsistency.LINEARIZABLE, QUERY, 0, MAX_LENGTH + 1));
+    assertTrue(
+        queries.offer(client, 1, QueryConsistency.LINEARIZABLE, 0, QUERY, 0, MAX_LENGTH + 1));
     assertEquals(List.of(1L), rejections);
     assertFalse(answers.contains(1L));
   }
@@ -180,13 +181,14 @@ class QueryApplierTest {
             new QueryApplier.Client(sessionId, principal, BufferBudget.unlimited()),
             1,
             kind,
+            0,
             QUERY,
             0,
             1));
   }
 
   private boolean tryOffer(final long number, final QueryConsistency kind) {
-    return queries.offer(client, number, kind, QUERY, 0, MAX_LENGTH);
+    return queries.offer(client, number, kind, 0, QUERY, 0, MAX_LENGTH);
   }
 
   private void awaitAnswers(final long count) {
