@@ -10,6 +10,7 @@ import io.synod.simulator.internal.cluster.SimulatedCluster;
 import io.synod.simulator.internal.plan.Addresses;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.List;
+import org.agrona.collections.MutableLong;
 
 /** Production clients on the simulated network, which send only what a test offers. */
 public final class ScriptedClients {
@@ -36,6 +37,7 @@ public final class ScriptedClients {
             null,
             null,
             events.features(),
+            new MutableLong(),
             plan.random("scripted clients"));
   }
 
