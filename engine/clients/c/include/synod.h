@@ -223,11 +223,21 @@ SYNOD_API int synod_client_commit(synod_client_t *client, size_t length, uint64_
 
 /**
  * Like synod_client_command, for a query. A timeout of 0 selects query_timeout_ms. The query fails
- * with SYNOD_E_TIMEOUT after that time, or after it has been sent on three lost connections.
+ * with SYNOD_E_TIMEOUT after that time, or earlier if it may have stopped its node.
  */
 SYNOD_API int synod_client_query(synod_client_t *client, synod_consistency_t consistency,
                                  const void *data, size_t length, uint64_t tag,
                                  uint32_t timeout_ms);
+
+/**
+ * Like synod_client_query with SYNOD_STALE, but the node holds the query until it has applied an
+ * instance. The query fails with SYNOD_E_REJECTED if the cluster has not reached that instance.
+ *
+ * @param min_instance the instance of a reply that the result must reflect, or 0 for any.
+ */
+SYNOD_API int synod_client_stale_query(synod_client_t *client, int64_t min_instance,
+                                       const void *data, size_t length, uint64_t tag,
+                                       uint32_t timeout_ms);
 
 /**
  * Sends the new requests, runs the callbacks, and maintains the connections. The session expires if

@@ -1,4 +1,6 @@
-#include "client.h"
+#include "requests.h"
+
+#include "link.h"
 
 #include "session/commands.h"
 #include "session/queries.h"
@@ -8,14 +10,14 @@
 /* Requests may share a frame up to this many bytes. */
 #define BATCH_LENGTH 16384
 
-/* What precedes the requests in a frame. Commands and Queries have the same block length. */
-#define BATCH_OVERHEAD (LENGTH_SIZE + HEADER_SIZE + 16)
+/* What precedes the requests in a frame. Queries has a longer block than Commands. */
+#define BATCH_OVERHEAD (LENGTH_SIZE + HEADER_SIZE + 24)
 
 /* Requests leave this much of the output buffer to the other messages. */
 #define RESERVED_ROOM 256
 
-/* A query may be why a node was lost. */
-#define MAX_QUERY_ATTEMPTS 3
+/* A query that has waited this long for an audible node may have hung that node. */
+#define SUSPECT_WAIT_NS SECOND
 
 static bool is_query(const struct request *request)
 {
@@ -60,8 +62,8 @@ static void give_up(synod_client_t *client, struct request *request)
                  : may_withdraw(client, request) ? SYNOD_E_NOT_SENT
                                                  : SYNOD_E_UNKNOWN;
     const char *cause = client->problem.message;
-    if (request->attempts >= MAX_QUERY_ATTEMPTS)
-        cause = "the query is not resent, because it was in flight on three lost connections";
+    if (request->failure)
+        cause = request->failure;
     else if (client->leader && client->leader->conn.is_behind)
         cause = "the deadline has passed; the callbacks are behind, so shorten their work";
     else if (client->leader)
@@ -158,11 +160,13 @@ static size_t take_batch(synod_client_t *client, struct queue *queue)
         struct request *request = queue_at(queue, queue->unsent);
         if (size > 0 && (size + request_size(request->length) > BATCH_LENGTH ||
                          request->offset != first->offset + size ||
-                         request->consistency != first->consistency || !is_fit(client, request) ||
+                         request->consistency != first->consistency ||
+                         request->min_instance != first->min_instance || !is_fit(client, request) ||
                          !has_room(client, request, size)))
             break;
         if (request->number == 0)
             request->number = client->next_sequence++;
+        request->sent_ns = client->now_ns;
         size += request_size(request->length);
     }
     return size;
@@ -178,6 +182,7 @@ static void send_batch(synod_client_t *client, struct queue *queue)
     if (is_query(first) && ENCODE(session_queries, &queries, conn, size)) {
         session_queries_set_number(&queries, first->number);
         session_queries_set_kind(&queries, (enum session_queryConsistency)first->consistency);
+        session_queries_set_minInstance(&queries, first->min_instance);
     } else if (ENCODE(session_commands, &commands, conn, size)) {
         session_commands_set_sequence(&commands, first->number);
         session_commands_set_confirmedThrough(&commands, client->confirmed_through);
@@ -201,15 +206,28 @@ static int send_queue(synod_client_t *client, struct queue *queue)
     return work;
 }
 
-void synod_requests_on_admitted(synod_client_t *client)
+void synod_requests_on_node_lost(synod_client_t *client, const struct link *link)
 {
     struct queue *queries = &client->queries;
     for (int64_t position = queries->first; position < queries->unsent; position++) {
         struct request *query = queue_at(queries, position);
-        if (++query->attempts >= MAX_QUERY_ATTEMPTS)
+        if (link->heard_ns - MAX(query->sent_ns, link->replied_ns) >= SUSPECT_WAIT_NS)
+            query->failure = "the query is not resent, because it may have stopped its node, which "
+                             "was lost after the query had waited there for a second; read that "
+                             "node's log before you retry";
+        else if (query->has_lost_node)
+            query->failure =
+                "the query is not resent, because it may have stopped its nodes: it "
+                "was in flight on two that were lost; read their logs before you retry";
+        query->has_lost_node = true;
+        if (query->failure)
             queries->deadline_ns = query->deadline_ns = client->now_ns;
     }
-    synod_queue_rewind(queries);
+}
+
+void synod_requests_on_admitted(synod_client_t *client)
+{
+    synod_queue_rewind(&client->queries);
     synod_queue_rewind(&client->commands);
 }
 
@@ -227,7 +245,7 @@ static int probe(synod_client_t *client, struct queue *queue)
     if (!client->leader ||
         !synod_probe_poll(&queue->probe, queue->unsent, queue->first, client->now_ns))
         return 0;
-    synod_session_keep_alive(client->leader);
+    synod_link_keep_alive(client->leader);
     synod_conn_flush(&client->leader->conn);
     client->probes++;
     return 1;
@@ -262,7 +280,14 @@ static bool on_result(synod_client_t *client, int64_t number, synod_reply_t repl
     if (number < queue->first || number >= queue->end ||
         queue_at(queue, number)->state != REQUEST_PENDING)
         return false;
-    complete(client, queue_at(queue, number), reply);
+    struct request *query = queue_at(queue, number);
+    /* Only a node of release 0.1 answers instead of rejecting the query itself. */
+    if (reply.status == SYNOD_OK && query->min_instance > 0 && reply.instance < query->min_instance)
+        fail(client, query, SYNOD_E_REJECTED,
+             "the cluster has not reached min_instance; name the instance of a reply from this "
+             "cluster");
+    else
+        complete(client, query, reply);
     return true;
 }
 
@@ -307,6 +332,7 @@ bool synod_requests_on_replies(synod_client_t *client, const struct frame *frame
         !session_replies_kind(&message, &kind) || kind == session_replyKind_NULL_VALUE)
         return false;
     client->silent_leaders = 0;
+    client->leader->replied_ns = client->now_ns;
     synod_reply_t reply = {.status = status_of(kind),
                            .instance = session_replies_instance(&message)};
     size_t offset = frame->block_length;

@@ -18,7 +18,15 @@ OutcomeListener = Callable[[int, Reply | SynodError], object]
 DEFAULT_TIMEOUT = 30.0
 _KINDS = {None: 0, "linearizable": 1, "lease": 2, "stale": 3}
 _WRITE_LENGTH = 256 << 10
-_MAX_QUERY_ATTEMPTS = 3  # A query may be why a node was lost.
+_SUSPECT_WAIT = 1.0  # A query that has waited this long for an audible node may have hung it.
+_SUSPECT = (
+    "it is not resent, because it may have stopped its node, which was lost after the query had "
+    "waited there for a second; read that node's log before you retry"
+)
+_LOST_TWICE = (
+    "it is not resent, because it may have stopped its nodes: it was in flight on two that were "
+    "lost; read their logs before you retry"
+)
 
 
 class Request(Protocol):
@@ -27,9 +35,10 @@ class Request(Protocol):
     sequence: int  # It is 0 as long as the request can be withdrawn.
     _payload: bytes
     _kind: int  # It is 0 for a command.
+    _min_instance: int  # The lowest instance that a query accepts, or 0.
     _deadline: float
-    _is_sent: bool  # Whether the current connection has carried the request.
-    _attempts: int  # Of a query, on earlier connections.
+    _sent_at: float  # When the current connection carried the request, or infinity.
+    _has_lost_node: bool  # Whether a node was lost while it had this query.
 
     def _claim(self) -> bool:
         """Returns whether somebody still waits for the outcome."""
@@ -45,15 +54,26 @@ class Request(Protocol):
 
 
 def prepare(
-    request: Request, payload: Payload, consistency: Consistency | None, timeout: float | None
+    request: Request,
+    payload: Payload,
+    consistency: Consistency | None,
+    timeout: float | None,
+    min_instance: int = 0,
 ) -> None:
     """Fills in a command, or a query if there is a consistency."""
     if consistency not in _KINDS:
         raise ValueError(f"the consistency is linearizable, lease or stale, not {consistency!r}")
-    request.sequence = request._attempts = 0
-    request._is_sent = False
+    if not isinstance(min_instance, int) or not 0 <= min_instance < 2**63:
+        raise ValueError(f"min_instance must be the instance of a reply, not {min_instance!r}")
+    if min_instance and consistency != "stale":
+        raise ValueError('only a query with the consistency "stale" takes min_instance')
+    request.sequence = 0
+    request._sent_at = math.inf
+    request._has_lost_node = False
     request._payload = payload if type(payload) is bytes else bytes(memoryview(payload))
-    request._kind = _KINDS[consistency]
+    # A node of release 0.1 ignores the instance, but its linearizable result is recent enough.
+    request._kind = _KINDS["linearizable" if min_instance else consistency]
+    request._min_instance = min_instance
     request._deadline = math.inf if timeout is None else monotonic() + timeout
 
 
@@ -106,39 +126,42 @@ class Lane:
         """Makes `encode` start again with the oldest request in flight."""
         self._unwritten = deque(self.in_flight.values())
         for request in self._unwritten:
-            request._is_sent = False
+            request._sent_at = math.inf
 
-    def charge_attempt(self) -> None:
-        """Counts the lost connection against its queries, and gives up those that had three."""
-        for query in [each for each in self.in_flight.values() if each._is_sent]:
-            query._attempts += 1
-            if query._attempts >= _MAX_QUERY_ATTEMPTS:
+    def on_node_lost(self, replied_at: float, heard_at: float) -> None:
+        """Gives up the queries that may be the reason why their node was lost."""
+        for query in [each for each in self.in_flight.values() if each._sent_at < math.inf]:
+            is_suspect = heard_at - max(query._sent_at, replied_at) >= _SUSPECT_WAIT
+            if is_suspect or query._has_lost_node:
                 del self.in_flight[query.sequence]
-                why = "it is not resent, because it was in flight on three lost connections"
-                self._failures.add(partial(fail, query, why))
+                self._failures.add(partial(fail, query, _SUSPECT if is_suspect else _LOST_TWICE))
+            query._has_lost_node = True
 
     def encode(self, last: int, max_length: int, confirmed: int) -> bytes:
         """Returns the frames of about 256 KiB of requests, with numbers up to `last`."""
         frames = []
         run: list[bytes] = []
-        size = first = kind = 0
-        unwritten = self._unwritten
+        size = first = 0
+        fields: tuple[int, ...] = ()
+        command_fields = (confirmed,)
+        unwritten, now = self._unwritten, monotonic()
         while size < _WRITE_LENGTH and (unwritten or self._admit(last, max_length)):
             if unwritten[0].sequence > last:
                 break
             request = unwritten.popleft()
             if request.sequence not in self.in_flight:
                 continue
-            if run and (request.sequence != first + len(run) or request._kind != kind):
-                frames.append(wire.encode_requests(self._message, first, kind or confirmed, run))
+            own = (request._kind, request._min_instance) if request._kind else command_fields
+            if run and (request.sequence != first + len(run) or own != fields):
+                frames.append(wire.encode_requests(self._message, first, fields, run))
                 run = []
             if not run:
-                first, kind = request.sequence, request._kind
-            request._is_sent = True
+                first, fields = request.sequence, own
+            request._sent_at = now
             run.append(request._payload)
             size += len(request._payload) + 8
         if run:
-            frames.append(wire.encode_requests(self._message, first, kind or confirmed, run))
+            frames.append(wire.encode_requests(self._message, first, fields, run))
         return b"".join(frames)
 
     def expire(self, now: float, why: str, cause: SynodError | None = None) -> float:

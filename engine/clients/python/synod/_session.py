@@ -144,7 +144,6 @@ class Session(Router):
         self._window = min(window, self._max_window) if window > 0 else self._max_window
         self._on_pushed(pushed + self._push_offset)
         commands.rewind()
-        self._queries.charge_attempt()
         self._queries.rewind()
         self.waiting_since = self._probe_at = inf
         self.on_writable()
@@ -168,9 +167,9 @@ class Session(Router):
                 await self._slice.rest()
         elif message is wire.KEEP_ALIVE_ACK:
             self._on_pushed(fields[0] + self._push_offset)
-        elif message is wire.REJECTED:
-            # A node that can send the client away does not hang, so its queries use up no attempt.
-            self._queries.rewind()
+
+    def on_node_lost(self, link: Link) -> None:
+        self._queries.on_node_lost(link.replied_at, link.heard_at)
 
     async def _on_replies(
         self, link: Link, instance: int, kind: int, replies: list[tuple[int, bytes]]
@@ -185,9 +184,10 @@ class Session(Router):
                 await asyncio.sleep(0)
             if link.is_aborted or self.error:
                 break
-            progress |= deliver(instance, kind, number, payload)
+            if deliver(instance, kind, number, payload):
+                progress = True
         if progress:
-            link.useful = True
+            link.useful, link.replied_at = True, monotonic()
             self.loop.call_soon(self._settle, self._replied)
 
     def _on_reply(self, instance: int, kind: int, sequence: int, payload: bytes) -> bool:
@@ -209,10 +209,15 @@ class Session(Router):
     def _on_result(self, instance: int, kind: int, number: int, payload: bytes) -> bool:
         request = self._queries.in_flight.pop(number, None)
         if request and request._claim():
-            if kind == _ANSWERED:
-                request.set_result(Reply(payload, instance, 0))
-            else:
+            if kind != _ANSWERED:
                 request.set_exception(_error(kind, payload))
+            elif instance < request._min_instance:
+                # Only a node of release 0.1 answers instead of rejecting the query itself.
+                why = f"the cluster has not reached instance {request._min_instance}"
+                remedy = "name the instance of a reply from this cluster"
+                request.set_exception(RejectedError(f"{why}, but only {instance}; {remedy}"))
+            else:
+                request.set_result(Reply(payload, instance, 0))
         return request is not None
 
     def _on_pushed(self, through: int) -> None:

@@ -98,13 +98,14 @@ public final class AsyncClient implements AutoCloseable {
       final int length,
       final ReadConsistency consistency,
       final Duration timeout) {
-    return loop.submit(Request.query(buffer, offset, length, consistency, timeout));
+    return loop.submit(Request.query(buffer, offset, length, consistency, 0, timeout));
   }
 
   /**
    * Sends a query and waits for its result. An interrupt does not end the wait.
    *
-   * @throws QueryTimeoutException if no result arrived in time. It is safe to retry.
+   * @throws QueryTimeoutException if no result arrived in time, or the query may have stopped its
+   *     node.
    * @throws RejectedException if the state machine rejects the query, or this client is not
    *     authorised to send it.
    * @throws IllegalStateException if called on the client's own thread.
@@ -115,7 +116,46 @@ public final class AsyncClient implements AutoCloseable {
       final int length,
       final ReadConsistency consistency,
       final Duration timeout) {
-    return loop.await(Request.query(buffer, offset, length, consistency, timeout));
+    return loop.await(Request.query(buffer, offset, length, consistency, 0, timeout));
+  }
+
+  /** Sends a query like {@link #staleQuery}, but without blocking. */
+  public CompletableFuture<QueryResult> staleQueryAsync(
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final long minInstance,
+      final Duration timeout) {
+    return loop.submit(
+        Request.query(buffer, offset, length, ReadConsistency.STALE, minInstance, timeout));
+  }
+
+  /**
+   * Like {@link #query} with {@link ReadConsistency#STALE}, but the node holds the query until it
+   * has applied an instance.
+   *
+   * @param minInstance the lowest log instance that the result may reflect, such as {@link
+   *     #lastReplyInstance} of the client that has written, or 0 for any.
+   * @throws RejectedException also if the cluster has not reached that instance.
+   * @throws IllegalArgumentException if the instance is negative.
+   */
+  public QueryResult staleQuery(
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final long minInstance,
+      final Duration timeout) {
+    return loop.await(
+        Request.query(buffer, offset, length, ReadConsistency.STALE, minInstance, timeout));
+  }
+
+  /**
+   * Returns the highest log instance that a reply to one of this client's commands has named, or 0.
+   * Pass it to {@link #staleQuery} of any client to read these writes. It does not cover a command
+   * whose reply was evicted or too long.
+   */
+  public long lastReplyInstance() {
+    return loop.lastReplyInstance();
   }
 
   /** Returns true if the leader, or any node for a read-only client, has admitted this client. */

@@ -141,8 +141,8 @@ public final class SynodClient implements AutoCloseable {
   /**
    * Copies a query into the send buffer. The next {@link #poll} sends it, and its result goes to
    * the {@link QueryListener}. A query is not written to the log, and times out after {@link
-   * ClientContext#queryTimeoutMs}. It is resent after at most two failovers. Queries have their own
-   * in-flight window, of the same size as that of commands.
+   * ClientContext#queryTimeoutMs}. It is resent after a failover, unless it may have stopped its
+   * node. Queries have their own in-flight window, of the same size as that of commands.
    *
    * @return the query's positive number, one above that of the previous query; or {@link
    *     #NOT_CONNECTED}, {@link #BACK_PRESSURED} or {@link #WINDOW_FULL} if it was not accepted.
@@ -163,7 +163,8 @@ public final class SynodClient implements AutoCloseable {
    *
    * @param timeout the maximum time to wait, including the time to connect. It must be positive.
    * @return the result, from index 0 to the buffer's capacity. It is valid until the next query.
-   * @throws QueryTimeoutException if no result arrived in time. It is safe to retry.
+   * @throws QueryTimeoutException if no result arrived in time, or the query may have stopped its
+   *     node.
    * @throws RejectedException if the state machine rejects the query, or this client is not
    *     authorised to send it.
    * @throws SessionEndedException if the session has ended.
@@ -174,10 +175,50 @@ public final class SynodClient implements AutoCloseable {
       final int length,
       final ReadConsistency consistency,
       final Duration timeout) {
-    return calls.query(buffer, offset, length, consistency, timeout);
+    return calls.query(buffer, offset, length, consistency, 0, timeout);
   }
 
-  /** Returns the last log instance that the most recent result of {@link #query} reflects. */
+  /**
+   * Like {@link #offerQuery} with {@link ReadConsistency#STALE}, but the node holds the query until
+   * it has applied an instance. The query is rejected if the cluster has not reached that instance.
+   *
+   * @param minInstance the lowest log instance that the result may reflect, such as {@link
+   *     #lastReplyInstance} of the client that has written, or 0 for any.
+   * @throws IllegalArgumentException if the instance is negative.
+   */
+  public long offerStaleQuery(
+      final DirectBuffer buffer, final int offset, final int length, final long minInstance) {
+    return core.offerStaleQuery(buffer, offset, length, minInstance);
+  }
+
+  /**
+   * Like {@link #query} with {@link ReadConsistency#STALE}, but the node holds the query until it
+   * has applied an instance.
+   *
+   * @param minInstance the lowest log instance that the result may reflect, such as {@link
+   *     #lastReplyInstance} of the client that has written, or 0 for any.
+   * @throws RejectedException also if the cluster has not reached that instance.
+   * @throws IllegalArgumentException if the instance is negative.
+   */
+  public DirectBuffer staleQuery(
+      final DirectBuffer buffer,
+      final int offset,
+      final int length,
+      final long minInstance,
+      final Duration timeout) {
+    return calls.query(buffer, offset, length, ReadConsistency.STALE, minInstance, timeout);
+  }
+
+  /**
+   * Returns the highest log instance that a reply to one of this client's commands has named, or 0.
+   * Pass it to {@link #staleQuery} of any client to read these writes. It does not cover a command
+   * whose reply was evicted or too long.
+   */
+  public long lastReplyInstance() {
+    return core.lastReplyInstance();
+  }
+
+  /** Returns the last log instance that the most recent result of a blocking query reflects. */
   public long lastQueryInstance() {
     return calls.lastQueryInstance();
   }

@@ -23,7 +23,7 @@ record Frame(int schema, int template, int version, String block, String rest) {
   static final int EVENT = 6;
 
   static Frame session(final int template, final String rest, final Object... fixed) {
-    return new Frame(SESSION, template, 0, pack(fixed), rest);
+    return new Frame(SESSION, template, 1, pack(fixed), rest);
   }
 
   static Frame feed(final int template, final String rest, final Object... fixed) {
@@ -89,6 +89,11 @@ record Frame(int schema, int template, int version, String block, String rest) {
   /** Returns this frame as a later release may send it, with more fields. */
   Frame extended() {
     return new Frame(schema, template, 9, block + "\377".repeat(11), rest + variable("later"));
+  }
+
+  /** Returns true if this frame has the results or the rejections of queries. */
+  boolean isOfQueries() {
+    return template == REPLIES && (block.charAt(12) == 1 || block.charAt(12) == 2);
   }
 
   /** Returns the number of the last of these {@link #replies}. */

@@ -36,6 +36,14 @@ final class LeaderConnection {
     /** A client with a higher epoch has resumed the session. */
     void onFenced(long latestEpoch);
 
+    /**
+     * The node that had admitted the client has failed or been replaced, and has not said so.
+     *
+     * @param repliedNs when the node last replied to a request.
+     * @param heardNs when the node was last audible.
+     */
+    void onNodeLost(long repliedNs, long heardNs);
+
     void onDisconnected(String reason);
 
     void onSessionEnded(String reason);
@@ -188,7 +196,7 @@ final class LeaderConnection {
     for (int i = 0; i < links.size(); i++) {
       final NodeLink link = links.get(i);
       if (link != leader && link.isOpen()) {
-        work += poll(link, leader == null || link.awaitsAdmission, Long.MAX_VALUE);
+        work += poll(link, leader == null || link.awaitsAdmission(), Long.MAX_VALUE);
       }
     }
     return isClosed ? work : work + followLeader() + openNext();
@@ -298,9 +306,9 @@ final class LeaderConnection {
       if (link.isRefused && !isPermanentlyRejected) {
         noteRejection(reason, areAllRefused());
       }
-      close(link, reason);
+      closeFailed(link, reason);
     } else if (link.isAuthenticated()) {
-      close(
+      closeFailed(
           link,
           "the " + (link == leader ? "leader" : "node") + " at " + link.endpoint + " is silent");
     } else {
@@ -315,7 +323,14 @@ final class LeaderConnection {
 
   private void onMalformed(final NodeLink link) {
     malformed++;
-    close(link, "the node at " + link.endpoint + " sent a malformed frame");
+    closeFailed(link, "the node at " + link.endpoint + " sent a malformed frame");
+  }
+
+  private void closeFailed(final NodeLink link, final String reason) {
+    if (link == leader) {
+      listener.onNodeLost(link.repliedNs(), link.heardNs());
+    }
+    close(link, reason);
   }
 
   /**
@@ -336,7 +351,7 @@ final class LeaderConnection {
     int work = 0;
     for (int i = 0; i < links.size(); i++) {
       final NodeLink link = links.get(i);
-      if (!link.isAuthenticated() || link == leader || link.awaitsAdmission) {
+      if (!link.isAuthenticated() || link == leader || link.awaitsAdmission()) {
         continue;
       }
       final NodeLink next =
@@ -347,7 +362,7 @@ final class LeaderConnection {
         return work + open(next);
       }
       if (config.readOnly() ? leader == null : link.ballot > (leader == null ? 0 : leader.ballot)) {
-        link.awaitsAdmission = true;
+        link.onAdmissionRequested();
         listener.requestAdmission(link.channel());
         link.channel().flush();
         work++;
@@ -519,9 +534,7 @@ final class LeaderConnection {
       if (config.readOnly()) {
         return;
       }
-      link.leaderId = leaderId;
-      link.ballot = ballot;
-      link.awaitsAdmission = false;
+      link.onLeader(leaderId, ballot);
       final String reason =
           "the node at "
               + link.endpoint
@@ -544,11 +557,14 @@ final class LeaderConnection {
         close(link, "the node at " + link.endpoint + " answered for another session");
         return;
       }
-      link.onAdmitted();
-      link.ballot = response.ballot();
+      link.onAdmitted(response.ballot());
       if (leader != null && leader != link && (config.readOnly() || link.ballot < leader.ballot)) {
         link.close(nowNs);
         return;
+      }
+      if (leader != null && leader.nodeId != link.nodeId) {
+        // The other nodes may replace a hung leader before this client has noticed its silence.
+        listener.onNodeLost(leader.repliedNs(), leader.heardNs());
       }
       leader = link;
       connectionCount++;
@@ -561,12 +577,9 @@ final class LeaderConnection {
     @Override
     public void onRejected(final RejectCode code, final long latestEpoch, final String text) {
       final String reason = "the node at " + link.endpoint + " rejected the client: " + text;
-      if (link == leader) {
-        listener.onRejected(code, latestEpoch, text);
-      }
       // Before Connect, a denial may be due to this node's configuration alone.
       link.isRefused = code == RejectCode.NOT_AUTHENTICATED;
-      final boolean isRefusal = link.isRefused && (link.awaitsAdmission || areAllRefused());
+      final boolean isRefusal = link.isRefused && (link.awaitsAdmission() || areAllRefused());
       close(link, reason);
       if (code == RejectCode.FENCED) {
         listener.onFenced(latestEpoch);
@@ -594,6 +607,7 @@ final class LeaderConnection {
         final int offset,
         final int replyLength) {
       if (link == leader && takesReply()) {
+        link.onReply(nowNs);
         listener.onReply(kind, number, instance, buffer, offset, replyLength);
       }
     }

@@ -4,24 +4,38 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.QueryListener;
 import io.synod.net.protocol.FrameChannel;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
  * Numbers and buffers queries, and sends them on every new connection until they have a result or
  * time out. A query changes nothing, so two nodes may execute it. It may however be the reason why
- * a node was lost, so it is not resent indefinitely.
+ * a node was lost, so {@link #onNodeLost} keeps it from stopping one node after another.
  */
 final class QueryStream extends Retransmitter {
-  private static final int MAX_ATTEMPTS = 3;
+  /** A query that has waited this long for an audible node may have hung that node. */
+  private static final long SUSPECT_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final String SUSPECT =
+      "the query is not resent, because it may have stopped its node, which was lost after the"
+          + " query had waited there for a second; read that node's log before you retry";
+  private static final String LOST_TWICE =
+      "the query is not resent, because it may have stopped its nodes: it was in flight on two"
+          + " that were lost; read their logs before you retry";
 
   /** Keeps the difference of two deadlines from overflowing. */
   private static final long MAX_TIMEOUT_NS = Long.MAX_VALUE / 4;
 
   private static final class Query {
     ReadConsistency consistency;
+    long minInstance;
     long deadlineNs;
-    int attemptsLeft;
+    long sentNs;
+    boolean hasLostNode;
+
+    /** Why the query is given up before its deadline, or null. */
+    String failure;
   }
 
   private final QueryListener listener;
@@ -58,6 +72,7 @@ final class QueryStream extends Retransmitter {
       final int offset,
       final int length,
       final ReadConsistency consistency,
+      final long minInstance,
       final long timeoutNs) {
     if (!connection.isConnected()) {
       return OfferResult.NOT_CONNECTED;
@@ -76,7 +91,9 @@ final class QueryStream extends Retransmitter {
     }
     final Query query = query(inFlight.next());
     query.consistency = consistency;
-    query.attemptsLeft = MAX_ATTEMPTS;
+    query.minInstance = minInstance;
+    query.hasLostNode = false;
+    query.failure = null;
     expireAt(query, clock.nanoTime() + Math.min(timeoutNs, MAX_TIMEOUT_NS));
     return inFlight.add(buffer, offset, length);
   }
@@ -85,18 +102,25 @@ final class QueryStream extends Retransmitter {
     inFlight.complete(number);
   }
 
-  /** Charges an attempt to the queries that the previous connection left unanswered. */
-  void onConnected() {
+  /**
+   * Gives up the queries that may be the reason why their node was lost.
+   *
+   * @param repliedNs when the node last replied to any request. It did not hang before then.
+   * @param heardNs when the node was last audible.
+   */
+  void onNodeLost(final long repliedNs, final long heardNs) {
     if (inFlight == null) {
       return;
     }
     for (long number = inFlight.first(); number < nextToSend(); number++) {
       final Query query = query(number);
-      if (--query.attemptsLeft == 0) {
-        expireAt(query, connection.polledNs());
+      if (Math.min(heardNs - query.sentNs, heardNs - repliedNs) >= SUSPECT_WAIT_NS) {
+        giveUp(query, SUSPECT);
+      } else if (query.hasLostNode) {
+        giveUp(query, LOST_TWICE);
       }
+      query.hasLostNode = true;
     }
-    rewind();
   }
 
   /** Makes all queries count as unsent. */
@@ -145,18 +169,30 @@ final class QueryStream extends Retransmitter {
     if (inFlight == null || !inFlight.complete(number)) {
       return;
     }
-    if (isAnswered) {
-      listener.onResult(number, instance, buffer, offset, length);
-    } else {
+    final long minInstance = query(number).minInstance;
+    if (!isAnswered) {
       listener.onRejected(number, buffer.getStringWithoutLengthAscii(offset, length));
+    } else if (instance < minInstance) {
+      // Only a node of release 0.1 answers instead of rejecting the query itself.
+      listener.onRejected(
+          number,
+          "the cluster has not reached instance "
+              + minInstance
+              + ", but only "
+              + instance
+              + "; name the instance of a reply from this cluster");
+    } else {
+      listener.onResult(number, instance, buffer, offset, length);
     }
   }
 
-  /** All queries in a message have the same consistency. */
+  /** All queries in a message have the same consistency and the same lowest instance. */
   @Override
   long limitBatch(final long first, final long end) {
     long limit = first + 1;
-    while (limit < end && query(limit).consistency == query(first).consistency) {
+    while (limit < end
+        && query(limit).consistency == query(first).consistency
+        && query(limit).minInstance == query(first).minInstance) {
       limit++;
     }
     return limit;
@@ -169,7 +205,18 @@ final class QueryStream extends Retransmitter {
       final long end,
       final int offset,
       final int length) {
-    publisher.queries(channel, first, query(first).consistency, inFlight.buffer(), offset, length);
+    final long nowNs = clock.nanoTime();
+    for (long number = first; number < end; number++) {
+      query(number).sentNs = nowNs;
+    }
+    final Query head = query(first);
+    publisher.queries(
+        channel, first, head.consistency, head.minInstance, inFlight.buffer(), offset, length);
+  }
+
+  private void giveUp(final Query query, final String reason) {
+    query.failure = reason;
+    expireAt(query, connection.polledNs());
   }
 
   private void expireAt(final Query query, final long deadlineNs) {
@@ -180,8 +227,8 @@ final class QueryStream extends Retransmitter {
   }
 
   private String describeTimeout(final Query query) {
-    if (query.attemptsLeft <= 0) {
-      return "the query is not resent, because it was in flight on three lost connections";
+    if (query.failure != null) {
+      return query.failure;
     }
     return connection.isConnected()
         ? "queryTimeoutMs has passed; the node could not confirm that it is up to date, or is busy"

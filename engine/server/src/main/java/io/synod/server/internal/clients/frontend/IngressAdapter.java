@@ -36,6 +36,9 @@ final class IngressAdapter implements FrameChannel.Handler {
   /** The few connections that are read ahead of the others must leave frames for those. */
   private static final int MAX_FRAMES_AHEAD = MAX_FRAMES_PER_CYCLE / 8;
 
+  /** Clients of release 0.1 send no lowest instance. */
+  private static final int FIRST_QUERIES_BLOCK_LENGTH = QueriesDecoder.minInstanceEncodingOffset();
+
   private static final String NEEDS_REQUESTS =
       " must end with whole requests: an int32 length, the int32 2, the payload, and padding to 8 bytes";
 
@@ -323,8 +326,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   }
 
   private boolean onQueries(final DirectBuffer buffer, final int offset, final int length) {
-    if (rejectUnless(
-            frame.hasBlock(QueriesDecoder.BLOCK_LENGTH), "Queries.blockLength is too small")
+    if (rejectUnless(frame.hasBlock(FIRST_QUERIES_BLOCK_LENGTH), "Queries.blockLength is too small")
         || rejectUnless(
             isNumber(queries.wrapAndApplyHeader(buffer, offset, frame.header()).number()),
             "Queries.number must be positive and below 2^62")
@@ -339,17 +341,30 @@ final class IngressAdapter implements FrameChannel.Handler {
     if (!connection.isConnected()) {
       return onAccepted(true, run.sequence());
     }
-    if (queries.kind() != QueryConsistency.STALE && !connection.needsLeader) {
+    // The decoder returns a negative number for a version that lacks the field.
+    final long minInstance =
+        frame.hasBlock(QueriesDecoder.BLOCK_LENGTH) ? Math.max(0, queries.minInstance()) : 0;
+    final QueryConsistency kind = minInstance == 0 ? queries.kind() : kindFor(minInstance);
+    if (kind != QueryConsistency.STALE && !connection.needsLeader) {
       connection.needsLeader = true;
       connection.leaderlessSinceNs = clock.nanoTime();
     }
     run.identify(connection.id, 0, queries.number(), 0, connection.acceptedThrough);
     final long first = run.sequence();
     final long allowance = connection.quota.allowance(clock.nanoTime());
-    while (!run.isEmpty() && run.sequence() - first < allowance && offerNextQuery(queries.kind())) {
+    while (!run.isEmpty()
+        && run.sequence() - first < allowance
+        && offerNextQuery(kind, minInstance)) {
       run.advance();
     }
     return onAccepted(run.isEmpty(), first);
+  }
+
+  /** A query that names an instance needs the leader only if this node is behind. */
+  private QueryConsistency kindFor(final long minInstance) {
+    return queryApplier.hasApplied(minInstance)
+        ? QueryConsistency.STALE
+        : QueryConsistency.LINEARIZABLE;
   }
 
   /** Accounts for the requests of the run from {@code first} to its cursor. */
@@ -362,12 +377,13 @@ final class IngressAdapter implements FrameChannel.Handler {
     return isComplete;
   }
 
-  private boolean offerNextQuery(final QueryConsistency kind) {
+  private boolean offerNextQuery(final QueryConsistency kind, final long minInstance) {
     return !connection.replies.isBlocked()
         && queryApplier.offer(
             connection.queries,
             run.sequence(),
             kind,
+            minInstance,
             run.buffer(),
             run.commandOffset(),
             run.length());
