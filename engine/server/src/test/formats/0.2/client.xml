@@ -3,7 +3,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.synod.codec.client"
                    id="7002"
-                   version="0"
+                   version="1"
                    semanticVersion="0.1"
                    description="Messages between client and node"
                    byteOrder="littleEndian">
@@ -70,9 +70,10 @@
     <field name="confirmedThrough" id="2" type="int64" description="The client has received the replies to all commands up to this one"/>
   </sbe:message>
 
-  <sbe:message name="Queries" id="4" semanticType="Prefix" blockLength="16" description="Queries, which are not written to the log. They fill the rest of the frame in the same format as in Commands">
+  <sbe:message name="Queries" id="4" semanticType="Prefix" blockLength="24" description="Queries, which are not written to the log. They fill the rest of the frame in the same format as in Commands">
     <field name="number" id="1" type="int64" description="Positive number of the first query; the others follow consecutively"/>
     <field name="kind" id="2" type="QueryConsistency" description="Consistency that the results must have"/>
+    <field name="minInstance" id="3" type="int64" offset="16" sinceVersion="1" description="If positive, the node may answer as soon as it has applied this instance. The kind is then LINEARIZABLE, for the sake of a node that does not know this field"/>
   </sbe:message>
 
   <sbe:message name="KeepAlive" id="5" description="Keeps the connection and its session alive, and asks for a KeepAliveAck"/>

@@ -53,18 +53,6 @@
       <validValue name="NOT_READY" description="Works, but is not ready, for example because it is catching up">2</validValue>
       <validValue name="UNREACHABLE" description="Can vote, but clients cannot connect to it">3</validValue>
     </enum>
-    <enum name="QueryState" encodingType="uint8">
-      <validValue name="RUNNING" description="Is running, and may be a harmless scan">0</validValue>
-      <validValue name="RUNAWAY" description="Is hanging its node or filling the heap">1</validValue>
-      <validValue name="ENDED" description="Has returned or thrown">2</validValue>
-    </enum>
-    <enum name="PermitStep" encodingType="uint8">
-      <validValue name="REQUEST" description="Asks for the receiver's consent">0</validValue>
-      <validValue name="ULTIMATUM" description="Repeats a request that has long been unanswered. A receiver that was stalled consents even if it comes first">1</validValue>
-      <validValue name="DEFERRAL" description="The sender comes first or holds the queries back, and consents later">2</validValue>
-      <validValue name="CONSENT" description="The sender starts no query until the receiver consents in return">3</validValue>
-      <validValue name="REFUSAL" description="The sender rejects all queries, because a hung voter is missing">4</validValue>
-    </enum>
   </types>
 
   <sbe:message name="PreVote" id="1" description="Asks whether the receiver would support a campaign">
@@ -243,7 +231,7 @@
   <sbe:message name="MemberProbe" id="40" description="Asks for a MemberReport. It is sent only while an operator lists or changes the members">
     <field name="sender" id="1" type="Sender"/>
     <field name="nonce" id="2" type="int64" description="Identifies the probe; the report echoes it"/>
-    <field name="draining" id="3" type="Flag" description="YES if the sender is a leader that may propose a change as soon as it has the reports"/>
+    <field name="draining" id="3" type="Flag" description="Unused, and always NO"/>
   </sbe:message>
 
   <sbe:message name="MemberReport" id="41" description="Answer to MemberProbe: the sender's progress, health and capabilities">
@@ -279,18 +267,5 @@
     <field name="appliedThrough" id="3" type="int64" description="Last instance that the sender has applied"/>
   </sbe:message>
 
-  <sbe:message name="SlowQuery" id="43" description="The sender runs a slow query, or has just done so. The receiver puts the query and its client in quarantine">
-    <field name="sender" id="1" type="Sender"/>
-    <field name="client" id="2" type="int64" description="Hash of the client's identity"/>
-    <field name="query" id="3" type="int64" description="Hash of the query and its principal"/>
-    <field name="ageMs" id="4" type="uint32" description="Time since the query began"/>
-    <field name="remainingMs" id="5" type="uint32" description="For how much longer the quarantine lasts"/>
-    <field name="state" id="6" type="QueryState"/>
-  </sbe:message>
-
-  <sbe:message name="QueryPermit" id="44" description="Asks for the receiver's consent to run queries, or answers such a request. Only one voter at a time starts queries">
-    <field name="sender" id="1" type="Sender"/>
-    <field name="ticket" id="2" type="int64" description="Positive number of the request. Lower tickets are served first"/>
-    <field name="step" id="3" type="PermitStep"/>
-  </sbe:message>
+  <!-- The ids 43 and 44 are retired, and must not be used again. -->
 </sbe:messageSchema>

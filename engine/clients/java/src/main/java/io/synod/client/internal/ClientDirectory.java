@@ -1,9 +1,10 @@
 package io.synod.client.internal;
 
+import io.synod.net.protocol.NameValueLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -29,12 +30,10 @@ public record ClientDirectory(long clusterId, List<String> endpoints, List<Path>
    */
   public static ClientDirectory read(final Path directory) {
     final Path file = directory.resolve(FILE);
-    final Map<String, String> settings = new HashMap<>();
+    final Map<String, String> settings;
     try {
-      for (final String line : Files.readAllLines(file)) {
-        final String[] parts = line.split("=", 2);
-        settings.put(parts[0].strip(), parts[parts.length - 1].strip());
-      }
+      // Like the other clients, this one skips a malformed line, and takes a name's last value.
+      settings = NameValueLines.parse(file.toString(), Files.readAllLines(file), new ArrayList<>());
     } catch (final IOException e) {
       throw new IllegalArgumentException(
           file
