@@ -199,7 +199,7 @@ final class Samples {
             .wrapAndApplyHeader(buffer, 0, header)
             .number(1)
             .kind(QueryConsistency.LINEARIZABLE)
-            .minInstance(7)
+            .minInstance(1)
             .limit());
     add("KEEP_ALIVE", new KeepAliveEncoder().wrapAndApplyHeader(buffer, 0, header).limit());
     add("DISCONNECT", new DisconnectEncoder().wrapAndApplyHeader(buffer, 0, header).limit());

@@ -103,7 +103,11 @@ class SocketStreamTest {
         channel.configureBlocking(false);
         final SocketStream stream =
             SocketStream.accepted(channel, "", null, SocketStream.Owner.NONE);
-        stream.write(ByteBuffer.allocate(4 << 20));
+        try {
+          stream.write(ByteBuffer.allocate(4 << 20));
+        } catch (final OutOfMemoryError e) {
+          System.out.println("thrown: " + e);
+        }
         System.out.println("ended: " + stream.failure());
       }
     }

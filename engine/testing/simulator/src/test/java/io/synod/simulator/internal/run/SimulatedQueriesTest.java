@@ -67,7 +67,7 @@ class SimulatedQueriesTest {
                 new QueryableMachine() {
                   @Override
                   long told() {
-                    return asked.incrementAndGet() % 7 == 0 ? count + 1000 : count;
+                    return asked.incrementAndGet() % 2 == 0 ? count + 1000 : count;
                   }
                 });
 
