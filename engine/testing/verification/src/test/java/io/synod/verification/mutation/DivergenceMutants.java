@@ -15,8 +15,8 @@ final class DivergenceMutants {
           mutant("states of two instances compared", "states are compared as of one instance")
               .edit(
                   "DivergenceDetector",
-                  "if (round.instance == instance)",
-                  "if (round.instance >= instance)"),
+                  "if (round.instance == instance) { return round;",
+                  "if (round.instance >= instance) { return round;"),
           mutant("state hash reported for a later instance", "a state hash names its instance")
               .edit(
                   "DivergenceDetector",

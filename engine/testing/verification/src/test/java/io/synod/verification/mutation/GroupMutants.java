@@ -52,7 +52,7 @@ final class GroupMutants {
                   "a transfer succeeds only if another node leads")
               .edit("TransferCoordinator", "} else if (leader == nodeId) {", "} else if (false) {"),
           mutant("leader stays with a hung disk", "a leader that cannot store steps down")
-              .edit("TransferRule", "LACK_OF_SPACE -> true;", "LACK_OF_SPACE -> false;")
+              .edit("TransferRule", "default -> true;", "default -> false;")
               .needs(Fault.HUNG_DISK)
               .caughtBy("has not transferred leadership"),
           mutant(

@@ -30,8 +30,8 @@ final class PrincipalMutants {
           mutant("authorisation skipped on retry", "every attempt at a command is authorised")
               .edit(
                   "RequestChecks",
-                  "authorise(verdict.party,",
-                  "run.sequence() > 1 ? null : authorise(verdict.party,"),
+                  "authorise(checks,",
+                  "run.sequence() > 1 ? null : authorise(checks,"),
           mutant("principal without a session limit", "one principal cannot use up the sessions")
               .edit(
                   "SessionAdmission",

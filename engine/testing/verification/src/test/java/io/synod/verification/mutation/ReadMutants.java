@@ -112,7 +112,10 @@ final class ReadMutants {
                   "queue.minInstance() > 0")
               .caughtBy("contradicts its lowest instance"),
           mutant("lease grant shorter than the lease", "a lease grant lasts as long as the lease")
-              .edit("LeaseGrant", ">= settings.durationNs()", ">= settings.durationNs() / 4"),
+              .edit(
+                  "LeaseGrant",
+                  "fromNs >= settings.durationNs()",
+                  "fromNs >= settings.durationNs() / 4"),
           mutant("lease checked at a stale time", "a lease is checked just before the query")
               .edit("QueryApplier", "isReadByLease(clock.nanoTime())", "isReadByLease(0)")
               .failsTest(

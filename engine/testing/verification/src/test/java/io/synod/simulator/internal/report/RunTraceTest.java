@@ -3,6 +3,7 @@ package io.synod.simulator.internal.report;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.paxos.Configuration;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.run.SimulationRun;
 import io.synod.verification.workload.StandardWorkload;
@@ -30,7 +31,11 @@ class RunTraceTest {
   }
 
   private static String trace(final Set<Fault> faults) {
-    final SimulationRun run = new SimulationRun(StandardWorkload.plan(3).withFaults(faults));
+    final SimulationRun run =
+        new SimulationRun(
+            StandardWorkload.plan(3)
+                .withMembers(Configuration.servers(1, 2, 3))
+                .withFaults(faults));
     final RunTrace trace = new RunTrace(run);
     run.run();
     return trace.diagram("All").render(SequenceDiagram.Format.TEXT);

@@ -53,8 +53,7 @@ class FailingCommandsTest {
       node.run();
       node.choose();
     }
-    // The first window of a connection takes two rounds.
-    assertEquals(47 * ScriptedNode.WINDOW, other.responses.size());
+    assertEquals(48 * ScriptedNode.WINDOW, other.responses.size());
     assertEquals(48, faulty.responses.size());
   }
 
