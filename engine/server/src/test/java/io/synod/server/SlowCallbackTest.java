@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -137,6 +138,31 @@ class SlowCallbackTest {
       } finally {
         release.complete(null);
       }
+    }
+  }
+
+  /** One batch holds more work than a stall may last. */
+  @Test
+  void shouldStayReadyWhileEachOfManySlowCommandsReturns() {
+    try (TestCluster cluster = cluster(60_000)) {
+      final SynodClient client = connect(cluster);
+      final int leader = cluster.awaitLeader();
+      final Set<String> reasons = ConcurrentHashMap.newKeySet();
+      cluster
+          .machine(leader)
+          .whenApplying(
+              () -> {
+                reasons.add(cluster.runner(leader).notReadyReason());
+                beSlow();
+              });
+      final int expected = answers + 3;
+      for (int i = 0; i < 3; i++) {
+        assertTrue(client.offer(request, 0, 8) > 0);
+      }
+      cluster.await("the answers", () -> answers == expected);
+
+      assertEquals(
+          List.of(), reasons.stream().filter(each -> each.contains("duty cycle")).toList());
     }
   }
 

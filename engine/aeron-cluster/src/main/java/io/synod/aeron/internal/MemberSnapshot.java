@@ -122,7 +122,9 @@ public final class MemberSnapshot {
   private void onContainerMessage(
       final DirectBuffer buffer, final int length, final long reserved, final long position) {
     if (serviceStart >= 0) {
-      hasContent |= length > 0 || reserved != 0;
+      if (length > 0 || reserved != 0) {
+        hasContent = true;
+      }
       return;
     }
     if (header.wrap(buffer, 0).templateId() == ClientSessionDecoder.TEMPLATE_ID) {

@@ -407,6 +407,9 @@ final class SimulatedLedgers {
 
     @Override
     public void onRejected(final long number, final String reason) {}
+
+    @Override
+    public void onTimeout(final long number, final String reason) {}
   }
 
   /** One run of a node. It keeps one snapshot and no history, so a peer soon falls behind. */

@@ -18,7 +18,7 @@ import org.agrona.concurrent.NanoClock;
  * node needs no deadline for it.
  *
  * <p>Each client has its own bounded queues, and the clients take turns. A client therefore waits
- * for one slow query of each other client at most, and never for a backlog.
+ * for a few slow queries of each other client at most, and never for a backlog.
  */
 public final class QueryApplier {
   /** Receives the results of queries. */
@@ -101,6 +101,9 @@ public final class QueryApplier {
 
   /** Bounds a duty cycle's queries even if the clock stands still. */
   private static final int ANSWER_LIMIT = 1024;
+
+  /** The most queries between two readings of the clock. */
+  private static final int MAX_LAP = 8;
 
   private static final long NO_ROUND = 0;
 
@@ -231,11 +234,26 @@ public final class QueryApplier {
     int count = 0;
     for (int turns = rotation.size(); turns > 0 && hasTimeAfter(count); turns--) {
       final QueryQueue queue = rotation.remove();
-      while (hasTimeAfter(count) && mayAnswer(queue) && tryAnswer(queue)) {
-        count++;
+      if (mayAnswer(queue)) {
+        count = giveTurn(queue, count);
       }
       queue.isListed = false;
       list(queue);
+    }
+    return count;
+  }
+
+  /** Answers a client's queries, and returns the new count of this duty cycle's answers. */
+  private int giveTurn(final QueryQueue queue, final int earlier) {
+    int count = earlier;
+    slice.beginCall();
+    // Reading the clock costs as much as a simple query, so it is read less often as more pass.
+    for (int lap = 1; hasTimeAfter(count) && mayAnswer(queue); lap = Math.min(2 * lap, MAX_LAP)) {
+      final int end = count + lap;
+      while (count < end && mayAnswer(queue) && tryAnswer(queue)) {
+        count++;
+      }
+      slice.endCall();
     }
     return count;
   }

@@ -9,22 +9,24 @@ import org.agrona.concurrent.NanoClock;
  * <p>A call cannot be pre-empted, so a step <em>rests</em> after a slow one. A series of slow calls
  * would otherwise leave the other steps one short slice between them, so an observer that runs
  * scans would fall behind, and an election, which needs several prompt round trips, would never
- * end. The rest is as long as the call if the node is busy, and much shorter if it is idle.
+ * end. The rest is as long as the call if the node is busy, and much shorter if it is idle. The
+ * time since the step's previous slow call counts towards it, so an isolated one needs none.
  */
 public final class TimeSlices {
-  /** A rest passes this many times as fast while the node has nothing else to do. */
-  private static final int IDLE_SPEED_UP = 16;
+  /** A rest passes this many times as fast on an idle node. The log's always does, to keep up. */
+  private static final int SPEED_UP = 16;
 
   /** A rest is this many times as long during an election, so that those of a quorum overlap. */
   private static final int ELECTION_SLOW_DOWN = 4;
 
+  private static final long FULLY_RESTED = Long.MIN_VALUE / 2;
+
   private final Slice background = new Slice(ServiceTimeouts.SLICE_NS);
   private final Slice checks = new Slice(ServiceTimeouts.SLICE_NS);
+  private final Slice subscribers = new Slice(ServiceTimeouts.SLICE_NS);
   private final Slice log = new Slice(ServiceTimeouts.SLICE_NS);
   private final Slice queries = new Slice(ServiceTimeouts.QUERY_SLICE_NS);
-  private final Slice[] slices = {background, checks, log, queries};
   private NanoClock clock = () -> 0;
-  private boolean isAnyResting;
 
   // The use of the current duty cycle.
   private long slowCallsNs;
@@ -40,9 +42,14 @@ public final class TimeSlices {
     return background;
   }
 
-  /** The slice for the authoriser and the throttle, unless they check a query. */
+  /** The slice in which the authoriser and the throttle check commands and connections. */
   public Slice checks() {
     return checks;
+  }
+
+  /** The slice in which the authoriser admits subscribers to the feed. */
+  public Slice subscribers() {
+    return subscribers;
   }
 
   /** The slice for applying the log. Each instance counts as one call. */
@@ -63,25 +70,16 @@ public final class TimeSlices {
    * @param isElecting whether the node lacks a leader or a quorum, or is transferring leadership.
    */
   public void onCycle(final long cycleNs, final boolean wasIdle, final boolean isElecting) {
-    outputNs = 0;
-    if (!isAnyResting) {
-      return;
-    }
-    long restedNs = Math.max(0, cycleNs - slowCallsNs);
-    if (isElecting) {
-      restedNs = (restedNs + ELECTION_SLOW_DOWN - 1) / ELECTION_SLOW_DOWN;
-    } else if (wasIdle) {
-      restedNs *= IDLE_SPEED_UP;
-    }
+    final long otherNs = Math.max(0, cycleNs - slowCallsNs);
+    final long fastNs = isElecting ? otherNs / ELECTION_SLOW_DOWN : otherNs * SPEED_UP;
+    final long restedNs = isElecting || wasIdle ? fastNs : otherNs;
+    log.rest(fastNs);
+    background.rest(restedNs);
+    checks.rest(restedNs);
+    subscribers.rest(restedNs);
+    queries.rest(restedNs);
     slowCallsNs = 0;
-    isAnyResting = false;
-    for (final Slice slice : slices) {
-      slice.slowNs = 0;
-      slice.restNs = Math.max(0, slice.restNs - restedNs);
-      if (slice.restNs > 0) {
-        isAnyResting = true;
-      }
-    }
+    outputNs = 0;
   }
 
   /** Returns the time that slow instances have taken in this duty cycle. */
@@ -102,14 +100,16 @@ public final class TimeSlices {
     outputNs += clock.nanoTime() - sinceNs;
   }
 
-  /** The time of one step. It reads the clock once for each call, and not at all without one. */
+  /** The time of one step. It does not read the clock unless the step makes a call. */
   public final class Slice {
     private final long lengthNs;
     private long leftNs;
     private boolean isTiming;
     private long lapStartNs;
     private long slowNs;
-    private long restNs;
+
+    /** The rest that is still due. A negative one has been taken in advance. */
+    private long restNs = FULLY_RESTED;
 
     private Slice(final long lengthNs) {
       this.lengthNs = lengthNs;
@@ -119,7 +119,7 @@ public final class TimeSlices {
     public boolean begin() {
       leftNs = lengthNs;
       isTiming = false;
-      return restNs == 0;
+      return restNs <= 0;
     }
 
     public boolean isUsedUp() {
@@ -128,7 +128,7 @@ public final class TimeSlices {
 
     /** Returns false if the next call must wait for a later duty cycle. */
     public boolean mayCall() {
-      return leftNs > 0 && restNs == 0;
+      return leftNs > 0 && restNs <= 0;
     }
 
     /** Returns the time at which the step's previous call has ended, or else the current time. */
@@ -148,9 +148,13 @@ public final class TimeSlices {
       if (elapsedNs >= ServiceTimeouts.SLOW_CALL_NS) {
         slowNs += elapsedNs;
         slowCallsNs += elapsedNs;
-        restNs += elapsedNs;
-        isAnyResting = true;
+        restNs = Math.max(0, restNs + elapsedNs);
       }
+    }
+
+    private void rest(final long restedNs) {
+      slowNs = 0;
+      restNs = Math.max(FULLY_RESTED, restNs - restedNs);
     }
   }
 }

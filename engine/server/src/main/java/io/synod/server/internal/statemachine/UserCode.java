@@ -188,11 +188,11 @@ public final class UserCode {
     }
   }
 
-  /** Returns the reason for the query's rejection, or null if it has not thrown. */
+  /** Returns the reason for the query's rejection, or null. The caller charges its time. */
   String onQuery(
       final QueryContext context, final DirectBuffer buffer, final int offset, final int length) {
     final DirectBuffer bytes = input.wrap(buffer, offset, length);
-    enterTimed(time.queries(), Callback.QUERY, context.principal());
+    gate.enter(Callback.QUERY, context.principal());
     try {
       machine.onQuery(context, bytes, 0, length);
       return null;
@@ -200,7 +200,7 @@ public final class UserCode {
       fail(e, "bytes=" + length + " instance=" + context.instance());
       return messageOf(e);
     } finally {
-      exitTimed(time.queries());
+      exit();
     }
   }
 

@@ -37,13 +37,13 @@ class TimeSlicesTest {
   @CsvSource({"false, false, 320", "true, false, 20", "true, true, 1280"})
   void shouldRestOnlyTheStepThatWasSlow(
       final boolean isIdle, final boolean isElecting, final int restMs) {
-    time.queries().begin();
-    call(time.queries(), 320 * MS);
-    time.onCycle(320 * MS, false, isElecting);
+    slowCycle(time.queries(), 320 * MS);
+    assertTrue(time.queries().begin(), "an isolated call needs no rest");
+    slowCycle(time.queries(), 320 * MS);
 
     int cycles = 0;
     for (; !time.queries().begin(); cycles++) {
-      assertTrue(time.log().begin());
+      assertTrue(time.log().begin() && time.subscribers().begin());
       time.onCycle(MS, isIdle, isElecting);
     }
     assertEquals(restMs, cycles);
@@ -51,14 +51,27 @@ class TimeSlicesTest {
 
   @Test
   void shouldNotCountTheSlowCallOfAnotherStepAsARest() {
-    time.queries().begin();
-    call(time.queries(), 20 * MS);
-    time.onCycle(20 * MS, false, false);
-    time.log().begin();
-    call(time.log(), 500 * MS);
-    time.onCycle(500 * MS, false, false);
+    slowCycle(time.queries(), 20 * MS);
+    slowCycle(time.queries(), 20 * MS);
+    slowCycle(time.log(), 500 * MS);
 
     assertFalse(time.queries().begin());
+  }
+
+  @Test
+  void shouldLetTheLogKeepUpOnANodeThatIsNeverIdle() {
+    slowCycle(time.log(), 320 * MS);
+    slowCycle(time.log(), 320 * MS);
+    time.onCycle(19 * MS, false, false);
+    assertFalse(time.log().begin());
+    time.onCycle(MS, false, false);
+    assertTrue(time.log().begin());
+  }
+
+  private void slowCycle(final TimeSlices.Slice slice, final long durationNs) {
+    slice.begin();
+    call(slice, durationNs);
+    time.onCycle(durationNs, false, false);
   }
 
   private void call(final TimeSlices.Slice slice, final long durationNs) {

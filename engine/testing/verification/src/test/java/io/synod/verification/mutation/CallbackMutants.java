@@ -32,7 +32,7 @@ final class CallbackMutants {
   static final List<Mutant> SERIES =
       List.of(
           mutant("no rest after slow queries", "the cluster recovers during slow queries")
-              .edit("TimeSlices", "restNs += elapsedNs;", "")
+              .edit("TimeSlices", "Math.max(0, restNs + elapsedNs)", "0")
               .failsTest(SERVICE_TEST, "shouldFailOverDuringSlowQueriesOnBothFollowers"),
           mutant("applying ignores a full feed", "no event is dropped because the feed is behind")
               .edit("ReplicaGroup", "if (events.hasRoom())", "if (events != null)")

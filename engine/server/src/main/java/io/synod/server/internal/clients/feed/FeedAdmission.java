@@ -54,7 +54,7 @@ public final class FeedAdmission {
 
   /** Makes at most one decision. Only the node's thread may call this. */
   public void doWork(final UserCode code) {
-    if (hasWaiting && code.time().checks().begin()) {
+    if (hasWaiting && code.time().subscribers().begin()) {
       hasWaiting = false;
       final Consumer<UserCode> decision = waiting.poll();
       if (decision != null) {
@@ -143,6 +143,12 @@ public final class FeedAdmission {
     final DirectBuffer empty = new UnsafeBuffer(new byte[0]);
     return Optional.ofNullable(
         code.rejectionReason(
-            code.time().checks(), authoriser, Authoriser.Operation.FEED, principal, empty, 0, 0));
+            code.time().subscribers(),
+            authoriser,
+            Authoriser.Operation.FEED,
+            principal,
+            empty,
+            0,
+            0));
   }
 }

@@ -103,8 +103,8 @@ final class ReplyBatcher implements ReplySink, QueryApplier.Sink {
 
   @Override
   public boolean hasCapacity(final long connectionId) {
-    final ReplyChannel replies = connections.findConnected(connectionId).replies;
-    return !replies.isBlocked();
+    final boolean isRecipient = recipient != null && recipient.id == connectionId;
+    return !(isRecipient ? recipient : connections.findConnected(connectionId)).replies.isBlocked();
   }
 
   /** Adds an answer to the batch. The caller must call {@link #send} eventually. */

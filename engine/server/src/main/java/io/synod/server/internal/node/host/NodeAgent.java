@@ -2,7 +2,6 @@ package io.synod.server.internal.node.host;
 
 import com.sun.management.ThreadMXBean;
 import io.aeron.exceptions.AeronException;
-import io.synod.api.Durability;
 import io.synod.api.SnapshotPolicy;
 import io.synod.api.StateMachine;
 import io.synod.net.protocol.Endpoint;
@@ -103,7 +102,6 @@ public final class NodeAgent implements Agent {
   private final SafetyStop safetyStop;
   private final NodeLatency latency;
   private final ApplicationMetrics applicationMetrics;
-  private final boolean isDurable;
   private final int build;
   private final ThreadSupervisor threads = ThreadSupervisor.current();
 
@@ -136,11 +134,13 @@ public final class NodeAgent implements Agent {
   private boolean isFailed;
   private boolean isRemoved;
   private boolean hasWorked;
+  private boolean awaitsSync;
   private long nowNs;
   private long slowWorkNs;
   private long longestCycleNs;
   private long busyNs;
   private volatile long progressNs;
+  private volatile long callbackNs;
   private volatile boolean hasDiverged;
   private volatile Throwable watchFailure;
 
@@ -169,7 +169,6 @@ public final class NodeAgent implements Agent {
     this.logger = logger;
     safetyStop = new SafetyStop(config.dataDirectory());
     latency = new NodeLatency(config, logger);
-    isDurable = config.durability() == Durability.DURABLE;
   }
 
   @Override
@@ -229,6 +228,7 @@ public final class NodeAgent implements Agent {
       nowNs = System.nanoTime();
       slowWorkNs = nowNs;
       progressNs = nowNs;
+      callbackNs = nowNs;
       // The watchdog may need this thread's core to give the engine back.
       group.applier().gate().idleStrategy(YieldingIdleStrategy.INSTANCE);
       group.paceBursts(new BackoffIdleStrategy());
@@ -364,10 +364,11 @@ public final class NodeAgent implements Agent {
   }
 
   /**
-   * Returns for how long the node's thread has not run its duty cycle. Any thread may call this.
+   * Returns for how long the node's thread has begun neither a duty cycle nor a callback. Any
+   * thread may call this.
    */
   long stalledNs() {
-    return System.nanoTime() - progressNs;
+    return System.nanoTime() - Math.max(progressNs, callbackNs);
   }
 
   /** Whether the node has diverged. Any thread may call this, even while the evidence is saved. */
@@ -430,6 +431,8 @@ public final class NodeAgent implements Agent {
     if (isIdle()) {
       return work;
     }
+    // A sync that ends during the cycle may be too late for it, so this is read first.
+    awaitsSync = journal.isSyncing();
     work += group.doWork(startNs);
     if (peers.takeUnflushed() || work > 0) {
       runtime.send();
@@ -448,7 +451,7 @@ public final class NodeAgent implements Agent {
    * millisecond.
    */
   private boolean isIdle() {
-    return !hasWorked && runtime.isQuiet() && !isDurable && !group.frontend().isServing();
+    return !hasWorked && runtime.isQuiet() && !awaitsSync && !group.frontend().isServing();
   }
 
   private void doSlowWork() {
@@ -707,7 +710,8 @@ public final class NodeAgent implements Agent {
     public void run() {
       try {
         if (watchFailure == null) {
-          group.watchdog().check(System.nanoTime(), stalledNs(), this);
+          final long timeNs = System.nanoTime();
+          group.watchdog().check(timeNs, timeNs - progressNs, this);
         }
 
       } catch (final RuntimeException | Error e) {
@@ -718,6 +722,11 @@ public final class NodeAgent implements Agent {
     @Override
     public void serveTransport(final long nowNs) {
       runtime.doWork(nowNs, peers.takeUnflushed());
+    }
+
+    @Override
+    public void onNewCallback(final long nowNs) {
+      callbackNs = nowNs;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.synod.server.internal.replica.group;
 
 import io.synod.server.internal.clients.frontend.ClientFrontend;
-import io.synod.server.internal.replica.health.ReplicaTimeouts;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.statemachine.CallbackGate;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;

@@ -2,7 +2,7 @@ package io.synod.server.internal.replica.group;
 
 import io.synod.paxos.Replica;
 import io.synod.server.internal.clients.frontend.ClientFrontend;
-import io.synod.server.internal.replica.health.ReplicaTimeouts;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.statemachine.CallbackGate;
 import io.synod.server.internal.statemachine.ServiceTimeouts;
@@ -29,6 +29,9 @@ public final class CallbackWatchdog {
   public interface Host {
     /** Sends the queued messages to the peers, and keeps the transport alive. */
     void serveTransport(long nowNs);
+
+    /** Reports that the node makes progress, although its duty cycle is late. */
+    default void onNewCallback(final long nowNs) {}
 
     /** Returns the stack of the node's thread. */
     StackTraceElement[] stackTrace();
@@ -88,8 +91,13 @@ public final class CallbackWatchdog {
 
   private void measure(final long nowNs, final Host host) {
     final long previousAgeNs = ageNs;
-    ageNs = call == gate.calls() ? ageNs + Math.min(nowNs - checkedNs, MAX_INTERVAL_NS) : 0;
-    call = gate.calls();
+    if (call == gate.calls()) {
+      ageNs += Math.min(nowNs - checkedNs, MAX_INTERVAL_NS);
+    } else {
+      ageNs = 0;
+      call = gate.calls();
+      host.onNewCallback(nowNs);
+    }
     checkedNs = nowNs;
     if (previousAgeNs < timeoutNs && ageNs >= timeoutNs) {
       logStack("exceeded callback.timeout.ms and counts as hung: it has spent ", host);

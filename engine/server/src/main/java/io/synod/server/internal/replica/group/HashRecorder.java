@@ -6,7 +6,7 @@ import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.StateHashHandler;
 import io.synod.paxos.StateHashSender;
-import io.synod.server.internal.replica.health.ReplicaTimeouts;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.statemachine.Checkpoint;
 import io.synod.server.internal.statemachine.Checkpoints;
 import io.synod.server.internal.statemachine.CommandApplier;

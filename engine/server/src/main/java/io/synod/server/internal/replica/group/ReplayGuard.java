@@ -6,7 +6,7 @@ import io.synod.paxos.ReplicaStatus;
 import io.synod.paxos.StateOrigin;
 import io.synod.paxos.ValueView;
 import io.synod.paxos.VoteStore;
-import io.synod.server.internal.replica.health.ReplicaTimeouts;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.statemachine.BatchReader;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.EntryHandler;

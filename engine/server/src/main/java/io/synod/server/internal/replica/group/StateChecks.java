@@ -3,7 +3,7 @@ package io.synod.server.internal.replica.group;
 import io.synod.paxos.DivergenceDetector;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.peers.wire.PeerEncoder;
-import io.synod.server.internal.replica.health.ReplicaTimeouts;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.runtime.metrics.Metrics;

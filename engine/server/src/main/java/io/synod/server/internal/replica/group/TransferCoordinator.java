@@ -3,7 +3,7 @@ package io.synod.server.internal.replica.group;
 import io.synod.paxos.Member;
 import io.synod.paxos.Replica;
 import io.synod.paxos.ReplicaSettings;
-import io.synod.server.internal.replica.health.ReplicaTimeouts;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.replica.membership.ClusterHealth;
 import io.synod.server.internal.replica.membership.HealthProbe;
 import io.synod.server.internal.replica.membership.MemberSurvey;

@@ -1,5 +1,7 @@
 package io.synod.server.internal.replica.health;
 
+import io.synod.server.internal.replica.ReplicaTimeouts;
+
 /**
  * The state of the thread that runs a node, which the node's replica cannot see.
  *

@@ -2,6 +2,7 @@ package io.synod.server.internal.replica.health;
 
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.common.StateDivergedException;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.storage.datadir.JournalException;
 import io.synod.server.internal.storage.datadir.SafetyStop;
 import java.util.Arrays;

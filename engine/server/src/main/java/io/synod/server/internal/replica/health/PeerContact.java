@@ -2,6 +2,7 @@ package io.synod.server.internal.replica.health;
 
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.runtime.ErrorLogger;
 import io.synod.server.internal.runtime.NodeEvent.Kind;
 import io.synod.server.internal.runtime.NodeEvent.Level;

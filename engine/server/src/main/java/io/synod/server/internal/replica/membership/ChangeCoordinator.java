@@ -11,7 +11,7 @@ import io.synod.paxos.ReplicaSettings;
 import io.synod.server.common.Membership;
 import io.synod.server.common.MembershipChangeException;
 import io.synod.server.common.MembershipChangeException.Reason;
-import io.synod.server.internal.replica.health.ReplicaTimeouts;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.runtime.AdminCommandQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,7 +146,7 @@ public final class ChangeCoordinator {
     }
   }
 
-  /** Advances the requests, if there are any. Call this in every duty cycle. */
+  /** Advances the requests, if there are any. Call this at least every millisecond. */
   public int doWork(final long nowNs) {
     return isActive ? advance(nowNs) : 0;
   }

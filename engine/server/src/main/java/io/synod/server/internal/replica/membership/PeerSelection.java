@@ -4,7 +4,7 @@ import io.synod.paxos.Configuration;
 import io.synod.paxos.Member;
 import io.synod.paxos.ReplicaStatus;
 import io.synod.server.internal.peers.wire.PeerNetwork;
-import io.synod.server.internal.replica.health.ReplicaTimeouts;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

@@ -407,6 +407,11 @@ public final class Journal implements LogStore, AutoCloseable {
     return settings.durability() == Durability.DURABLE ? requestSync() : 0;
   }
 
+  /** Returns true if some records are appended and not yet durable. */
+  public boolean isSyncing() {
+    return durablePosition() < state.nextRecord - 1;
+  }
+
   private int requestSync() {
     final long appended = state.nextRecord - 1;
     if (wantedPosition == appended) {

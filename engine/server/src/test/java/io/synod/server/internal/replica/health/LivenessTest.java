@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.paxos.SafetyViolationException;
 import io.synod.server.common.StateDivergedException;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.storage.datadir.JournalException;
 import org.junit.jupiter.api.Test;
 

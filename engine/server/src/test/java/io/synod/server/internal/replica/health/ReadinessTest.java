@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.paxos.Configuration;
 import io.synod.paxos.Replica;
 import io.synod.server.internal.config.NodeConfig;
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.replica.health.Readiness.State;
 import io.synod.server.internal.runtime.NodeLogger;
 import java.util.List;

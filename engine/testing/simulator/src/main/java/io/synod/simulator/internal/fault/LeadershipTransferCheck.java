@@ -1,7 +1,7 @@
 package io.synod.simulator.internal.fault;
 
+import io.synod.server.internal.replica.ReplicaTimeouts;
 import io.synod.server.internal.replica.health.NodeHealth;
-import io.synod.server.internal.replica.health.ReplicaTimeouts;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
 import io.synod.simulator.internal.cluster.SimulatedCluster;

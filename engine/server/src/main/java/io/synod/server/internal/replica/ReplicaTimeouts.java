@@ -1,4 +1,4 @@
-package io.synod.server.internal.replica.health;
+package io.synod.server.internal.replica;
 
 import io.synod.server.internal.statemachine.ServiceTimeouts;
 import java.util.concurrent.TimeUnit;
