@@ -228,7 +228,7 @@ public final class QueryApplier {
 
   /** Answers the queries that are ready, for one time slice, and returns their number. */
   public int doWork() {
-    if (rotation.isEmpty() || !slice.begin()) {
+    if (rotation.isEmpty() || !isReadable() || !slice.begin()) {
       return 0;
     }
     int count = 0;
@@ -263,10 +263,7 @@ public final class QueryApplier {
   }
 
   private boolean mayAnswer(final QueryQueue queue) {
-    return !queue.isEmpty()
-        && isRecentEnough(queue)
-        && isReadable()
-        && sink.hasCapacity(queue.client.id);
+    return !queue.isEmpty() && isRecentEnough(queue) && sink.hasCapacity(queue.client.id);
   }
 
   private boolean isRecentEnough(final QueryQueue queue) {

@@ -71,7 +71,11 @@ record BranchBias(List<Fault> faults, List<String> prefixes) {
                   Fault.SHUTDOWN)
               .reach("ReplayGuard.onSaving"),
           with(Fault.SLOW_SERIES).reach("TimeSlices", "SlownessMeter", "QueryApplier.tryAnswer"),
-          with(Fault.DISSENT).reach("Replica.isBarredFromLeading"),
+          with(Fault.DISSENT)
+              .reach(
+                  "Replica.isBarredFromLeading",
+                  "ReplicaState.blockingReason: return \"is barred",
+                  "SnapshotSaver.serve: refuse( <- } else if (replay"),
           with(Fault.SLOW_CALLBACK).reach("CallbackWatchdog"),
           with(Fault.THROWING_CALLBACK, Fault.CLIENT_CUT)
               .reach("CallbackFailures", "FAILURE_RESENT"),

@@ -11,6 +11,9 @@ import java.util.Map;
  *     the beginning of a line of the report.
  */
 record ProtocolArea(String name, List<String> types, Map<String, String> unreachable) {
+  private static final String UNSAFE_RECOVERY =
+      "needs an unsafe recovery, which loses commands, as in NewHistoryTest";
+
   static final List<ProtocolArea> ALL =
       List.of(
           new ProtocolArea(
@@ -51,6 +54,7 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   Map.entry(
                       "ReproposalPlan.truncateAfter: size--",
                       "needs a promise of records that were never written"),
+                  Map.entry("ReplicaStatus.firstInstanceOfBallot:", UNSAFE_RECOVERY),
                   Map.entry("ReplicaInbox.onReject: return;", "needs a defective peer"),
                   Map.entry("ReplicaInbox.onLearn: return;", "needs a defective peer"),
                   Map.entry(
@@ -125,6 +129,10 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
                   "ReplyCache",
                   "CommandApplier"),
               Map.of(
+                  "CommandApplier.onHistory:",
+                  UNSAFE_RECOVERY,
+                  "CommandApplier.foundingId:",
+                  "only the host founds a history",
                   "ReplyCache.maxMemory:",
                   "only the host's memory budget calls it",
                   "ReplyCache.allocatedBytes:",

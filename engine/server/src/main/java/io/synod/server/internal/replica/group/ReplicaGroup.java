@@ -172,7 +172,12 @@ public final class ReplicaGroup implements AutoCloseable {
     window = new CongestionWindow(config.replica(), replica.status());
     frontend.start(
         applier, proposer, window, queries, clusterClock, snapshots::isSnapshotInProgress);
-    replicaMetrics = new ReplicaMetrics(env.metrics(), replica.status(), checks.replay::isLive);
+    replicaMetrics =
+        new ReplicaMetrics(
+            env.metrics(),
+            replica.status(),
+            checks.replay::isLive,
+            () -> replica.status().appliedThrough() + queries.answered());
     registerMetrics(env.metrics());
   }
 

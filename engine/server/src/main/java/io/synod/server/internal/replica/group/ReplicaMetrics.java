@@ -7,6 +7,7 @@ import io.synod.server.internal.runtime.metrics.Metric;
 import io.synod.server.internal.runtime.metrics.Metrics;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Registers the replica's metrics, and decides from its state when to publish all metrics. */
 public final class ReplicaMetrics {
@@ -14,13 +15,18 @@ public final class ReplicaMetrics {
 
   private final Metrics metrics;
   private final ReplicaStatus replica;
-  private long appliedThrough;
+  private final LongSupplier progress;
+  private long lastProgress;
   private int leaderId;
   private boolean isLeader;
   private long publishedNs;
 
   public ReplicaMetrics(
-      final Metrics metrics, final ReplicaStatus replica, final BooleanSupplier isReplayOver) {
+      final Metrics metrics,
+      final ReplicaStatus replica,
+      final BooleanSupplier isReplayOver,
+      final LongSupplier progress) {
+    this.progress = progress;
     this.metrics = metrics;
     this.replica = replica;
     metrics.register(
@@ -50,14 +56,14 @@ public final class ReplicaMetrics {
 
   /**
    * Call this once a millisecond. Publishing takes as long as several commits, so it happens only
-   * every 10 ms while commits follow each other under the same leader.
+   * every 10 ms while commits or queries follow each other under the same leader.
    */
   public void doSlowWork(final long nowNs) {
     final boolean isSteady =
-        replica.appliedThrough() > appliedThrough + 1
+        progress.getAsLong() > lastProgress + 1
             && replica.leaderId() == leaderId
             && replica.isLeader() == isLeader;
-    appliedThrough = replica.appliedThrough();
+    lastProgress = progress.getAsLong();
     leaderId = replica.leaderId();
     isLeader = replica.isLeader();
     if (!isSteady || nowNs - publishedNs >= STEADY_INTERVAL_NS) {

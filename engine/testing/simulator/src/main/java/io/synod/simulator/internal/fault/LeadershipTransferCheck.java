@@ -1,6 +1,8 @@
 package io.synod.simulator.internal.fault;
 
 import io.synod.server.internal.replica.ReplicaTimeouts;
+import io.synod.server.internal.replica.group.ReplicaGroup;
+import io.synod.server.internal.replica.health.Handicap;
 import io.synod.server.internal.replica.health.NodeHealth;
 import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.client.ClientLoad;
@@ -10,6 +12,7 @@ import io.synod.simulator.internal.node.GroupProcess;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SimulationPlan;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Checks that a leader which cannot serve transfers leadership. Other faults must have stopped. */
 public record LeadershipTransferCheck(
@@ -86,12 +89,29 @@ public record LeadershipTransferCheck(
     if (!cluster.runUntil(() -> others.contains(cluster.leader()), TIMEOUT_NS)) {
       throw new SimulationFailure("a leader that a majority contradicts was not replaced");
     }
+    checkBarred(leader);
     dissent(others, 0);
     // A report that is still on its way would outvote a node again.
     cluster.runFor(ReplicaTimeouts.DISSENT_LIFETIME_NS);
     dissent(stable.live(), 0);
     load.commit(1, "the leader was outvoted");
     stable.awaitLastingLeader();
+  }
+
+  /** The node may have stepped down for the new ballot before it has counted the dissent. */
+  private void checkBarred(final SimulatedNode node) {
+    final ReplicaGroup group = GroupProcess.of(node).group();
+    if (!cluster.runUntil(() -> group.health().handicap() == Handicap.IN_MINORITY, TIMEOUT_NS)) {
+      return;
+    }
+    final CompletableFuture<Long> snapshot = group.takeSnapshot();
+    cluster.runUntil(snapshot::isDone, TIMEOUT_NS);
+    try {
+      node.replica().campaign();
+    } catch (final IllegalStateException expected) {
+      return;
+    }
+    throw new SimulationFailure("a node that a majority contradicts may campaign");
   }
 
   private static void dissent(final List<SimulatedNode> nodes, final long difference) {
