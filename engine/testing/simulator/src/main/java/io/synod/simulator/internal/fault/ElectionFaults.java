@@ -87,7 +87,7 @@ public final class ElectionFaults {
                 leader
                     .replica()
                     .inbox()
-                    .onAccepted(node.id(), FALSE_INCARNATION, real.ballot(), real.tail(), 0, 0));
+                    .onAccepted(node.id(), FALSE_INCARNATION, real.ballot(), real.tail(), 0, 1));
       }
     }
     cluster.runFor(plan.electionNs());

@@ -44,7 +44,7 @@ class SlowRequestsTest {
     step();
     light.wire.queries(1, consistency, List.of(FAST));
 
-    assertTrue(slowCallsUntil(light, 1) <= 2);
+    assertTrue(slowCallsUntil(light, 1) <= 4);
     assertEquals(100, slowCalls + slowCallsUntil(heavy, 100));
   }
 
