@@ -150,7 +150,11 @@ record ProtocolArea(String name, List<String> types, Map<String, String> unreach
           new ProtocolArea(
               "slow and throwing callbacks",
               List.of("CallbackWatchdog", "CallbackFailures", "TimeSlices", "SlownessMeter"),
-              Map.of("CallbackWatchdog.excuse:", "only the host paces bursts")),
+              Map.of(
+                  "CallbackWatchdog.excuse:",
+                  "only the host paces bursts",
+                  "TimeSlices.subscribers:",
+                  "only the host admits subscribers")),
           new ProtocolArea(
               "reads",
               List.of("ReadBarrier", "ReadIndexServer", "Lease", "LeaseGrant", "QueryApplier"),
