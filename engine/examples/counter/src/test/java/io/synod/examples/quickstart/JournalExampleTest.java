@@ -74,7 +74,10 @@ class JournalExampleTest {
 
     awaitCommands(example, COMMAND_VOTE);
     final List<Integer> records = numbers(example, "record=([0-9]+) ");
-    assertEquals(upTo(records.size()), records);
+    // The record that the killed node was appending may be missing, as the guide says.
+    final List<Integer> all = upTo(records.get(records.size() - 1));
+    assertEquals(all.stream().filter(records::contains).toList(), records);
+    assertTrue(all.size() - records.size() <= 1, records::toString);
     assertEquals(upTo(sent), awaitCommands(reader, COMMAND_TEXT));
     final Process late = start(ChronicleReaderMain.class, "-d", journal());
     assertEquals(0, late.waitFor());
