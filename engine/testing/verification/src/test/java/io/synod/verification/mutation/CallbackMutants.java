@@ -31,9 +31,9 @@ final class CallbackMutants {
 
   static final List<Mutant> SERIES =
       List.of(
-          mutant("no rest after slow queries", "the cluster recovers during slow queries")
+          mutant("no rest after slow queries", "a node keeps up with the log between scans")
               .edit("TimeSlices", "Math.max(0, restNs + elapsedNs)", "0")
-              .failsTest(SERVICE_TEST, "shouldFailOverDuringSlowQueriesOnBothFollowers"),
+              .failsTest(SERVICE_TEST, "shouldKeepUpWithTheLogBetweenScans"),
           mutant("applying ignores a full feed", "no event is dropped because the feed is behind")
               .edit("ReplicaGroup", "if (events.hasRoom())", "if (events != null)")
               .failsTest(SERVICE_TEST, "shouldTransferFromEachNodeWithAStuckFeedInTurn"),

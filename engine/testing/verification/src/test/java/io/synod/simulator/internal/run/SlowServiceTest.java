@@ -54,6 +54,22 @@ class SlowServiceTest {
     commit();
   }
 
+  /** Without rests, the follower would apply only one slice of the log between two scans. */
+  @Test
+  void shouldKeepUpWithTheLogBetweenScans() {
+    final SimulatedNode node = followers().get(0);
+    node.callbackNs(() -> MILLISECOND);
+    final ScanningClient scanner = scan(node);
+    for (int i = 0; i < 100; i++) {
+      commit();
+    }
+    final long chosen = leader.replica().status().chosenThrough();
+
+    assertTrue(
+        cluster.runUntil(() -> node.replica().status().appliedThrough() >= chosen, 10 * SECOND));
+    assertTrue(scanner.answers() > 0);
+  }
+
   @Test
   void shouldFailOverWhileAFollowerHasABacklogOfSlowCommands() {
     followers().get(0).callbackNs(() -> 600 * MILLISECOND);
