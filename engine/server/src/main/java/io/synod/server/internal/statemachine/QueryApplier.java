@@ -99,7 +99,7 @@ public final class QueryApplier {
   /** Begins the rejection of a query whose lowest instance does not exist yet. */
   public static final String UNREACHED = "the cluster has not reached instance ";
 
-  /** Bounds a duty cycle's queries even if the clock stands still. */
+  /** Bounds a duty cycle's queries even if no time seems to pass. */
   private static final int ANSWER_LIMIT = 1024;
 
   /** The most queries between two readings of the clock. */

@@ -27,8 +27,8 @@ import java.util.List;
 
 /**
  * Assembles and orders the parts that look after this node's place in the cluster: its health, its
- * contact with the peers, the hand-over of leadership, and changes of the members. No command
- * passes through them.
+ * contact with the peers, leadership transfers, and changes of the members. No command passes
+ * through them.
  */
 final class ClusterUpkeep {
   final SlownessMeter slowness;

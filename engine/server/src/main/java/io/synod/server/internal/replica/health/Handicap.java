@@ -1,7 +1,7 @@
 package io.synod.server.internal.replica.health;
 
 /**
- * Why a node that still votes should not lead. A leader that has a handicap hands over to a peer
+ * Why a node that still votes should not lead. A leader that has a handicap transfers to a peer
  * that has none. If several apply, the first one counts.
  */
 public enum Handicap {
