@@ -3,7 +3,6 @@ package io.synod.server.internal.statemachine;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import org.agrona.DirectBuffer;
 
 /**
  * A 64-bit hash that is the same on every JVM. Snapshots record it, so it must never change. It
@@ -48,20 +47,6 @@ final class Hash {
       fourth = add(fourth, bytes[at]);
     }
     return add(add(add(mix(first), second), third), fourth);
-  }
-
-  /** Like the method for an array, but slower and with other results. */
-  static long add(final long hash, final DirectBuffer bytes, final int offset, final int length) {
-    final int end = offset + length;
-    long sum = add(hash, length);
-    int at = offset;
-    for (; at + Long.BYTES <= end; at += Long.BYTES) {
-      sum = add(sum, bytes.getLong(at, ByteOrder.LITTLE_ENDIAN));
-    }
-    for (; at < end; at++) {
-      sum = add(sum, bytes.getByte(at));
-    }
-    return sum;
   }
 
   /**

@@ -10,6 +10,7 @@ import io.synod.api.SessionCloseReason;
 import io.synod.api.SnapshotInput;
 import io.synod.api.SnapshotOutput;
 import io.synod.api.StateMachine;
+import io.synod.simulator.SimulationFailure;
 import io.synod.simulator.internal.check.InjectedException;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.SeededRandom;
@@ -28,15 +29,22 @@ import org.agrona.concurrent.UnsafeBuffer;
  * applied in part. The workload does not see such a command.
  */
 public final class EventfulMachine implements StateMachine {
-  private static final int IDS = 6;
+  private static final int FEW_IDS = 6;
+
+  /** The table of timers must grow for this many. */
+  private static final int MANY_IDS = 64;
+
   private static final long GRID_NS = 10 * SimulationPlan.MILLISECOND;
   private static final int MAX_STEPS = 32;
   private static final int MAX_MESSAGE_LENGTH = 32;
   private static final int CALLS_PER_EXCEPTION = 8;
+  private static final DirectBuffer TOO_LONG =
+      new UnsafeBuffer(new byte[EventContext.MAX_MESSAGE_LENGTH + 1]);
 
   private final StateMachine machine;
   private final UnsafeBuffer block = new UnsafeBuffer(new byte[MAX_MESSAGE_LENGTH]);
   private final boolean closesSessions;
+  private final int ids;
   private final int maxTimers;
   private final boolean isFaulty;
   private final boolean appendsMessages;
@@ -53,7 +61,8 @@ public final class EventfulMachine implements StateMachine {
    *     releases of a service may, and some of these limits are reached.
    */
   public EventfulMachine(final StateMachine machine, final SimulationPlan plan, final int serial) {
-    maxTimers = serial % 3 == 0 ? Declaration.DEFAULT.maxTimers() : IDS - serial % 3 - 1;
+    ids = plan.oneIn(4, "many timers") ? MANY_IDS : FEW_IDS;
+    maxTimers = serial % 3 == 0 ? Declaration.DEFAULT.maxTimers() : ids - serial % 3 - 1;
     closesSessions = plan.closesSessions();
     isFaulty = plan.has(Fault.THROWING_CALLBACK);
     appendsMessages = plan.appendsMessages();
@@ -158,6 +167,12 @@ public final class EventfulMachine implements StateMachine {
     return machine.stateHash() * 31 + callHash + lastSender + lastMessage;
   }
 
+  private static void publishTooLong(final EventContext context) {
+    if (context.publish(TOO_LONG, 0, TOO_LONG.capacity())) {
+      throw new SimulationFailure("an event was published although it is too long");
+    }
+  }
+
   private boolean throwsAt(final int salt) {
     return isFaulty && SeededRandom.mix(callHash + salt) % CALLS_PER_EXCEPTION == 0;
   }
@@ -173,7 +188,7 @@ public final class EventfulMachine implements StateMachine {
     calls.increment();
     final long event = SeededRandom.mix(id * 7 + kind) + principal.hashCode();
     callHash = SeededRandom.mix(callHash * 31 + event + context.clusterTimeNs());
-    final int timer = Math.floorMod(callHash >> 8, IDS);
+    final int timer = Math.floorMod(callHash >> 8, ids);
     final int steps = 1 + Math.floorMod(callHash >> 16, MAX_STEPS);
     block.putLong(0, callHash);
     // Deadlines lie on a grid, so that some timers are due together.
@@ -185,6 +200,7 @@ public final class EventfulMachine implements StateMachine {
       case 6 -> context.push(EventContext.ALL_SESSIONS, block, 0, steps);
       case 7 -> context.push(id, block, 0, steps);
       case 8 -> context.publish(block, 0, steps);
+      case 9 -> publishTooLong(context);
       default -> {
         // The remaining calls cause no action.
       }
