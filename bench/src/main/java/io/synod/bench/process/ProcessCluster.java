@@ -65,6 +65,11 @@ public abstract class ProcessCluster implements AutoCloseable {
     processes.get(id).awaitEnd(EXIT_TIMEOUT_S);
   }
 
+  /** From now on the process may exit with any code, until it is started again. */
+  public final void expectExit(final int id) {
+    running.remove(id);
+  }
+
   /** From now on the process may exit with code 0, as a node does after its removal. */
   public final void allowExit(final int id) {
     leaving.add(id);

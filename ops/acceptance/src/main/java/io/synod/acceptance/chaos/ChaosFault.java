@@ -36,7 +36,8 @@ enum ChaosFault {
   MISSED_CHANGE(Action.DROP),
   TCP_CUT(Action.DROP_TCP),
   UDP_CUT(Action.DROP_UDP),
-  FULL_LINK(Action.LIMIT_SENDS);
+  FULL_LINK(Action.LIMIT_SENDS),
+  FAILED_VOLUME(Action.FAIL_VOLUME);
 
   /** What is done to the targets. */
   enum Action {
@@ -44,6 +45,7 @@ enum ChaosFault {
     PAUSE,
     STOP,
     CUT_POWER,
+    FAIL_VOLUME,
     FILL_DISK,
     WIPE_DISK,
     STEP_CLOCK,

@@ -53,6 +53,7 @@ final class Injector {
         forEach(ids, testbed::awaitExit);
       }
       case CUT_POWER -> cutPower(ids);
+      case FAIL_VOLUME -> forEach(ids, this::failVolume);
       case FILL_DISK -> forEach(ids, id -> testbed.disk(id).fill());
       case WIPE_DISK -> forEach(ids, testbed::wipe);
       case STEP_CLOCK ->
@@ -80,6 +81,7 @@ final class Injector {
       case KILL, STOP -> forEach(ids, testbed::start);
       case PAUSE -> testbed.signal("CONT", ids);
       case CUT_POWER -> forEach(ids, this::restorePower);
+      case FAIL_VOLUME -> forEach(ids, this::remount);
       case FILL_DISK -> forEach(ids, id -> testbed.disk(id).free());
       case WIPE_DISK ->
           forEach(ids, id -> operator.replace(id, id, RunbookOperator.Interference.NONE));
@@ -114,6 +116,19 @@ final class Injector {
     testbed.disk(id).remount();
     host.reboot();
     host.run("ip link set eth0 up");
+    testbed.start(id);
+  }
+
+  /** From now on every fsync fails, and so does every access to a page that is not mapped. */
+  private void failVolume(final int id) throws IOException {
+    testbed.expectExit(id);
+    testbed.disk(id).cutPower();
+  }
+
+  /** The host does not reboot, so it keeps its boot id although it has lost its dirty pages. */
+  private void remount(final int id) throws InterruptedException {
+    testbed.crash(id);
+    testbed.disk(id).remount();
     testbed.start(id);
   }
 

@@ -45,8 +45,9 @@ record Sandbox(List<String> launcher, Map<ChaosFault.Action, String> unavailable
     final List<String> launcher = findLauncher();
     final Map<ChaosFault.Action, String> unavailable = new EnumMap<>(ChaosFault.Action.class);
     final Sandbox sandbox = new Sandbox(launcher, unavailable);
-    sandbox.tryScript(
-        ChaosFault.Action.CUT_POWER, "root, loop devices and mkfs.ext4", LOOP_DEVICE_PROBE);
+    for (final var action : List.of(ChaosFault.Action.CUT_POWER, ChaosFault.Action.FAIL_VOLUME)) {
+      sandbox.tryScript(action, "root, loop devices and mkfs.ext4", LOOP_DEVICE_PROBE);
+    }
     sandbox.tryScript(
         ChaosFault.Action.FORGE_CRASH, "the reject statement of nftables", Injector.FORGE_CRASH, 1);
     sandbox.tryScript(

@@ -118,7 +118,7 @@ final class Schedule {
         case KILL_NODE, PAUSE_NODE, STOP_NODE, POWER_LOSS_NODE -> onHosts(others.subList(0, 1));
         case KILL_LEADER, PAUSE_LEADER, STOP_LEADER, POWER_LOSS_LEADER -> onHosts(minority());
         case KILL_ALL, PAUSE_ALL, STOP_ALL, POWER_LOSS_ALL -> onHosts(nodes);
-        case LONG_PAUSE, FULL_DISK, REPLACE_DISK -> onHosts(anyNode());
+        case LONG_PAUSE, FULL_DISK, REPLACE_DISK, FAILED_VOLUME -> onHosts(anyNode());
         case KILL_CLIENT -> onHosts(List.of(FIRST_WRITER));
         case FALSE_HINTS -> onHosts(List.of(leader));
         case PARTITION -> partition();
