@@ -33,6 +33,8 @@ final class EmulatedHost {
       ip link add name "$2" mtu 1500 type veth peer name eth0 mtu 1500 netns "$1"
       ip link set "$2" master br0 up
       nsenter --net="$1" sh -ec "ip link set lo up; ip addr add $3/24 dev eth0; ip link set eth0 up"
+      # The filters must see the packets of a real wire, which are not merged.
+      nsenter --net="$1" ip link set eth0 gso_max_segs 1
       """;
 
   private static final String BOOT =

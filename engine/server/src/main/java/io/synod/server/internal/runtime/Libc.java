@@ -38,5 +38,12 @@ public interface Libc {
   @IgnoreError
   long recvmsg(int socket, long message, int flags);
 
+  @IgnoreError
+  long sendmsg(int socket, long message, int flags);
+
+  int getsockopt(int socket, int level, int name, @Out int[] value, int[] length);
+
+  int setsockopt(int socket, int level, int name, int[] value, int length);
+
   String strerror(int error);
 }

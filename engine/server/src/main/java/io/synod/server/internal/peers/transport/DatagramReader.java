@@ -10,16 +10,17 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
-import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads a socket that several peers send to, without allocating. The JDK remembers only the last
  * source, and creates a new address whenever two peers take turns. This class calls {@code recvmsg}
- * instead, and remembers the recent sources. On other systems than Linux it uses the JDK.
+ * instead, and remembers the recent sources. One call may deliver a whole {@link DatagramTrain}. On
+ * other systems than Linux it uses the JDK.
  */
 final class DatagramReader {
   private static final int MAX_SOURCES = 64;
+  private static final int MAX_RECEIVED_LENGTH = 1 << 16;
 
   // The layouts of sockaddr_in and sockaddr_in6.
   private static final int AF_INET = 2;
@@ -29,19 +30,15 @@ final class DatagramReader {
   private static final int SCOPE_OFFSET = 24;
   private static final int ADDRESS_LENGTH = 32;
 
-  // The layout of msghdr on 64-bit systems. Its one iovec follows it.
-  private static final int NAME_LENGTH_OFFSET = 8;
-  private static final int VECTORS_OFFSET = 16;
-  private static final int VECTOR_COUNT_OFFSET = 24;
-  private static final int VECTOR_OFFSET = 56;
-
   private record Source(UnsafeBuffer bytes, InetSocketAddress address) {}
 
   private final DatagramChannel channel;
   private final int descriptor;
   private final UnsafeBuffer bytes = new UnsafeBuffer(ByteBuffer.allocateDirect(ADDRESS_LENGTH));
-  private final UnsafeBuffer message =
-      new UnsafeBuffer(ByteBuffer.allocateDirect(VECTOR_OFFSET + 2 * Long.BYTES));
+  private final SocketMessage message;
+
+  /** The datagrams of the last system call that are still to be read. */
+  private final ByteBuffer received = ByteBuffer.allocateDirect(MAX_RECEIVED_LENGTH).limit(0);
 
   /** The most recent source is first. */
   private final Source[] sources = new Source[MAX_SOURCES];
@@ -52,9 +49,12 @@ final class DatagramReader {
   DatagramReader(final DatagramChannel channel) {
     this.channel = channel;
     descriptor = SystemCalls.descriptorOf(channel);
-    message.putLong(0, bytes.addressOffset());
-    message.putLong(VECTORS_OFFSET, message.addressOffset() + VECTOR_OFFSET);
-    message.putLong(VECTOR_COUNT_OFFSET, 1);
+    message = new SocketMessage(descriptor);
+    if (!allocates()) {
+      // A kernel that refuses this option delivers one datagram at a time.
+      SystemCalls.LIBC.setsockopt(
+          descriptor, SocketMessage.SOL_UDP, SocketMessage.UDP_GRO, new int[] {1}, Integer.BYTES);
+    }
   }
 
   boolean allocates() {
@@ -75,12 +75,24 @@ final class DatagramReader {
         throw new UncheckedIOException(e);
       }
     }
-    message.putInt(NAME_LENGTH_OFFSET, ADDRESS_LENGTH);
-    message.putLong(VECTOR_OFFSET, BufferUtil.address(target));
-    message.putLong(VECTOR_OFFSET + Long.BYTES, target.capacity());
-    final long received = SystemCalls.LIBC.recvmsg(descriptor, message.addressOffset(), 0);
-    target.position((int) Math.max(0, received));
-    return received >= 0;
+    if (!hasMore()) {
+      final int length = message.receive(received.clear(), bytes);
+      received.limit(Math.max(0, length));
+      if (length < 0) {
+        return false;
+      }
+    }
+    final int segment = message.segmentLength();
+    final int length = segment > 0 ? Math.min(segment, received.remaining()) : received.remaining();
+    final int kept = Math.min(length, target.capacity());
+    target.put(0, received, received.position(), kept).position(kept);
+    received.position(received.position() + length);
+    return true;
+  }
+
+  /** Returns true if the last system call has delivered further datagrams, of the same source. */
+  boolean hasMore() {
+    return received.hasRemaining();
   }
 
   /** Returns the source of the last datagram. Only a source that is not remembered allocates. */

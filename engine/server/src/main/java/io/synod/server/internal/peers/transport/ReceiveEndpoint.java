@@ -51,7 +51,10 @@ class ReceiveEndpoint extends ReceiveChannelEndpoint {
     windowLength = channel.receiverWindowLengthOrDefault(context.initialWindowLength());
   }
 
-  /** Reads and handles one datagram, and returns false if there is none. */
+  /**
+   * Handles the datagrams of one system call, and returns false if there are none. The position of
+   * the buffer then tells their length.
+   */
   boolean readOne(final ByteBuffer bytes) {
     if (reader == null) {
       reader = new DatagramReader(receiveDatagramChannel);
@@ -59,13 +62,18 @@ class ReceiveEndpoint extends ReceiveChannelEndpoint {
         guard.warn("cannot call recvmsg on this system, so receiving from peers allocates memory");
       }
     }
-    if (!reader.read(bytes)) {
-      return false;
-    }
-    if (filter.admit(bytes)) {
-      datagram.wrap(bytes);
-      dispatch(datagram, bytes.position(), reader.source());
-    }
+    int length = 0;
+    do {
+      if (!reader.read(bytes)) {
+        return false;
+      }
+      if (filter.admit(bytes)) {
+        datagram.wrap(bytes);
+        dispatch(datagram, bytes.position(), reader.source());
+      }
+      length += bytes.position();
+    } while (reader.hasMore());
+    bytes.clear().position(Math.min(length, bytes.capacity()));
     return true;
   }
 

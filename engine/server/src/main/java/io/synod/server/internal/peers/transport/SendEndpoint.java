@@ -40,6 +40,10 @@ final class SendEndpoint extends SendChannelEndpoint {
   /** Aeron reveals this with the first status message that it handles itself. */
   private DriverConductorProxy conductor;
 
+  /** Null until the driver first sends several datagrams in a row. */
+  private DatagramTrain train;
+
+  private boolean isCollecting;
   private boolean isPaused;
   private long resumeNs;
 
@@ -77,10 +81,9 @@ final class SendEndpoint extends SendChannelEndpoint {
    */
   @Override
   public int send(final ByteBuffer buffer) {
-    if (isPaused && System.nanoTime() - resumeNs < 0) {
+    if (isStillPaused()) {
       return 0;
     }
-    isPaused = false;
     final int length = buffer.remaining();
     final ByteBuffer bytes = filter.outgoing(buffer);
     if (bytes == null) {
@@ -90,12 +93,30 @@ final class SendEndpoint extends SendChannelEndpoint {
       return super.send(bytes) > 0 ? length : 0;
     }
     try {
-      return sendDatagramChannel.write(bytes) > 0 ? length : pause(FULL_PAUSE_NS);
-    } catch (final PortUnreachableException e) {
-      return pause(ERROR_PAUSE_NS);
+      return collectOrWrite(bytes) ? length : pause(FULL_PAUSE_NS);
     } catch (final IOException e) {
-      onSendError(e, connectAddress, errorHandler);
-      return pause(ERROR_PAUSE_NS);
+      return onFailure(e);
+    }
+  }
+
+  boolean isClosed() {
+    return sendDatagramChannel != null && !sendDatagramChannel.isOpen();
+  }
+
+  /** Lets long datagrams wait for their successors, until {@link #flush} is called. */
+  void collect() {
+    isCollecting = true;
+  }
+
+  /** Sends the waiting datagrams. Those that the socket refuses wait for the next call. */
+  void flush() {
+    isCollecting = false;
+    try {
+      if (train != null && !train.isEmpty() && !isStillPaused() && !train.send()) {
+        pause(FULL_PAUSE_NS);
+      }
+    } catch (final IOException e) {
+      onFailure(e);
     }
   }
 
@@ -175,6 +196,35 @@ final class SendEndpoint extends SendChannelEndpoint {
       nakFrame.wrap(buffer);
       onNakMessage(nakFrame, nakFrame, buffer.position(), source);
     }
+  }
+
+  /** A short datagram is likely to be the last, so it starts no train. */
+  private boolean collectOrWrite(final ByteBuffer bytes) throws IOException {
+    if (train != null && !train.hasRoom(bytes.remaining()) && !train.send()) {
+      return false;
+    }
+    if (train == null || train.isEmpty()) {
+      if (!isCollecting || bytes.remaining() < TunedSockets.LONG_DATAGRAM) {
+        return sendDatagramChannel.write(bytes) > 0;
+      }
+      if (train == null) {
+        train = new DatagramTrain(sendDatagramChannel);
+      }
+    }
+    train.add(bytes);
+    return true;
+  }
+
+  private int onFailure(final IOException failure) {
+    if (!(failure instanceof PortUnreachableException)) {
+      onSendError(failure, connectAddress, errorHandler);
+    }
+    return pause(ERROR_PAUSE_NS);
+  }
+
+  private boolean isStillPaused() {
+    isPaused = isPaused && System.nanoTime() - resumeNs < 0;
+    return isPaused;
   }
 
   private int pause(final long durationNs) {

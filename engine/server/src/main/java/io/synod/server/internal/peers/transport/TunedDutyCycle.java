@@ -99,6 +99,7 @@ final class TunedDutyCycle implements DriverDutyCycle {
   @Override
   public void send() {
     sockets.pollStatusMessages(false);
+    sockets.collect();
     try {
       final long startNs = System.nanoTime();
       do {
@@ -110,6 +111,7 @@ final class TunedDutyCycle implements DriverDutyCycle {
       errors.onError(e);
     } finally {
       sockets.pollStatusMessages(true);
+      sockets.flush();
     }
   }
 
@@ -129,12 +131,14 @@ final class TunedDutyCycle implements DriverDutyCycle {
     final long startNs = System.nanoTime();
     fullCycleNs = nowNs;
     int work = 0;
+    sockets.collect();
     do {
       hasMoreWork = driver.invoke() > 0;
       if (hasMoreWork) {
         work++;
       }
     } while (hasMoreWork && System.nanoTime() - startNs < MAX_FULL_CYCLES_NS);
+    sockets.flush();
     final int responses = conductor.doWork(nowNs, false);
     cycles = responses > 0 ? MAX_CYCLES : 0;
     if (responses > 0 || bytes >= 2 * FEW_BYTES) {

@@ -23,12 +23,13 @@ final class TunedSockets {
   private static final int DATA_IDLE_POLLS = 256;
   private static final int DATA_STRIDE = 4;
 
-  /** After a datagram of this length, the socket is always read again at once. */
-  private static final int LONG_DATAGRAM = 1024;
+  /** A datagram of this length is likely to have a successor. */
+  static final int LONG_DATAGRAM = 1024;
 
   static final int MAX_READS = 1024;
 
   private final List<PolledReceiveEndpoint> receivers = new ArrayList<>();
+  private final List<SendEndpoint> senders = new ArrayList<>();
   private final ByteBuffer bytes =
       BufferUtil.allocateDirectAligned(Configuration.MAX_UDP_PAYLOAD_LENGTH, CACHE_LINE_LENGTH);
   private final DriverGuard guard;
@@ -40,7 +41,10 @@ final class TunedSockets {
 
   SendEndpoint newSendEndpoint(
       final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context) {
-    return new SendEndpoint(channel, status, context, guard, () -> pollsStatusMessages);
+    final SendEndpoint sender =
+        new SendEndpoint(channel, status, context, guard, () -> pollsStatusMessages);
+    senders.add(sender);
+    return sender;
   }
 
   ReceiveEndpoint newPolledEndpoint(
@@ -49,6 +53,23 @@ final class TunedSockets {
       final AtomicCounter status,
       final MediaDriver.Context context) {
     return new PolledReceiveEndpoint(channel, dispatcher, status, context);
+  }
+
+  /** Makes each peer's datagrams form trains, which leave at the next {@link #flush}. */
+  void collect() {
+    for (int i = 0; i < senders.size(); i++) {
+      senders.get(i).collect();
+    }
+  }
+
+  void flush() {
+    for (int i = senders.size() - 1; i >= 0; i--) {
+      if (senders.get(i).isClosed()) {
+        senders.remove(i);
+      } else {
+        senders.get(i).flush();
+      }
+    }
   }
 
   /** Sets whether the sender reads status messages, which costs a system call per socket. */
