@@ -183,6 +183,11 @@ public final class ReplicaStatus {
     return state.follower.storedThrough();
   }
 
+  /** Returns true if this node has appended a record that is not durable yet. */
+  public boolean isSyncing() {
+    return log.durablePosition() < log.lastPosition();
+  }
+
   /**
    * Returns the last instance that has a record or is chosen on this node, or 0 if there is none.
    */

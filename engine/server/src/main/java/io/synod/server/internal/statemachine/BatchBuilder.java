@@ -72,7 +72,6 @@ public final class BatchBuilder {
   private final UnsafeBuffer text = new UnsafeBuffer(0, 0);
   private final UnsafeBuffer buffer;
   private final int batchLength;
-  private final int longBatchLength;
   private final int maxCommandLength;
   private int length = HEADER_LENGTH;
   private int count;
@@ -85,28 +84,18 @@ public final class BatchBuilder {
   private long lastSequence;
   private long replyCacheBytes = ReplyCache.DEFAULT_LIMIT;
 
-  /** Creates an empty batch that a command longer than {@code batchLength} has to itself. */
-  public BatchBuilder(final int batchLength, final int maxCommandLength) {
-    this(batchLength, batchLength, maxCommandLength);
-  }
-
   /**
    * Creates an empty batch.
    *
    * @param batchLength the length in bytes up to which several entries share a batch.
-   * @param longBatchLength the same limit for a batch whose first entry exceeds {@code
-   *     batchLength}. It is at least that length.
    * @param maxCommandLength the maximum length of a command in bytes.
    */
-  public BatchBuilder(
-      final int batchLength, final int longBatchLength, final int maxCommandLength) {
+  public BatchBuilder(final int batchLength, final int maxCommandLength) {
     this.batchLength = batchLength;
-    this.longBatchLength = longBatchLength;
     this.maxCommandLength = maxCommandLength;
     buffer =
         new UnsafeBuffer(
-            BufferUtil.allocateDirectAligned(
-                    maxLength(longBatchLength, maxCommandLength), ALIGNMENT)
+            BufferUtil.allocateDirectAligned(maxLength(batchLength, maxCommandLength), ALIGNMENT)
                 .order(ByteOrder.LITTLE_ENDIAN));
   }
 
@@ -257,9 +246,10 @@ public final class BatchBuilder {
     }
     // The remaining commands are already in the log's encoding, so they are copied in bulk.
     final int from = run.offset();
-    final int limit = limit();
     int taken = 0;
-    while (!run.isEmpty() && count < MAX_ENTRIES && length + taken + run.entryLength() <= limit) {
+    while (!run.isEmpty()
+        && count < MAX_ENTRIES
+        && length + taken + run.entryLength() <= batchLength) {
       run.advance();
       count++;
       taken = run.offset() - from;
@@ -442,11 +432,7 @@ public final class BatchBuilder {
   }
 
   private boolean hasCapacity(final int entryLength) {
-    return count == 0 || (length + entryLength <= limit() && count < MAX_ENTRIES);
-  }
-
-  private int limit() {
-    return length > batchLength ? longBatchLength : batchLength;
+    return count == 0 || (length + entryLength <= batchLength && count < MAX_ENTRIES);
   }
 
   private void begin(final EntryKind kind, final int entryLength, final int payloadLength) {

@@ -15,11 +15,6 @@ import org.agrona.concurrent.EpochNanoClock;
  * entry again later.
  */
 public final class CommandProposer {
-  /**
-   * A command that exceeds a datagram is sent in fragments. Further commands join its batch, so
-   * that they share the last fragment, which would otherwise be almost empty.
-   */
-  private static final int LONG_BATCH_DATAGRAMS = 8;
 
   private final Replica replica;
   private final EpochNanoClock clock;
@@ -32,7 +27,7 @@ public final class CommandProposer {
    * Creates a proposer with an empty batch.
    *
    * @param clock the source of cluster time, which is read once for each batch.
-   * @param batchLength the length in bytes of the longest batch that fits one datagram.
+   * @param batchLength the length in bytes up to which entries share a batch.
    * @param maxValueLength the length in bytes of the longest value that every node can hold.
    * @param maxCommandLength the maximum length of a command in bytes.
    */
@@ -44,11 +39,7 @@ public final class CommandProposer {
       final int maxCommandLength) {
     this.replica = replica;
     this.clock = clock;
-    batch =
-        new BatchBuilder(
-            Math.min(batchLength, maxValueLength),
-            Math.min(LONG_BATCH_DATAGRAMS * batchLength, maxValueLength),
-            maxCommandLength);
+    batch = new BatchBuilder(Math.min(batchLength, maxValueLength), maxCommandLength);
   }
 
   /**

@@ -122,25 +122,6 @@ class BatchTest {
   }
 
   @Test
-  void shouldFillFurtherDatagramsOnlyAfterACommandThatNeedsSeveral() {
-    final int datagram = BatchBuilder.lengthOf(100);
-    final BatchBuilder batch = new BatchBuilder(datagram, 4 * datagram, 200);
-    assertTrue(batch.append(1, 0, 1, 0, payload, 0, 100));
-    assertFalse(batch.append(1, 0, 2, 0, payload, 0, 1));
-
-    batch.clear();
-    int count = 0;
-    while (batch.append(1, 0, count + 1, 0, payload, 0, 120)) {
-      count++;
-    }
-    batch.finish(1);
-
-    assertTrue(count > 2);
-    assertTrue(batch.length() <= 4 * datagram);
-    assertEquals(count, readAll(1, batch.buffer(), 0, batch.length()));
-  }
-
-  @Test
   void shouldRejectWhenCommandIsLongerThanTheMaximum() {
     assertThrows(
         IllegalArgumentException.class,

@@ -29,6 +29,9 @@ import java.util.concurrent.TimeUnit;
 public final class PackageSettings {
   private static final int SESSION_WINDOW = 1 << 16;
 
+  /** A backlog forms batches of this many datagrams, which leave and arrive in one system call. */
+  private static final int BATCH_DATAGRAMS = 16;
+
   private PackageSettings() {}
 
   public static JournalSettings journal(final NodeConfig config) {
@@ -97,7 +100,7 @@ public final class PackageSettings {
         config.replicaSettings(),
         snapshots(config),
         wire,
-        config.batchLength(),
+        BATCH_DATAGRAMS * config.batchLength(),
         SESSION_WINDOW,
         clientRoom);
   }

@@ -94,12 +94,16 @@ final class CongestionWindow implements ProposalRoom {
   }
 
   /**
-   * Returns true if a batch may be proposed although it is not full. With production's settings, it
-   * waits at most 1/512 of the time that a proposal takes, and only if others are in flight.
+   * Returns true if a batch may be proposed although it is not full. It waits only if others are in
+   * flight: for the leader's running fsync, which it could not join anyway, and otherwise for at
+   * most 1/512 of the time that a proposal takes with production's settings.
    */
   boolean isBatchDue(final long nowNs) {
-    return replica.inFlightInstances() == 0
-        || baseDelayNs == UNKNOWN_DELAY_NS
+    return replica.inFlightInstances() == 0 || (!replica.isSyncing() && isPaced(nowNs));
+  }
+
+  private boolean isPaced(final long nowNs) {
+    return baseDelayNs == UNKNOWN_DELAY_NS
         || nowNs - lastProposalNs >= baseDelayNs / batchesPerRoundTrip;
   }
 

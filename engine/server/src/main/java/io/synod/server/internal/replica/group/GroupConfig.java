@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 /**
  * The settings of a {@link ReplicaGroup} and its parts.
  *
- * @param batchLength the longest batch that fits one datagram, in bytes.
+ * @param batchLength the length in bytes up to which commands share a batch.
  * @param latest the newest configuration that is known at the start.
  * @param locator gives a member the address that the node's settings impose on it, if any.
  * @param isRoleDependent whether a node may serve although its answers differ from the leader's.

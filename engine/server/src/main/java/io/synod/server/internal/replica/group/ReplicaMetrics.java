@@ -60,7 +60,7 @@ public final class ReplicaMetrics {
    */
   public void doSlowWork(final long nowNs) {
     final boolean isSteady =
-        progress.getAsLong() > lastProgress + 1
+        progress.getAsLong() > lastProgress
             && replica.leaderId() == leaderId
             && replica.isLeader() == isLeader;
     lastProgress = progress.getAsLong();
