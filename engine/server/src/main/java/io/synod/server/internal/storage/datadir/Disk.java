@@ -1,9 +1,11 @@
 package io.synod.server.internal.storage.datadir;
 
+import com.sun.nio.file.ExtendedOpenOption;
 import io.synod.server.internal.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -17,6 +19,9 @@ import java.nio.file.StandardOpenOption;
  * fsync Failures?" (Rebello et al., 2020).
  */
 public interface Disk {
+  /** The length in bytes, and the alignment, of the blocks of {@link #openForBlocks}. */
+  int BLOCK_LENGTH = 4096;
+
   /** The host's file system. */
   Disk SYSTEM =
       new Disk() {
@@ -48,6 +53,24 @@ public interface Disk {
           try (FileChannel channel = UninterruptibleFiles.open(path, StandardOpenOption.READ)) {
             force(channel, true);
           }
+        }
+
+        /** Bypassing the page cache saves a copy, and the write-back of the page that holds it. */
+        @Override
+        public FileChannel openForBlocks(final Path file) throws IOException {
+          try {
+            final long alignment = Files.getFileStore(file).getBlockSize();
+            if (alignment > 0 && BLOCK_LENGTH % alignment == 0) {
+              return UninterruptibleFiles.open(
+                  file,
+                  StandardOpenOption.WRITE,
+                  StandardOpenOption.DSYNC,
+                  ExtendedOpenOption.DIRECT);
+            }
+          } catch (final IOException | UnsupportedOperationException notOffered) {
+            // Some file systems refuse direct writes, as tmpfs does before Linux 6.6.
+          }
+          return Disk.super.openForBlocks(file);
         }
 
         @Override
@@ -98,6 +121,14 @@ public interface Disk {
     while (bytes.hasRemaining()) {
       channel.write(bytes, first + bytes.position());
     }
+  }
+
+  /**
+   * Opens an existing file for {@link #writeThrough}. Each write must consist of whole blocks,
+   * which are aligned both in the file and in memory.
+   */
+  default FileChannel openForBlocks(final Path file) throws IOException {
+    return UninterruptibleFiles.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
   }
 
   /**

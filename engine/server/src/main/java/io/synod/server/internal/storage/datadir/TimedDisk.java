@@ -75,6 +75,11 @@ public final class TimedDisk implements Disk {
   }
 
   @Override
+  public FileChannel openForBlocks(final Path file) throws IOException {
+    return disk.openForBlocks(file);
+  }
+
+  @Override
   public boolean zero(final Path file, final long length) throws IOException {
     return disk.zero(file, length);
   }

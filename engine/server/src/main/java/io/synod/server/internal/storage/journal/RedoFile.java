@@ -2,6 +2,7 @@ package io.synod.server.internal.storage.journal;
 
 import io.synod.server.internal.runtime.UninterruptibleFiles;
 import io.synod.server.internal.runtime.Worker;
+import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.Host;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 
 /**
@@ -33,7 +35,9 @@ public final class RedoFile implements AutoCloseable {
   private final Path file;
   private final int length;
   private final long reserveBytes;
-  private final ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_WRITE_LENGTH);
+  private final ByteBuffer buffer =
+      BufferUtil.allocateDirectAligned(MAX_WRITE_LENGTH, Disk.BLOCK_LENGTH);
+  private final ByteBuffer payloads = ByteBuffer.allocateDirect(MAX_WRITE_LENGTH);
   private final RedoBlock block = new RedoBlock(buffer);
   private Worker worker;
   private FileChannel channel;
@@ -101,10 +105,12 @@ public final class RedoFile implements AutoCloseable {
     while (offset < to) {
       final int slot = (int) (written % capacity());
       final int maxBlocks = Math.min(capacity() - slot, MAX_WRITE_LENGTH / RedoBlock.LENGTH);
+      final int wanted = Math.min(to - offset, maxBlocks * RedoBlock.MAX_BYTES);
+      read(source, offset, payloads.clear().limit(wanted));
       int count = 0;
-      while (offset < to && count < maxBlocks) {
-        final int bytes = Math.min(RedoBlock.MAX_BYTES, to - offset);
-        read(source, offset, block.wrap(count).bytes(bytes));
+      for (int at = 0; at < wanted; at += RedoBlock.MAX_BYTES) {
+        final int bytes = Math.min(RedoBlock.MAX_BYTES, wanted - at);
+        block.wrap(count).bytes(bytes).put(payloads.limit(at + bytes).position(at));
         block.complete(incarnation, segment, offset, bytes, (int) (written / capacity()) + 1);
         offset += bytes;
         count++;
@@ -128,9 +134,8 @@ public final class RedoFile implements AutoCloseable {
   /** Reads through the channel, because a segment may be unmapped after the journal has rolled. */
   private static void read(final FileChannel source, final int offset, final ByteBuffer bytes)
       throws IOException {
-    final int first = offset - bytes.position();
     while (bytes.hasRemaining()) {
-      if (source.read(bytes, first + bytes.position()) < 0) {
+      if (source.read(bytes, offset + bytes.position()) < 0) {
         throw new EOFException("a segment file is shorter than the data that was appended to it");
       }
     }
@@ -146,8 +151,7 @@ public final class RedoFile implements AutoCloseable {
       }
       if (zeroed != null) {
         host.disk().sync(directory);
-        channel =
-            UninterruptibleFiles.open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+        channel = host.disk().openForBlocks(file);
         isReady = true;
       }
     } catch (final IOException | RuntimeException ex) {
