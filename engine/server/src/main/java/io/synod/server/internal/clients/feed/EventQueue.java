@@ -7,6 +7,7 @@ import io.synod.server.internal.storage.datadir.Fallocate;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import io.synod.server.internal.storage.datadir.Host;
 import io.synod.server.internal.storage.datadir.MountId;
+import io.synod.server.internal.storage.datadir.PacedWriter;
 import io.synod.server.internal.storage.journal.QueueBuilder;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -317,9 +318,14 @@ final class EventQueue implements AutoCloseable {
   /** Appends an event in direct memory, after {@link #freeSpaceFor} has accepted it. */
   void append(final EventMessage event) {
     final boolean begins = tail == 0;
+    final long piece = tail / PacedWriter.PIECE_LENGTH;
     try (DocumentContext context = appender.writingDocument()) {
       document.write(context.wire(), event);
       tail = context.wire().bytes().writePosition();
+    }
+    if (tail / PacedWriter.PIECE_LENGTH > piece) {
+      PacedWriter.startWriteBack(
+          EventFile.path(settings.directory(), cycle), piece * PacedWriter.PIECE_LENGTH);
     }
     if (begins) {
       cycles.put(event.number(), cycle);

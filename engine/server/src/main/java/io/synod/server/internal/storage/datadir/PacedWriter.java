@@ -34,6 +34,9 @@ public final class PacedWriter extends OutputStream {
   /** The flags of {@code sync_file_range} that start a range's write-back and wait for its end. */
   private static final int WRITE_AND_WAIT = 7;
 
+  /** The flag that only starts the write-back. It leaves an error for a later fsync to report. */
+  private static final int WRITE = 2;
+
   /** Makes the bytes durable that have been written so far. */
   @FunctionalInterface
   public interface Sync {
@@ -89,6 +92,19 @@ public final class PacedWriter extends OutputStream {
         restAfter(startNs);
       }
     } finally {
+      libc.close(descriptor);
+    }
+  }
+
+  /**
+   * Starts to write back the piece at an offset of a growing file, and does not wait. The kernel
+   * would collect the pieces for half a minute, and then write them all at once.
+   */
+  public static void startWriteBack(final Path file, final long offset) {
+    final Libc libc = NativeLibraries.load();
+    final int descriptor = libc.open(file.toString(), Libc.O_RDONLY);
+    if (descriptor >= 0) {
+      libc.sync_file_range(descriptor, offset, PIECE_LENGTH, WRITE);
       libc.close(descriptor);
     }
   }

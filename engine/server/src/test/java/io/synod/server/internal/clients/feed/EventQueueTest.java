@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.synod.codec.frame.EventMessage;
 import io.synod.codec.frame.FeedFrame;
+import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.server.internal.storage.datadir.Disk;
 import io.synod.server.internal.storage.datadir.FreeSpaceProbe;
 import io.synod.server.internal.storage.journal.BadSector;
@@ -61,6 +63,26 @@ class EventQueueTest {
       assertEquals(numbers(1, 300), read(queue, 1));
       assertEquals(numbers(177, 300), read(queue, 177));
       assertEquals(List.of(), read(queue, 301));
+    }
+  }
+
+  @Test
+  void shouldNotLeaveALargeWriteBackToTheKernel() throws IOException {
+    assumeFalse(Directories.isInMemory(directory));
+    try (EventQueue queue =
+        new EventQueue(settings(directory, 256 << 20), FreeSpaceProbe.SYSTEM, warning -> {})) {
+      append(queue, 1, 3_000, 8_000);
+
+      long dirtyKib = 0;
+      boolean isOfQueue = false;
+      for (final String line : Files.readAllLines(Path.of("/proc/self/smaps"))) {
+        if (line.matches("[0-9a-f]+-[0-9a-f]+ .*")) {
+          isOfQueue = line.contains(directory.toRealPath().toString());
+        } else if (isOfQueue && line.contains("_Dirty:")) {
+          dirtyKib += Long.parseLong(line.replaceAll("\\D", ""));
+        }
+      }
+      assertTrue(dirtyKib < 8 << 10, "dirtyKib=" + dirtyKib);
     }
   }
 
