@@ -48,6 +48,7 @@ class DemoTest {
     assertTrue(figures.getAsJsonObject("latency").get("commands").getAsLong() > 0);
     assertNotNull(ImageIO.read(Path.of(figures.get("plot").getAsString()).toFile()));
     assertTrue(run.out().contains("equal on all nodes"), run.out());
+    assertTrue(run.out().contains("(durability=durable)"), run.out());
   }
 
   @Test
