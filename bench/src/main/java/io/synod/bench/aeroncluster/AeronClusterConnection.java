@@ -6,17 +6,19 @@ import io.aeron.cluster.codecs.EventCode;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
 import io.synod.bench.baseline.BaselineTransport;
+import io.synod.bench.load.CommandSupplier;
 import io.synod.bench.load.Connection;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The client of Aeron Cluster in a comparison. Its media driver runs on the polling thread, which
- * saves a hand-over between threads. Commands are written with {@code tryClaim}. Their first 8
- * bytes hold the sequence number, which the echo service returns.
+ * saves a hand-over between threads. Commands that fit a datagram are written with {@code
+ * tryClaim}. Their first 8 bytes hold the sequence number, which the echo service returns.
  *
  * <p>Aeron Cluster drops the commands in flight if its leader fails, so this client sends them
  * again to the new leader. The echo service needs only their sequence numbers and their length.
@@ -28,7 +30,9 @@ public final class AeronClusterConnection implements Connection, EgressListener 
 
   private final BaselineTransport transport;
   private final AeronCluster cluster;
+  private final int maxClaimLength;
   private final BufferClaim claim = new BufferClaim();
+  private final UnsafeBuffer copy = new UnsafeBuffer(new byte[CommandSupplier.MAX_LENGTH]);
   private ReplyHandler replyHandler = (sequence, buffer, offset, length) -> {};
   private long sequence;
 
@@ -39,6 +43,7 @@ public final class AeronClusterConnection implements Connection, EgressListener 
   private long sent;
 
   private int lastLength;
+  private int copiedLength;
   private volatile int leaderId;
   private long keptAliveNs = System.nanoTime();
   private int lastWork;
@@ -54,6 +59,8 @@ public final class AeronClusterConnection implements Connection, EgressListener 
     try {
       cluster = connect(settings);
       leaderId = cluster.leaderMemberId() + 1;
+      maxClaimLength =
+          cluster.ingressPublication().maxPayloadLength() - AeronCluster.SESSION_HEADER_LENGTH;
     } catch (final RuntimeException e) {
       CloseHelper.quietClose(transport);
       throw e;
@@ -96,30 +103,47 @@ public final class AeronClusterConnection implements Connection, EgressListener 
 
   @Override
   public long offer(final DirectBuffer buffer, final int offset, final int length) {
-    if (sent < sequence || !tryClaim(length)) {
+    if (sent < sequence || !trySendNext(buffer, offset, length)) {
       return 0;
     }
-    claim
-        .buffer()
-        .putBytes(claim.offset() + AeronCluster.SESSION_HEADER_LENGTH, buffer, offset, length);
-    commitNext();
     lastLength = length;
     return ++sequence;
   }
 
-  private boolean tryClaim(final int length) {
-    final long position = cluster.tryClaim(length, claim);
+  private boolean trySendNext(final DirectBuffer buffer, final int offset, final int length) {
+    final long position =
+        length <= maxClaimLength
+            ? claimNext(buffer, offset, length)
+            : offerNext(buffer, offset, length);
     if (position < 0 && cluster.isClosed()) {
       throw new IllegalStateException("the session is closed: position=" + position);
+    }
+    if (position > 0) {
+      sent++;
+      lastWork++;
     }
     return position > 0;
   }
 
-  private void commitNext() {
-    final int start = claim.offset() + AeronCluster.SESSION_HEADER_LENGTH;
-    claim.buffer().putLong(start, ++sent, ByteOrder.LITTLE_ENDIAN);
-    claim.commit();
-    lastWork++;
+  private long claimNext(final DirectBuffer buffer, final int offset, final int length) {
+    final long position = cluster.tryClaim(length, claim);
+    if (position > 0) {
+      final int start = claim.offset() + AeronCluster.SESSION_HEADER_LENGTH;
+      claim.buffer().putBytes(start, buffer, offset, length);
+      claim.buffer().putLong(start, sent + 1, ByteOrder.LITTLE_ENDIAN);
+      claim.commit();
+    }
+    return position;
+  }
+
+  /** The echo's commands differ only in their sequence number, so each length is copied once. */
+  private long offerNext(final DirectBuffer buffer, final int offset, final int length) {
+    if (length != copiedLength) {
+      copy.putBytes(0, buffer, offset, length);
+      copiedLength = length;
+    }
+    copy.putLong(0, sent + 1, ByteOrder.LITTLE_ENDIAN);
+    return cluster.offer(copy, 0, length);
   }
 
   @Override
@@ -135,8 +159,8 @@ public final class AeronClusterConnection implements Connection, EgressListener 
     } while (taken > 0 && replies < REPLY_LIMIT);
     workCount += replies;
     lastWork = workCount;
-    while (sent < sequence && tryClaim(lastLength)) {
-      commitNext();
+    while (sent < sequence && trySendNext(copy, 0, lastLength)) {
+      // Resend the commands that a failed leader has dropped.
     }
     final long nowNs = System.nanoTime();
     if (nowNs - keptAliveNs > KEEP_ALIVE_NS && cluster.sendKeepAlive()) {

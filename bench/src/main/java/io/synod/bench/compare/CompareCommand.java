@@ -15,6 +15,7 @@ import io.synod.bench.report.ReportOptions;
 import io.synod.cli.Arguments;
 import io.synod.cli.Choice;
 import io.synod.cli.DurationConverter;
+import io.synod.cli.FileProblem;
 import io.synod.cli.JvmFlags;
 import io.synod.cli.UserException;
 import io.synod.server.internal.runtime.OwnedDirectory;
@@ -54,13 +55,12 @@ import picocli.CommandLine.TypeConversionException;
       "large-state defaults to --rate=5000 and the idle strategy that each system ships with. It exits with 1 if Synod has an unplanned election."
     })
 public final class CompareCommand implements Callable<Integer> {
-  /** The headers of Aeron and Aeron Cluster that precede each command. */
-  private static final int HEADER_LENGTH = 64;
 
   /** The value in {@link #loads} that stands for the open loops. */
   private static final int OPEN = 0;
 
   private static final int MAX_STATE_MB = 100_000;
+  private static final int MAX_ORDER_LENGTH = 1344;
 
   /** The memory of the client, and that of three nodes outside their heaps. */
   private static final long OTHER_MEMORY_MIB = 2560;
@@ -155,8 +155,16 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "BYTES",
       split = ",",
       defaultValue = "64",
-      description = "Command lengths, from 8 to 2048 (default: ${DEFAULT-VALUE}).")
+      description =
+          "Command lengths, from 8 to 65536. The bare systems run only those that fit a datagram (default: ${DEFAULT-VALUE}).")
   private List<Integer> payloads;
+
+  @Option(
+      names = "--orders",
+      paramLabel = "FILE",
+      description =
+          "A LOBSTER message file that order-book replays repeatedly (default: a generated flow).")
+  private Path orders;
 
   @Option(
       names = "--durability",
@@ -311,6 +319,7 @@ public final class CompareCommand implements Callable<Integer> {
             new Tuning(
                 clusterIdle, clusterIdle, clusterIdle, threads, idleStrategy, mtu, collector));
     checkSystems();
+    checkOrders();
     Arguments.createDirectory("--data", localData());
     if (!networks.areLoopback()) {
       // Fail now if this host cannot delay packets, and not after the trials on loopback.
@@ -342,7 +351,7 @@ public final class CompareCommand implements Callable<Integer> {
         "large-state has its own defaults: run it without other --situations");
     final Setup setup = setups().get(0);
     Arguments.checkRange(
-        spec, "--payloads", setup.length(), OrderMap.MIN_COMMAND_LENGTH, Deployment.MAX_PAYLOAD);
+        spec, "--payloads", setup.length(), OrderMap.MIN_COMMAND_LENGTH, MAX_ORDER_LENGTH);
     final long availableMib = HostInfo.availableMemory() >> 20;
     for (final int size : statesMb()) {
       Arguments.checkRange(spec, "--state-sizes", size, 1, MAX_STATE_MB);
@@ -376,6 +385,18 @@ public final class CompareCommand implements Callable<Integer> {
                   situation.systems().stream()
                       .map(Choice::word)
                       .collect(Collectors.joining(", "))));
+    }
+  }
+
+  /** Reads the file now, so that a mistake in it does not end the comparison after an hour. */
+  private void checkOrders() {
+    if (orders != null) {
+      Arguments.check(
+          spec,
+          systems.contains(SystemUnderTest.ORDER_BOOK),
+          "--orders needs order-book in --systems");
+      FileProblem.checkReadable("--orders", orders);
+      SystemUnderTest.ORDER_BOOK.source(0, orders.toString());
     }
   }
 
@@ -436,7 +457,8 @@ public final class CompareCommand implements Callable<Integer> {
     report.condition("duration of each load", plan.workload().measuredMs() / 1e3 + " s");
     report.condition("Aeron Cluster's threads", threads);
     report.condition("idle strategy of the other systems", Choice.word(idleStrategy));
-    report.condition("orders", SystemUnderTest.ORDERS);
+    report.condition(
+        "orders", orders == null ? SystemUnderTest.ORDERS : orders.getFileName().toString());
     report.condition("MTU", mtu);
     plan.tuning().collector().jvmFlags().stream()
         .filter(flag -> flag.matches("-XX:\\+Use\\w+GC"))
@@ -480,7 +502,8 @@ public final class CompareCommand implements Callable<Integer> {
             orDefault(duration, Duration.ofSeconds(2), Duration.ofSeconds(60)).toMillis(),
             rates().get(0),
             orDefault(sessions, 100, 1000),
-            statesMb()),
+            statesMb(),
+            orders == null ? null : orders.toAbsolutePath().toString()),
         port,
         tuning,
         new TrialRunner(localData(), saved),
@@ -506,11 +529,6 @@ public final class CompareCommand implements Callable<Integer> {
     for (final int length : payloads) {
       Arguments.checkRange(
           spec, "--payloads", length, Deployment.MIN_PAYLOAD, Deployment.MAX_PAYLOAD);
-      // The clients of Aeron Cluster and of the baseline do not fragment commands.
-      Arguments.check(
-          spec,
-          length <= mtu - HEADER_LENGTH,
-          "--payloads=" + length + " does not fit into a datagram of --mtu=" + mtu);
     }
     final Set<Setup> setups = new LinkedHashSet<>();
     for (final Level level : levels) {

@@ -31,7 +31,7 @@ record Deployment(SystemUnderTest system, Setup setup, Tuning tuning, int port, 
   static final int MAX_PORT = 0xFFFF - LoopbackCluster.NODES * LoopbackCluster.PORT_STRIDE;
 
   static final int MIN_PAYLOAD = 8;
-  static final int MAX_PAYLOAD = 2048;
+  static final int MAX_PAYLOAD = 64 * 1024;
   static final int MIN_MTU = 1408;
   static final int MAX_MTU = 65504;
 

@@ -20,7 +20,7 @@ final class IdleSearch {
   private static final int WINDOW = 256;
   private static final int LENGTH = 64;
   private static final int RATE = 50_000;
-  private static final TrialSizes SIZES = new TrialSizes(15_000, 10_000, 0, 0, List.of());
+  private static final TrialSizes SIZES = new TrialSizes(15_000, 10_000, 0, 0, List.of(), null);
 
   private static final int THREADS_PER_NODE = 4;
 

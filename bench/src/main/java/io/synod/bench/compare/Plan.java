@@ -17,6 +17,9 @@ record Plan(
     Tuning tuning,
     TrialRunner runner,
     RemoteHosts remote) {
+  /** The headers of Aeron and Aeron Cluster that precede each command. */
+  private static final int HEADERS_LENGTH = 64;
+
   private static final long START_AND_STOP_MS = 4_000;
   private static final long TYPICAL_RESTARTS_MS = 40_000;
   private static final long TYPICAL_MS_PER_MB = 150;
@@ -78,6 +81,11 @@ record Plan(
           case SYNOD_TLS -> remote.isEmpty();
           // Orders have a fixed length.
           case ORDER_BOOK -> setup.length() == setups.get(0).length();
+          // These systems do not fragment commands.
+          case BASELINE, ROUND_TRIP, TCP_ECHO -> setup.length() <= tuning.mtu() - HEADERS_LENGTH;
+          // Nor do some clients of Aeron Cluster in the other situations.
+          case AERON_CLUSTER ->
+              situation == Situation.STEADY || setup.length() <= tuning.mtu() - HEADERS_LENGTH;
           default -> true;
         };
   }

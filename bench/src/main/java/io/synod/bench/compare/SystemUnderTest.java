@@ -2,7 +2,10 @@ package io.synod.bench.compare;
 
 import io.synod.bench.flow.FlowProfile;
 import io.synod.bench.flow.GeneratedFlow;
+import io.synod.bench.flow.LobsterFlow;
+import io.synod.bench.flow.OrderFlow;
 import io.synod.bench.load.CommandSupplier;
+import java.nio.file.Path;
 
 /** The systems that a comparison can measure. */
 enum SystemUnderTest {
@@ -19,7 +22,7 @@ enum SystemUnderTest {
    * DURABLE each node syncs every message to a file.
    */
   BASELINE("bare Aeron"),
-  /** Synod with the exchange, driven by a generated order flow of one account. */
+  /** Synod with the exchange, driven by the order flow of one account. */
   ORDER_BOOK("Synod, order book"),
   /** One node that echoes over plain Aeron. It is measured only with one message in flight. */
   ROUND_TRIP("bare round trip"),
@@ -53,11 +56,20 @@ enum SystemUnderTest {
     return this == ROUND_TRIP || this == TCP_ECHO;
   }
 
-  /** Returns a new source of commands for this system. */
-  CommandSupplier source(final int length) {
-    return this == ORDER_BOOK
-        ? new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1).withDefinitions()
-        : CommandSupplier.echo(length);
+  /**
+   * Returns a new source of commands for this system.
+   *
+   * @param orders see {@link TrialSizes#orders}.
+   */
+  CommandSupplier source(final int length, final String orders) {
+    if (this != ORDER_BOOK) {
+      return CommandSupplier.echo(length);
+    }
+    final OrderFlow flow =
+        orders == null
+            ? new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1)
+            : new LobsterFlow(Path.of(orders), SYMBOLS, 1, true);
+    return flow.withDefinitions();
   }
 
   @Override

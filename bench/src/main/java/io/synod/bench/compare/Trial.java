@@ -31,7 +31,7 @@ record Trial(
 
   /** Returns a new source of commands for the system. */
   CommandSupplier source() {
-    return system.source(setup.length());
+    return system.source(setup.length(), workload.orders());
   }
 
   /** Names the part of the comparison in which all systems take turns. */

@@ -11,6 +11,12 @@ import java.util.List;
  *     Situation#READS}.
  * @param sessions the largest number of sessions in {@link Situation#MANY_CLIENTS}.
  * @param statesMb the sizes of the state in {@link Situation#LARGE_STATE}.
+ * @param orders the path of a LOBSTER file for the exchange, or null for a generated flow.
  */
 record TrialSizes(
-    long warmUpMs, long measuredMs, long ratePerSecond, int sessions, List<Integer> statesMb) {}
+    long warmUpMs,
+    long measuredMs,
+    long ratePerSecond,
+    int sessions,
+    List<Integer> statesMb,
+    String orders) {}

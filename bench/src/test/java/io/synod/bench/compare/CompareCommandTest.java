@@ -58,6 +58,25 @@ class CompareCommandTest {
   }
 
   @Test
+  void shouldMeasureCommandsOfSeveralDatagramsInTheClustersAlone() throws IOException {
+    assertEquals(
+        List.of("AERON_CLUSTER", "SYNOD"),
+        compare("--payloads=32768", "--loads=16", "--systems=aeron-cluster,synod,baseline"));
+  }
+
+  @Test
+  void shouldReplayALobsterFileOnTheExchange() throws IOException {
+    final Path orders =
+        Files.writeString(
+            directory.resolve("messages.csv"),
+            "34200.1,1,11,100,1000000,1\n34200.2,4,11,40,1000000,1\n34200.3,3,11,60,1000000,1\n");
+
+    assertEquals(
+        List.of("ORDER_BOOK"), compare("--orders=" + orders, "--loads=16", "--systems=order-book"));
+    assertTrue(Files.readString(directory.resolve("comparison.md")).contains("messages.csv"));
+  }
+
+  @Test
   void shouldEnableFsyncInEverySystemAtDurable() throws IOException {
     assertEquals(
         List.of("AERON_CLUSTER", "BASELINE"),

@@ -9,7 +9,7 @@ import java.util.List;
 /** Trials for the tests that do not run them. */
 final class Trials {
   static final Setup SETUP = new Setup(false, 64);
-  static final TrialSizes WORKLOAD = new TrialSizes(1, 1, 0, 20, List.of(10, 1000));
+  static final TrialSizes WORKLOAD = new TrialSizes(1, 1, 0, 20, List.of(10, 1000), null);
   static final Tuning TUNING =
       new Tuning(
           Idle.YIELD,
