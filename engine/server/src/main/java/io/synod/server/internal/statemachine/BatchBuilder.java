@@ -71,8 +71,8 @@ public final class BatchBuilder {
   private final RecordedHashEncoder recordedHash = new RecordedHashEncoder();
   private final UnsafeBuffer text = new UnsafeBuffer(0, 0);
   private final UnsafeBuffer buffer;
-  private final int batchLength;
   private final int maxCommandLength;
+  private int batchLength;
   private int length = HEADER_LENGTH;
   private int count;
 
@@ -258,6 +258,11 @@ public final class BatchBuilder {
     length += taken;
     lastSequence = run.sequence() - 1;
     return count - before;
+  }
+
+  /** Sets the length up to which entries share a batch, at most that given to the constructor. */
+  void batchLength(final int limit) {
+    batchLength = limit;
   }
 
   /** Sets the reply cache limit, in bytes, that {@link #appendOpen} writes into the log. */

@@ -9,7 +9,8 @@ import org.agrona.concurrent.EpochNanoClock;
 /**
  * Batches commands and session entries on the leader, and proposes each batch as one log value. It
  * never waits for more entries (smart batching): the entries from one poll share a batch. A batch
- * grows over several polls only while the proposal window is full or the leader paces its batches.
+ * grows over several polls only while the proposal window is full or the leader holds its batches
+ * back.
  *
  * <p>The methods that add an entry return false on back pressure. The caller must then offer the
  * entry again later.
@@ -19,6 +20,7 @@ public final class CommandProposer {
   private final Replica replica;
   private final EpochNanoClock clock;
   private final BatchBuilder batch;
+  private final BatchLimit limit;
   private long lastTimestampNs = Long.MIN_VALUE;
   private long batches;
   private long windowFull;
@@ -39,7 +41,8 @@ public final class CommandProposer {
       final int maxCommandLength) {
     this.replica = replica;
     this.clock = clock;
-    batch = new BatchBuilder(Math.min(batchLength, maxValueLength), maxCommandLength);
+    limit = new BatchLimit(Math.min(batchLength, maxValueLength));
+    batch = new BatchBuilder(limit.length(), maxCommandLength);
   }
 
   /**
@@ -94,6 +97,12 @@ public final class CommandProposer {
       run.advance();
     }
     return isAppended;
+  }
+
+  /** Adapts the length of batches to the time that this node has taken for one with commands. */
+  public void onApplied(final int length, final long elapsedNs) {
+    limit.onApplied(length, elapsedNs);
+    batch.batchLength(limit.length());
   }
 
   /** Sets the reply cache limit, in bytes, that {@link #openSession} proposes. */
@@ -184,8 +193,8 @@ public final class CommandProposer {
    *
    * @return false until the given instance is applied, and on back pressure.
    */
-  boolean appendTimerLimit(final TimerLimit limit, final long afterInstance) {
-    return replica.status().appliedThrough() >= afterInstance && limit.propose(batch);
+  boolean appendTimerLimit(final TimerLimit timers, final long afterInstance) {
+    return replica.status().appliedThrough() >= afterInstance && timers.propose(batch);
   }
 
   /** Adds a checkpoint. */

@@ -25,5 +25,8 @@ public final class ServiceTimeouts {
   /** Clocks that step together seem to differ until each has been probed again. */
   public static final long CLOCK_WARNING_DELAY_NS = 3 * CLOCK_PROBE_INTERVAL_NS;
 
+  /** The time that a batch of commands should take to apply. */
+  static final long BATCH_NS = TimeUnit.MICROSECONDS.toNanos(500);
+
   private ServiceTimeouts() {}
 }

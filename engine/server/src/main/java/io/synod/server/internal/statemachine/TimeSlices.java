@@ -140,8 +140,8 @@ public final class TimeSlices {
       return lapStartNs;
     }
 
-    /** Charges the time since {@link #beginCall}'s result. */
-    public void endCall() {
+    /** Charges the time since {@link #beginCall}'s result, and returns that time. */
+    public long endCall() {
       final long elapsedNs = clock.nanoTime() - lapStartNs;
       lapStartNs += elapsedNs;
       leftNs -= elapsedNs;
@@ -150,6 +150,7 @@ public final class TimeSlices {
         slowCallsNs += elapsedNs;
         restNs = Math.max(0, restNs + elapsedNs);
       }
+      return elapsedNs;
     }
 
     private void rest(final long restedNs) {

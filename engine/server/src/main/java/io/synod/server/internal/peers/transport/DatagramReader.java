@@ -46,11 +46,11 @@ final class DatagramReader {
   private InetSocketAddress jdkSource;
 
   /** Creates the reader of a channel that does not block. */
-  DatagramReader(final DatagramChannel channel) {
+  DatagramReader(final DatagramChannel channel, final boolean receivesTrains) {
     this.channel = channel;
     descriptor = SystemCalls.descriptorOf(channel);
     message = new SocketMessage(descriptor);
-    if (!allocates()) {
+    if (receivesTrains && !allocates()) {
       // A kernel that refuses this option delivers one datagram at a time.
       SystemCalls.LIBC.setsockopt(
           descriptor, SocketMessage.SOL_UDP, SocketMessage.UDP_GRO, new int[] {1}, Integer.BYTES);

@@ -57,7 +57,7 @@ class ReceiveEndpoint extends ReceiveChannelEndpoint {
    */
   boolean readOne(final ByteBuffer bytes) {
     if (reader == null) {
-      reader = new DatagramReader(receiveDatagramChannel);
+      reader = new DatagramReader(receiveDatagramChannel, receivesTrains());
       if (reader.allocates()) {
         guard.warn("cannot call recvmsg on this system, so receiving from peers allocates memory");
       }
@@ -89,6 +89,11 @@ class ReceiveEndpoint extends ReceiveChannelEndpoint {
     }
     bytes.clear().position(Math.min(length, bytes.capacity()));
     return length == 0 ? null : udpChannel.localData();
+  }
+
+  /** Whether the kernel may deliver several datagrams at once. That is a part of the tuning. */
+  boolean receivesTrains() {
+    return false;
   }
 
   /** Keeps the driver from handling the result of {@link #receive}. */

@@ -24,7 +24,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  * The socket that sends streams to one peer. It passes a status message or a NAK to the driver only
  * after validating it, and handles a failure to send without delaying other peers.
  */
-final class SendEndpoint extends SendChannelEndpoint {
+class SendEndpoint extends SendChannelEndpoint {
   private static final int MAX_READS = 1024;
   private static final long ERROR_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final long FULL_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
@@ -97,10 +97,6 @@ final class SendEndpoint extends SendChannelEndpoint {
     } catch (final IOException e) {
       return onFailure(e);
     }
-  }
-
-  boolean isClosed() {
-    return sendDatagramChannel != null && !sendDatagramChannel.isOpen();
   }
 
   /** Lets long datagrams wait for their successors, until {@link #flush} is called. */

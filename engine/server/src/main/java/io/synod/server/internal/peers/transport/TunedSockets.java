@@ -5,6 +5,7 @@ import static org.agrona.BitUtil.CACHE_LINE_LENGTH;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.UdpChannel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,6 +29,9 @@ final class TunedSockets {
 
   static final int MAX_READS = 1024;
 
+  /** One read may deliver a whole train, so the bytes of a cycle have a limit too. */
+  private static final int MAX_READ_BYTES = 2 << 20;
+
   private final List<PolledReceiveEndpoint> receivers = new ArrayList<>();
   private final List<SendEndpoint> senders = new ArrayList<>();
   private final ByteBuffer bytes =
@@ -41,10 +45,21 @@ final class TunedSockets {
 
   SendEndpoint newSendEndpoint(
       final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context) {
-    final SendEndpoint sender =
-        new SendEndpoint(channel, status, context, guard, () -> pollsStatusMessages);
-    senders.add(sender);
-    return sender;
+    return new SendEndpoint(channel, status, context, guard, () -> pollsStatusMessages) {
+      @Override
+      public void registerForSend(final NetworkPublication publication) {
+        super.registerForSend(publication);
+        if (!senders.contains(this)) {
+          senders.add(this);
+        }
+      }
+
+      @Override
+      public void close() {
+        senders.remove(this);
+        super.close();
+      }
+    };
   }
 
   ReceiveEndpoint newPolledEndpoint(
@@ -63,12 +78,8 @@ final class TunedSockets {
   }
 
   void flush() {
-    for (int i = senders.size() - 1; i >= 0; i--) {
-      if (senders.get(i).isClosed()) {
-        senders.remove(i);
-      } else {
-        senders.get(i).flush();
-      }
+    for (int i = 0; i < senders.size(); i++) {
+      senders.get(i).flush();
     }
   }
 
@@ -91,7 +102,10 @@ final class TunedSockets {
       for (int reads = 0; mayHaveMore && reads < MAX_READS && read(receiver); reads++) {
         length += bytes.position();
         mayHaveMore =
-            isAfterFullCycle || bytes.position() >= LONG_DATAGRAM || receiver.policy.isBursty();
+            length < MAX_READ_BYTES
+                && (isAfterFullCycle
+                    || bytes.position() >= LONG_DATAGRAM
+                    || receiver.policy.isBursty());
       }
     }
     return length;
@@ -130,6 +144,11 @@ final class TunedSockets {
     public void close() {
       receivers.remove(this);
       super.close();
+    }
+
+    @Override
+    boolean receivesTrains() {
+      return true;
     }
 
     @Override

@@ -31,6 +31,9 @@ final class CongestionWindow implements ProposalRoom {
   private static final long MAX_QUEUE_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(25);
   private static final int QUEUE_DELAYS_PER_ELECTION_TIMEOUT = 8;
 
+  /** If the leader's disk is slower than this, the followers' votes must be able to hide that. */
+  static final long MAX_SYNC_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
   /** A turn has 16 KiB with production's settings. */
   private static final int TURNS_PER_WINDOW = 1024;
 
@@ -95,16 +98,21 @@ final class CongestionWindow implements ProposalRoom {
 
   /**
    * Returns true if a batch may be proposed although it is not full. It waits only if others are in
-   * flight: for the leader's running fsync, which it could not join anyway, and otherwise for at
-   * most 1/512 of the time that a proposal takes with production's settings.
+   * flight: for the leader's running fsync, and for 1/512 of the time that a proposal takes with
+   * production's settings.
    */
   boolean isBatchDue(final long nowNs) {
-    return replica.inFlightInstances() == 0 || (!replica.isSyncing() && isPaced(nowNs));
+    final long waitedNs = nowNs - lastProposalNs;
+    return replica.inFlightInstances() == 0
+        || (!awaitsSync(waitedNs)
+            && (baseDelayNs == UNKNOWN_DELAY_NS || waitedNs >= baseDelayNs / batchesPerRoundTrip));
   }
 
-  private boolean isPaced(final long nowNs) {
-    return baseDelayNs == UNKNOWN_DELAY_NS
-        || nowNs - lastProposalNs >= baseDelayNs / batchesPerRoundTrip;
+  /** A batch cannot join a running fsync, but it can join the proposals of this duty cycle. */
+  private boolean awaitsSync(final long waitedNs) {
+    return waitedNs < MAX_SYNC_WAIT_NS
+        && replica.proposedThrough() == lastInstance
+        && replica.isSyncing();
   }
 
   @Override

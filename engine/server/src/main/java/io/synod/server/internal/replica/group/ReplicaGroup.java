@@ -681,6 +681,7 @@ public final class ReplicaGroup implements AutoCloseable {
       tracer.onApplying(instance);
       lifecycle.update(instance - 1);
       history.onApplying(instance);
+      final long commands = applier.commands();
       applier.apply(instance, value.buffer(), value.offset(), value.length());
       tracer.onApplied();
       checks.replay.onApplied();
@@ -688,7 +689,10 @@ public final class ReplicaGroup implements AutoCloseable {
         checks.hashes.onCheckpoint(clock.nanoTime());
       }
       snapshots.onApplied(instance, value.length());
-      time.log().endCall();
+      final long elapsedNs = time.log().endCall();
+      if (applier.commands() > commands) {
+        proposer.onApplied(value.length(), elapsedNs);
+      }
     }
 
     @Override

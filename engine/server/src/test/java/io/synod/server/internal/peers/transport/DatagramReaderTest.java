@@ -42,7 +42,7 @@ class DatagramReaderTest {
       channel.bind(new InetSocketAddress(bound, 0)).configureBlocking(false);
       final InetSocketAddress target =
           new InetSocketAddress(address, channel.socket().getLocalPort());
-      final DatagramReader reader = new DatagramReader(channel);
+      final DatagramReader reader = new DatagramReader(channel, true);
       assertFalse(reader.read(bytes));
 
       int allocatingReads = 0;

@@ -115,7 +115,7 @@ class DatagramTrainTest {
 
   private DatagramReader newReader() throws IOException {
     receiver.configureBlocking(false);
-    return new DatagramReader(receiver);
+    return new DatagramReader(receiver, true);
   }
 
   private void assertReads(final DatagramReader reader, final List<ByteBuffer> datagrams)

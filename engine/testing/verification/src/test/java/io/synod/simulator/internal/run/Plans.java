@@ -65,7 +65,7 @@ final class Plans {
         SERVERS,
         production.windowInstances(),
         production.windowBytes(),
-        1280,
+        16 * 1280,
         production.heartbeatIntervalNs(),
         production.electionTimeoutNs(),
         production.retryIntervalNs(),
