@@ -80,15 +80,17 @@ class JournalBarrierTest {
     try (Journal journal = open(Durability.REPLICATED);
         disk) {
       journal.promise(BALLOT);
-      // By then the promise's own record has been synced.
+      disk.clearEvents();
+      // By then the promise's own record has been synced. The times follow the real clock, which
+      // vote() passes to the journal if it must wait for the next segment.
       for (int tick = 1; tick <= 10; tick++) {
-        journal.doSlowWork(TimeUnit.MILLISECONDS.toNanos(100L * tick));
+        journal.doSlowWork(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(100L * tick));
       }
       await(() -> disk.events().contains("synced 19700101-000001.cq4"));
       disk.clearEvents();
       vote(journal, 1, BALLOT, "alone");
 
-      journal.doSlowWork(TimeUnit.SECONDS.toNanos(2));
+      journal.doSlowWork(System.nanoTime() + TimeUnit.SECONDS.toNanos(2));
 
       await(() -> disk.events().contains("synced 19700101-000001.cq4"));
     }
