@@ -119,7 +119,7 @@ final class ClusterUpkeep {
   /** Finds out how this node and its leader are. */
   void observe(final long nowNs) {
     crashes.doSlowWork(nowNs);
-    roles.update();
+    roles.update(nowNs);
     port.doSlowWork(nowNs);
     health.set(Handicap.PORT_UNREACHABLE, port.isUnreachable());
     minority.doSlowWork(nowNs);

@@ -28,6 +28,12 @@ final class RoleLogger {
 
   private boolean isFollowing;
   private boolean wasOutOfRounds;
+  private boolean hasUpdated;
+  private long updatedNs;
+
+  // This node's last stall of an election timeout or more.
+  private long stallNs;
+  private long stallEndNs;
 
   RoleLogger(final ReplicaStatus replica, final long electionTimeoutNs, final ErrorLogger logger) {
     this.replica = replica;
@@ -36,7 +42,7 @@ final class RoleLogger {
   }
 
   void onCampaign(final long ballot, final TransitionCause cause) {
-    update();
+    logSilence();
     final String format;
     long detail = 0;
     if (cause == TransitionCause.TIMEOUT) {
@@ -94,7 +100,17 @@ final class RoleLogger {
   }
 
   /** Logs the silence of the leader that this node follows, which no callback reports. */
-  void update() {
+  void update(final long nowNs) {
+    if (hasUpdated && nowNs - updatedNs >= timeoutNs) {
+      stallNs = nowNs - updatedNs;
+      stallEndNs = nowNs;
+    }
+    hasUpdated = true;
+    updatedNs = nowNs;
+    logSilence();
+  }
+
+  private void logSilence() {
     if (replica.isOutOfRounds() && !wasOutOfRounds) {
       logger.onWarning(
           "cannot start another election, because the rounds of its configuration are used up:"
@@ -104,11 +120,15 @@ final class RoleLogger {
     wasOutOfRounds = replica.isOutOfRounds();
     if (isFollowing && replica.leaderSilenceNs() >= timeoutNs) {
       isFollowing = false;
+      // The streams of a stalled node time out, and the last heartbeats may have been waiting.
+      final boolean isOwnFault = stallNs > 0 && updatedNs - stallEndNs < 2 * timeoutNs;
       logger.onInfo(
           Kind.ROLE,
-          "lost its leader: no heartbeat from node {} for {} ms",
+          isOwnFault
+              ? "lost its leader, node {}, after its own stall of {} ms"
+              : "lost its leader: no heartbeat from node {} for {} ms",
           followed,
-          ms(replica.leaderSilenceNs()));
+          ms(isOwnFault ? stallNs : replica.leaderSilenceNs()));
     } else if (!isFollowing && followed != Replica.NO_LEADER && replica.leaderId() == followed) {
       isFollowing = true;
       logger.onInfo(Kind.ROLE, "is receiving heartbeats from its leader, node {}, again", followed);
