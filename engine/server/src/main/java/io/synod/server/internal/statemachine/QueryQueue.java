@@ -23,6 +23,11 @@ final class QueryQueue {
   private final ByteQueue bytes;
   private boolean isFirstChecked;
 
+  // The header of the first query, which is consulted several times before the query runs.
+  private long round;
+  private long minInstance;
+  private int firstLength;
+
   QueryQueue(final QueryApplier.Client client, final BufferBudget budget) {
     this.client = client;
     bytes = new ByteQueue(budget);
@@ -54,16 +59,19 @@ final class QueryQueue {
     bytes.buffer().putLong(index + MIN_INSTANCE_OFFSET, minInstance);
     bytes.buffer().putInt(index + LENGTH_OFFSET, length);
     bytes.buffer().putBytes(index + HEADER_LENGTH, query, offset, length);
+    if (index == bytes.head()) {
+      readHeader();
+    }
   }
 
   /** Returns the read round for which the first query waits. */
   long round() {
-    return bytes.buffer().getLong(bytes.head() + ROUND_OFFSET);
+    return round;
   }
 
   /** Returns the lowest instance that the first query accepts, or 0 if it names none. */
   long minInstance() {
-    return bytes.buffer().getLong(bytes.head() + MIN_INSTANCE_OFFSET);
+    return minInstance;
   }
 
   /** Checks the first query unless it has passed already, and returns its rejection or null. */
@@ -73,19 +81,22 @@ final class QueryQueue {
     }
     isFirstChecked = true;
     final int offset = bytes.head() + HEADER_LENGTH;
-    return client.check.rejectionOf(bytes.buffer(), offset, firstLength());
+    return client.check.rejectionOf(bytes.buffer(), offset, firstLength);
   }
 
   void runFirst(final QueryInvoker invoker, final long appliedThrough) {
     final int offset = bytes.head() + HEADER_LENGTH;
-    invoker.invoke(client.principal, appliedThrough, bytes.buffer(), offset, firstLength());
+    invoker.invoke(client.principal, appliedThrough, bytes.buffer(), offset, firstLength);
   }
 
   /** Removes the first query, and returns its number. */
   long removeFirst() {
     final long number = bytes.buffer().getLong(bytes.head() + NUMBER_OFFSET);
-    bytes.remove(HEADER_LENGTH + firstLength());
+    bytes.remove(HEADER_LENGTH + firstLength);
     isFirstChecked = false;
+    if (!isEmpty()) {
+      readHeader();
+    }
     return number;
   }
 
@@ -99,7 +110,9 @@ final class QueryQueue {
     trim();
   }
 
-  private int firstLength() {
-    return bytes.buffer().getInt(bytes.head() + LENGTH_OFFSET);
+  private void readHeader() {
+    round = bytes.buffer().getLong(bytes.head() + ROUND_OFFSET);
+    minInstance = bytes.buffer().getLong(bytes.head() + MIN_INSTANCE_OFFSET);
+    firstLength = bytes.buffer().getInt(bytes.head() + LENGTH_OFFSET);
   }
 }
