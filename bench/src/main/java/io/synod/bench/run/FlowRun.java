@@ -26,7 +26,6 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.HdrHistogram.Histogram;
 
 /**
  * Sends an order flow to a cluster, shows its progress and measures its latency. It is the client
@@ -44,7 +43,7 @@ public final class FlowRun implements AutoCloseable {
   private static final Duration MAX_DEMO_WARM_UP = Duration.ofSeconds(25);
 
   /** A change of the load takes other code paths, which the compilers need time for. */
-  private static final long MAX_SETTLE_MS = 3_000;
+  private static final long MAX_SETTLE_MS = 15_000;
 
   /** Allows for bursts: a run may end just after many commands became due. */
   private static final double MIN_ANSWERED_SHARE = 0.97;
@@ -194,25 +193,35 @@ public final class FlowRun implements AutoCloseable {
 
   /**
    * Measures one load after {@link #warmUpPhase}, and leaves no progress output on a terminal. The
-   * measurement starts after the compilers have adapted to this load, or after three seconds.
+   * measurement starts after the compilers have adapted to this load, or after fifteen seconds.
    */
   public LatencyReport measurePhase(
       final CommandSupplier source, final Pacing pacing, final String name, final FaultHook hook)
       throws InterruptedException {
     final long totalMs = options.duration().toMillis();
     final LatencyReport report;
-    try (LoadRun run = LoadRun.start(combined, source, pacing, Idle.YIELD);
-        ProgressLine line = phaseLine("measuring " + name, totalMs)) {
-      line.show(0, "starting", new Histogram(3));
-      WarmUpDetector.ofOwnProcesses().await(Math.min(MAX_SETTLE_MS, warmUpMs));
-      final WarmUpDetector compilers = WarmUpDetector.ofOwnProcesses();
-      run.restartMeasurement();
-      send(run, line, totalMs, ms -> false, true, hook);
-      compilerShare = Math.max(compilerShare, compilers.busyShare(totalMs));
-      report = finish(run, name, hook, line::print);
+    try (LoadRun run = LoadRun.start(combined, source, pacing, Idle.YIELD)) {
+      settle(run, name, hook);
+      try (ProgressLine line = phaseLine("measuring " + name, totalMs)) {
+        final WarmUpDetector compilers = WarmUpDetector.ofOwnProcesses();
+        run.restartMeasurement();
+        send(run, line, totalMs, ms -> false, true, hook);
+        compilerShare = Math.max(compilerShare, compilers.busyShare(totalMs));
+        report = finish(run, name, hook, line::print);
+      }
     }
     reportMissedRate(report);
     return report;
+  }
+
+  private void settle(final LoadRun run, final String name, final FaultHook hook)
+      throws InterruptedException {
+    final long maxMs = Math.min(MAX_SETTLE_MS, warmUpMs);
+    if (maxMs > 0) {
+      try (ProgressLine line = phaseLine("warming up for " + name, maxMs)) {
+        send(run, line, maxMs, WarmUpDetector.ofOwnProcesses()::isOver, false, hook);
+      }
+    }
   }
 
   /**

@@ -90,7 +90,7 @@ public final class LoadOptions {
       converter = DurationConverter.OrZero.class,
       description =
           "How long to send before measuring (default: 8s; the demo waits up to 25s for the"
-              + " JIT compilers to become idle).")
+              + " JIT compilers to become idle, and up to 15s more for each load).")
   private Duration warmUp;
 
   @Option(
