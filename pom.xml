@@ -686,6 +686,9 @@
             <compilerArgs>
               <arg>-Xlint:all,-path,-processing,-options</arg>
               <arg>-Werror</arg>
+              <!-- The JVM would generate classes for each concatenation when it first runs, which
+                   takes milliseconds during a start or a failover. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>

@@ -29,6 +29,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
@@ -55,35 +57,36 @@ import picocli.CommandLine.UnmatchedArgumentException;
     versionProvider = Synod.Version.class,
     description = "A Multi-Paxos replication engine for the JVM.",
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:success", "1:failure; the reason is printed", "2:invalid arguments"},
-    subcommands = {
-      InitCommand.class,
-      CertCommand.class,
-      NodeCommand.class,
-      BootstrapCommand.class,
-      StatusCommand.class,
-      LatencyCommand.class,
-      FeedCommand.class,
-      UnsafeRecoverCommand.class,
-      MembersCommand.class,
-      VersionCommand.class,
-      SettingsCommand.class,
-      LeaderCommand.class,
-      SnapshotCommand.class,
-      ArchiveCommand.class,
-      BackupCommand.class,
-      RestoreCommand.class,
-      ServiceTrialCommand.class,
-      ImportCommand.class,
-      JournalCommand.class,
-      DoctorCommand.class,
-      FlagsCommand.class,
-      AutoComplete.GenerateCompletion.class,
-      CommandLine.HelpCommand.class
-    })
+    exitCodeList = {"0:success", "1:failure; the reason is printed", "2:invalid arguments"})
 public final class Synod implements Runnable {
   /** A hidden option for child processes: exit when the pipe on standard input closes. */
   public static final String EXIT_WITH_PARENT = "--exit-with-parent";
+
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          InitCommand.class,
+          CertCommand.class,
+          NodeCommand.class,
+          BootstrapCommand.class,
+          StatusCommand.class,
+          LatencyCommand.class,
+          FeedCommand.class,
+          UnsafeRecoverCommand.class,
+          MembersCommand.class,
+          VersionCommand.class,
+          SettingsCommand.class,
+          LeaderCommand.class,
+          SnapshotCommand.class,
+          ArchiveCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          ServiceTrialCommand.class,
+          ImportCommand.class,
+          JournalCommand.class,
+          DoctorCommand.class,
+          FlagsCommand.class,
+          AutoComplete.GenerateCompletion.class,
+          CommandLine.HelpCommand.class);
 
   private static final int FAILED = 1;
   private static final int USAGE = 2;
@@ -144,7 +147,7 @@ public final class Synod implements Runnable {
    */
   public static int run(final PrintWriter out, final PrintWriter err, final String... arguments) {
     JvmSetup.apply();
-    final CommandLine commandLine = commandLine();
+    final CommandLine commandLine = commandLine(arguments);
     final Synod synod = commandLine.getCommand();
     return commandLine
         .setOut(out)
@@ -154,17 +157,27 @@ public final class Synod implements Runnable {
         .execute(arguments);
   }
 
-  /** Builds the tree of all commands on the class path. */
-  static CommandLine commandLine() {
+  /**
+   * Builds the tree of the commands on the class path. Picocli needs most of a second for all of
+   * them, so the tree has only the command that the arguments name, unless it describes the others.
+   */
+  static CommandLine commandLine(final String... arguments) {
+    final List<Class<?>> all = new ArrayList<>(COMMANDS);
+    ServiceLoader.load(CommandProvider.class).forEach(provider -> all.addAll(provider.commands()));
+    final List<Class<?>> named =
+        all.stream().filter(type -> arguments.length > 0 && isNamed(type, arguments[0])).toList();
     final CommandLine commandLine = new CommandLine(new Synod(), Synod::create);
-    for (final CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
-      provider.commands().forEach(commandLine::addSubcommand);
-    }
+    (named.isEmpty() ? all : named).forEach(commandLine::addSubcommand);
     commandLine.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     commandLine
         .getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandList::render);
     return Choice.register(commandLine);
+  }
+
+  private static boolean isNamed(final Class<?> type, final String name) {
+    final Command command = type.getAnnotation(Command.class);
+    return command != null && !command.helpCommand() && command.name().equals(name);
   }
 
   /** Implements picocli's factory, with the addition that {@link CommandProvider} describes. */

@@ -14,8 +14,8 @@ public interface ErrorLogger {
   /**
    * Reports a change of the node's state. Unlike warnings, similar events are never suppressed.
    *
-   * <p>Another thread formats the message later. The first execution of a string concatenation
-   * takes the JVM milliseconds, which the node's thread must not spend during a failover.
+   * <p>Another thread formats the message later, because code that runs for the first time takes
+   * milliseconds, which the node's thread must not spend during a failover.
    *
    * @param format the message, with {@code {}} for each argument.
    * @param arguments immutable values.
