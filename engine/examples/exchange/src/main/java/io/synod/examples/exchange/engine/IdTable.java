@@ -22,6 +22,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>An entry has the same position on every replica. The buckets differ, because the hash function
  * has a secret key, so they are not part of a snapshot.
+ *
+ * <p>Most look-ups are for a new id, and each entry that they visit is a cache miss. A bucket
+ * therefore has a Bloom filter of 32 bits beside the position of its first entry.
  */
 final class IdTable {
   /** The position of an entry that does not exist. */
@@ -36,12 +39,22 @@ final class IdTable {
   /** No entry starts closer to the end of a page, so an id can be accessed at its full length. */
   private static final int MIN_ROOM = ID_OFFSET + ClientOrderId.LENGTH;
 
+  private static final int FIRST_OFFSET = 0;
+  private static final int FILTER_OFFSET = 4;
+  private static final int BUCKET_LENGTH = 8;
+
+  /** The highest five bits of a hash select its bit in a filter, and the lowest ones its bucket. */
+  private static final int FILTER_SHIFT = Integer.SIZE - 5;
+
+  private static final int PREFETCHED = 16;
+
   private final PagedMemory entries;
 
-  /** The position of the first entry in each bucket. There are as many buckets as entries. */
+  /** There is one bucket for every two entries. */
   private final PagedMemory buckets;
 
   private final ClientOrderId storedId = new ClientOrderId();
+  private final int[] chains = new int[PREFETCHED];
   private int size;
   private int end;
 
@@ -61,7 +74,13 @@ final class IdTable {
 
   /** Returns the position of the entry that has an id, or {@link #NONE}. */
   int find(final ClientOrderId id) {
-    int position = size == 0 ? NONE : bucketOf(id).getInt(0);
+    if (size == 0) {
+      return NONE;
+    }
+    final int hash = id.hashCode();
+    final UnsafeBuffer bucket = bucketOf(hash);
+    final boolean mayExist = (bucket.getInt(FILTER_OFFSET) & filterBit(hash)) != 0;
+    int position = mayExist ? bucket.getInt(FIRST_OFFSET) : NONE;
     while (position != NONE && !id(position).equals(id)) {
       position = entries.at(position).getInt(NEXT_OFFSET);
     }
@@ -83,7 +102,9 @@ final class IdTable {
    * Adds an id that is not in the table with a value of up to 81 bytes, and returns its position.
    */
   int add(final ClientOrderId id, final DirectBuffer value) {
-    split();
+    if (size++ % 2 == 0) {
+      split();
+    }
     return append(id, value);
   }
 
@@ -109,8 +130,8 @@ final class IdTable {
   /** Fills an empty table. Creating all buckets first saves the splits. */
   void load(final SnapshotInput input) {
     size = input.readInt();
-    for (int i = 0; i < size; i++) {
-      bucket(i).putInt(0, NONE);
+    for (int i = 0; i < bucketCount(); i++) {
+      empty(i);
     }
     final byte[] bytes = new byte[MAX_ENTRY_LENGTH];
     final UnsafeBuffer entry = new UnsafeBuffer(bytes);
@@ -150,10 +171,14 @@ final class IdTable {
 
   /** Adds a bucket, which takes about half of the entries of an older one. */
   private void split() {
-    final int older = size - Integer.highestOneBit(size);
-    bucket(size++).putInt(0, NONE);
-    int position = bucket(older).getInt(0);
-    bucket(older).putInt(0, NONE);
+    final int added = bucketCount() - 1;
+    final int older = added - Integer.highestOneBit(added);
+    if (older % PREFETCHED == 0 && added > PREFETCHED) {
+      prefetch(older);
+    }
+    empty(added);
+    int position = bucket(older).getInt(FIRST_OFFSET);
+    empty(older);
     while (position != NONE) {
       final int next = entries.at(position).getInt(NEXT_OFFSET);
       link(position, id(position));
@@ -161,20 +186,55 @@ final class IdTable {
     }
   }
 
-  private void link(final int position, final ClientOrderId id) {
-    final UnsafeBuffer bucket = bucketOf(id);
-    entries.at(position).putInt(NEXT_OFFSET, bucket.getInt(0));
-    bucket.putInt(0, position);
+  /**
+   * Loads the entries of the next buckets to be split into the cache. It follows their chains side
+   * by side, so that the misses overlap.
+   */
+  private void prefetch(final int firstBucket) {
+    for (int i = 0; i < PREFETCHED; i++) {
+      chains[i] = bucket(firstBucket + i).getInt(FIRST_OFFSET);
+    }
+    for (int count = PREFETCHED; count > 0; ) {
+      final int before = count;
+      count = 0;
+      for (int i = 0; i < before; i++) {
+        if (chains[i] != NONE) {
+          chains[count++] = entries.at(chains[i]).getInt(NEXT_OFFSET);
+        }
+      }
+    }
   }
 
-  private UnsafeBuffer bucketOf(final ClientOrderId id) {
-    final int half = Integer.highestOneBit(size);
-    final int index = id.hashCode() & (2 * half - 1);
-    return bucket(index < size ? index : index - half);
+  private void link(final int position, final ClientOrderId id) {
+    final int hash = id.hashCode();
+    final UnsafeBuffer bucket = bucketOf(hash);
+    entries.at(position).putInt(NEXT_OFFSET, bucket.getInt(FIRST_OFFSET));
+    bucket.putInt(FIRST_OFFSET, position);
+    bucket.putInt(FILTER_OFFSET, bucket.getInt(FILTER_OFFSET) | filterBit(hash));
+  }
+
+  private void empty(final int index) {
+    final UnsafeBuffer bucket = bucket(index);
+    bucket.putInt(FIRST_OFFSET, NONE);
+    bucket.putInt(FILTER_OFFSET, 0);
+  }
+
+  private int bucketCount() {
+    return (size + 1) / 2;
+  }
+
+  private UnsafeBuffer bucketOf(final int hash) {
+    final int half = Integer.highestOneBit(bucketCount());
+    final int index = hash & (2 * half - 1);
+    return bucket(index < bucketCount() ? index : index - half);
   }
 
   private UnsafeBuffer bucket(final int index) {
-    return buckets.at(index * Integer.BYTES);
+    return buckets.at(index * BUCKET_LENGTH);
+  }
+
+  private static int filterBit(final int hash) {
+    return 1 << (hash >>> FILTER_SHIFT);
   }
 
   private static UnsafeBuffer narrowToValue(final UnsafeBuffer entry) {
