@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 
 /**
  * Sends an order flow to a cluster, shows its progress and measures its latency. It is the client
@@ -179,16 +180,8 @@ public final class FlowRun implements AutoCloseable {
   public void warmUpPhase(final CommandSupplier source, final FaultHook hook)
       throws InterruptedException {
     final long maxMs = options.warmUp().orElse(MAX_DEMO_WARM_UP).toMillis();
-    if (maxMs == 0) {
-      return;
-    }
-    final LongPredicate isOver =
-        options.warmUp().isEmpty() ? WarmUpDetector.ofOwnProcesses()::isOver : ms -> false;
-    try (LoadRun run = LoadRun.start(combined, source, options.pacing(), Idle.YIELD);
-        ProgressLine line = phaseLine("warming up the JIT", maxMs)) {
-      warmUpMs = send(run, line, maxMs, isOver, false, hook);
-      run.finish("warm-up");
-    }
+    final boolean endsWhenIdle = options.warmUp().isEmpty();
+    warmUpMs = warmUp(source, options.pacing(), "warming up the JIT", maxMs, endsWhenIdle, hook);
   }
 
   /**
@@ -200,27 +193,40 @@ public final class FlowRun implements AutoCloseable {
       throws InterruptedException {
     final long totalMs = options.duration().toMillis();
     final LatencyReport report;
-    try (LoadRun run = LoadRun.start(combined, source, pacing, Idle.YIELD)) {
-      settle(run, name, hook);
-      try (ProgressLine line = phaseLine("measuring " + name, totalMs)) {
-        final WarmUpDetector compilers = WarmUpDetector.ofOwnProcesses();
-        run.restartMeasurement();
-        send(run, line, totalMs, ms -> false, true, hook);
-        compilerShare = Math.max(compilerShare, compilers.busyShare(totalMs));
-        report = finish(run, name, hook, line::print);
-      }
+    final long settleMs = Math.min(MAX_SETTLE_MS, warmUpMs);
+    warmUp(source, pacing, "warming up: " + name, settleMs, true, hook);
+    try (LoadRun run = LoadRun.start(combined, source, pacing, Idle.YIELD);
+        ProgressLine line = phaseLine("measuring " + name, totalMs)) {
+      line.show(0, "starting", new Histogram(3));
+      final WarmUpDetector compilers = WarmUpDetector.ofOwnProcesses();
+      run.restartMeasurement();
+      send(run, line, totalMs, ms -> false, true, hook);
+      compilerShare = Math.max(compilerShare, compilers.busyShare(totalMs));
+      report = finish(run, name, hook, line::print);
     }
     reportMissedRate(report);
     return report;
   }
 
-  private void settle(final LoadRun run, final String name, final FaultHook hook)
+  /** Sends a load, awaits its replies so that it leaves no backlog, and returns its duration. */
+  private long warmUp(
+      final CommandSupplier source,
+      final Pacing pacing,
+      final String phase,
+      final long maxMs,
+      final boolean endsWhenIdle,
+      final FaultHook hook)
       throws InterruptedException {
-    final long maxMs = Math.min(MAX_SETTLE_MS, warmUpMs);
-    if (maxMs > 0) {
-      try (ProgressLine line = phaseLine("warming up for " + name, maxMs)) {
-        send(run, line, maxMs, WarmUpDetector.ofOwnProcesses()::isOver, false, hook);
-      }
+    if (maxMs == 0) {
+      return 0;
+    }
+    final LongPredicate isOver =
+        endsWhenIdle ? WarmUpDetector.ofOwnProcesses()::isOver : ms -> false;
+    try (LoadRun run = LoadRun.start(combined, source, pacing, Idle.YIELD);
+        ProgressLine line = phaseLine(phase, maxMs)) {
+      final long elapsedMs = send(run, line, maxMs, isOver, false, hook);
+      run.finish("warm-up");
+      return elapsedMs;
     }
   }
 
