@@ -108,7 +108,7 @@ class NodeLogTest {
           "stepped down as leader in ballot \\S+: leadership transfer",
           "started an election in ballot \\S+: leadership transfer from node \\d",
           "became follower of node \\d in ballot \\S+ \\(the previous leader was node \\d\\)",
-          "lost its leader: no heartbeat from node \\d for \\d+ ms",
+          "lost its leader(: no heartbeat from node \\d for|, .* own stall of) \\d+ ms",
           "WARN .* stepped down as leader in ballot \\S+: no quorum responded",
           "WARN .* has no quorum: it knows no leader",
           "has a quorum: node \\d is the leader, after \\d+ ms without one",
