@@ -2,7 +2,8 @@
 
 #include "session/keepAlive.h"
 
-/* Attempts that fail in quick succession back off exponentially. */
+/* Attempts that fail in quick succession back off exponentially. The delay varies by up to half,
+ * so that the clients of a node that has restarted do not return in waves. */
 void synod_link_close(synod_client_t *client, struct link *link)
 {
     if (!is_open(link))
@@ -12,7 +13,9 @@ void synod_link_close(synod_client_t *client, struct link *link)
         link->down_ns = client->now_ns;
         link->failures = age_ns(client, link) > PACE_NS ? 0 : link->failures;
     }
-    link->retry_ns = client->now_ns + (link->failures ? PACE_NS / 16 << link->failures : 0);
+    int64_t half_ns = PACE_NS / 32 << link->failures;
+    int64_t jitter_ns = ((client->token.client_id ^ client->now_ns) & INT64_MAX) % half_ns;
+    link->retry_ns = client->now_ns + (link->failures ? half_ns + jitter_ns : 0);
     link->failures = MIN(link->failures + 1, MAX_DOUBLINGS);
     link->is_authenticated = link->awaits_admission = link->awaits_answer = false;
     link->leader_id = 0;

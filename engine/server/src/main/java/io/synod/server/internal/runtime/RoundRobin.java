@@ -19,10 +19,12 @@ public final class RoundRobin<T> {
     return turns.isEmpty();
   }
 
-  /** Returns true if a party has an item in the queue. */
-  public boolean isWaiting(final List<?> party) {
-    return party.isEmpty()
-        || (turns.containsKey(party.get(0)) && turns.get(party.get(0)).isWaiting(rest(party)));
+  /** Returns the number of items that a party has in the queue. The path must be complete. */
+  public int count(final List<?> party) {
+    if (party.isEmpty()) {
+      return turns.size();
+    }
+    return turns.containsKey(party.get(0)) ? turns.get(party.get(0)).count(rest(party)) : 0;
   }
 
   /** Adds an item, unless its party already has it in the queue. */

@@ -30,7 +30,7 @@ public final class SessionExpiry {
 
   private static final int SCANS_PER_TIMEOUT = 2 * INTERVAL_DIVISOR;
 
-  /** If this many clients reconnect between two scans, more are assumed to be waiting. */
+  /** Whenever this many further clients have reconnected, more are assumed to be waiting. */
   private static final int RECONNECT_BURST = 8;
 
   private final CommandApplier applier;
@@ -60,7 +60,7 @@ public final class SessionExpiry {
   private int work;
   private long inheritedThrough;
   private int present;
-  private int maxPresent;
+  private int presentAtRestart;
 
   /**
    * Creates an instance that does nothing until {@link #onLeading} is called.
@@ -85,7 +85,7 @@ public final class SessionExpiry {
   public void onLeading(final long nowNs) {
     isLeading = true;
     deferred.clear();
-    maxPresent = 0;
+    presentAtRestart = 0;
     inheritedThrough = proposer.lastInstance();
     timeoutStartNs = nowNs;
     dueNs = nowNs + intervalNs;
@@ -150,10 +150,10 @@ public final class SessionExpiry {
   private void extendForReconnects() {
     present = 0;
     applier.sessions().forEach(counter);
-    if (present >= maxPresent + RECONNECT_BURST) {
+    if (present >= presentAtRestart + RECONNECT_BURST) {
       timeoutStartNs = nowNs;
+      presentAtRestart = present;
     }
-    maxPresent = Math.max(maxPresent, present);
   }
 
   /** Counts a session if it was opened before this leadership and its client has reconnected. */

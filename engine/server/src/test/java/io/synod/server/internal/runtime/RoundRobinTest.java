@@ -1,8 +1,6 @@
 package io.synod.server.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Objects;
@@ -17,8 +15,8 @@ class RoundRobinTest {
       queue.add(List.of(item.charAt(0), item.charAt(1)), item);
     }
     queue.remove(List.of('c', 'x'), "cx1");
-    assertTrue(queue.isWaiting(List.of('a', 'y')));
-    assertFalse(queue.isWaiting(List.of('c', 'x')));
+    assertEquals(1, queue.count(List.of('a', 'y')));
+    assertEquals(0, queue.count(List.of('c', 'x')));
 
     assertEquals(
         List.of("ax1", "bx1", "ay1", "bx2", "az1", "ax2", "ax3"),

@@ -6,7 +6,6 @@ import io.synod.net.protocol.Service;
 import io.synod.net.socket.SocketStream;
 import io.synod.server.internal.peers.control.ControlServer;
 import io.synod.server.internal.runtime.FairShare;
-import io.synod.server.internal.runtime.RoundRobin;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -50,6 +49,7 @@ final class Greeter extends SelectorLoop {
     private long origin;
     private SocketStream stream;
     private boolean isForwarded;
+    private boolean hasBegun;
     private boolean isRefused;
     private int discarded;
 
@@ -77,8 +77,7 @@ final class Greeter extends SelectorLoop {
   private final FairShare<Caller> handshakes = new FairShare<>();
   private final ByteBuffer scratch = ByteBuffer.allocate(MAX_DISCARDED);
 
-  /** The handshakes that wait for this thread. */
-  private final RoundRobin<Caller> runnable = new RoundRobin<>();
+  private final HandshakeQueue<Caller> runnable = new HandshakeQueue<>();
 
   private final Consumer<SelectionKey> onReady = this::onReady;
   private volatile long unfinished;
@@ -200,7 +199,10 @@ final class Greeter extends SelectorLoop {
         readHello(caller);
       } else {
         caller.key.interestOps(0);
-        runnable.add(caller.group(), caller);
+        if (!runnable.offer(caller.group(), caller, caller.hasBegun)) {
+          onCrowded(caller);
+          drop(caller);
+        }
       }
     } catch (final IOException e) {
       drop(caller);
@@ -291,21 +293,27 @@ final class Greeter extends SelectorLoop {
           port.served + " are open; raise session.limit, or the limit on open files (ulimit -n)");
       return false;
     }
+    final Party party = new Party(caller.party.address(), service, caller.isForwarded);
     // In a storm of honest callers, a newcomer must not displace a handshake that will finish.
     final Caller victim =
         handshakes.total() >= port.limits.unfinished() ? victim(handshakes) : null;
-    if (victim != null
-        && victim.party.equals(new Party(caller.party.address(), service, caller.isForwarded))
-        && victim.origin == caller.origin
-        && (runnable.isWaiting(victim.group())
-            || victim.ageMs() < port.limits.handshakeTimeoutMs() / 4)) {
-      port.onRefused(
-          "a handshake beyond the limit",
-          caller.channel,
-          "its address has too many; the caller may try again");
+    final List<Object> group = List.of(party, caller.origin);
+    if (runnable.isFull(group)
+        || (victim != null
+            && victim.group().equals(group)
+            && (runnable.isWaiting(group)
+                || victim.ageMs() < port.limits.handshakeTimeoutMs() / 4))) {
+      onCrowded(caller);
       return false;
     }
     return true;
+  }
+
+  private void onCrowded(final Caller caller) {
+    port.onRefused(
+        "a handshake beyond the limit",
+        caller.channel,
+        "its address has too many; the caller may try again");
   }
 
   private boolean isFull(final Service service) {
@@ -315,6 +323,7 @@ final class Greeter extends SelectorLoop {
   }
 
   private void handshake(final Caller caller) {
+    caller.hasBegun = true;
     if (caller.stream.advance()) {
       handOver(caller);
     } else if (caller.stream.failure() != null) {

@@ -258,6 +258,23 @@ class SessionAdmissionTest {
     assertEquals(1, node.applier.expired());
   }
 
+  /** A node that has just started on a busy host finishes only a few handshakes a second. */
+  @Test
+  void shouldExpireNoSessionWhileClientsReconnectSlowly() {
+    final List<Client> clients =
+        IntStream.range(0, 48).mapToObj(i -> node.admitted(null, i)).toList();
+    node.replica.stepDown();
+    node.lead();
+
+    for (int i = 0; i < clients.size(); i++) {
+      clients.get(i).connect(i, clients.get(i).sessionId(), 1);
+      node.choose();
+      node.pass(500, () -> clients.forEach(client -> client.wire.keepAlive()));
+    }
+    node.choose();
+    assertEquals(0, node.applier.expired());
+  }
+
   @Test
   void shouldAdmitNoReaderWhileItCatchesUp() {
     node.frontend.isCatchingUp(true);
