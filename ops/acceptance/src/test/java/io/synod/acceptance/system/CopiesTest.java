@@ -36,12 +36,15 @@ class CopiesTest implements ConnectionListener {
   private static final String MEMORY = "memory";
   private static final String STREAM = "stream";
 
-  /** The copy in memory is the datagram as the media driver received it from the kernel. */
-  private static final List<String> OF_A_FOLLOWER = List.of(JOURNAL, MEMORY);
+  /** The copies in memory are the train that the kernel has delivered, and its datagram. */
+  private static final List<String> OF_A_FOLLOWER = List.of(JOURNAL, MEMORY, MEMORY);
 
-  /** The leader also has an Accept for each follower, and the batch that became the value. */
+  /**
+   * The leader also has an Accept and a train for each follower, and the batch that became the
+   * value.
+   */
   private static final List<String> OF_THE_LEADER =
-      List.of(ACCEPT, ACCEPT, JOURNAL, MEMORY, MEMORY);
+      List.of(ACCEPT, ACCEPT, JOURNAL, MEMORY, MEMORY, MEMORY, MEMORY);
 
   /** Later messages are shorter, so the end of the command survives in each reused buffer. */
   private static final int LENGTH = 1200;
