@@ -155,7 +155,9 @@ final class ReconfigurationMutants {
                   "MembershipWatch",
                   "(isConfirmedSettled() || Configuration",
                   "(true || Configuration")
-              .caughtBy("still needs it"),
+              .failsTest(
+                  "server.internal.replica.membership.MembershipWatchTest",
+                  "shouldReleaseARemovedNodeOnlyAfterTheChangeHasSettled"),
           mutant("signed with a former address", "only a listed address introduces another")
               .edit("Introductions", "own.isPresent() &&", "false &&")
               .failsTest(
