@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Runs each trial as a {@link TrialCommand} in a child process.
@@ -30,6 +31,13 @@ import java.util.function.Consumer;
  *     trial need not run again, or null if no outcomes are kept.
  */
 record TrialRunner(Path data, Path saved) {
+  /**
+   * The load's thread would otherwise have to commit memory for the collector, which takes some
+   * hosts hundreds of milliseconds and would count against the system under test.
+   */
+  private static final List<String> CLIENT_HEAP =
+      List.of("-Xms512m", "-XX:SoftMaxHeapSize=512m", "-XX:+AlwaysPreTouch");
+
   private static final String ABORTED_FILE = "aborted.txt";
 
   /** A trial that exceeds these multiples of its warm-up and its duration by this time has hung. */
@@ -133,7 +141,8 @@ record TrialRunner(Path data, Path saved) {
         "the client",
         log,
         isLoopback ? List.of() : NetworkNamespace.launcher(),
-        trial.tuning().collector().jvmFlags(),
+        Stream.concat(trial.tuning().collector().jvmFlags().stream(), CLIENT_HEAP.stream())
+            .toList(),
         List.of("bench-trial", input.toString(), isLoopback ? "none" : NetworkNamespace.current()));
   }
 
