@@ -31,7 +31,7 @@ set(schemas "${PROJECT_SOURCE_DIR}/../../../codec/src/main/resources/sbe")
 synod_add_codecs(synod-session-codecs SCHEMA "${schemas}/client.xml" LANGUAGE C NAMESPACE session)
 synod_add_codecs(synod-feed-codecs SCHEMA "${schemas}/feed.xml" LANGUAGE C NAMESPACE feed)
 
-set(sources base client cluster conn feed link links parse probe queue requests session socket)
+set(sources base client cluster conn feed link links parse probe queue requests session socket turn)
 list(TRANSFORM sources REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/\\0.c")
 
 add_library(synod ${sources})

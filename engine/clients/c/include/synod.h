@@ -4,7 +4,8 @@
  * A client has each of its commands applied exactly once and in order, also across failovers. A
  * feed delivers the cluster's events exactly once and in order. Both do all their work inside their
  * poll function, start no threads, raise no signals, and allocate their memory when they are
- * opened. One thread at a time may use a handle. Different handles share nothing.
+ * opened. One thread at a time may use a handle. Different handles share only a limit on the TLS
+ * handshakes that run at once, so any threads may use them.
  */
 #ifndef SYNOD_H
 #define SYNOD_H

@@ -12,10 +12,12 @@
 
 #include "conn.h"
 #include "queue.h"
+#include "turn.h"
 
 /* The connection to one address, and what is known about the node behind it. */
 struct link {
     struct conn conn;
+    struct turn turn;
     int node_id;    /* The node that it leads to, or did last time. 0 if that is not known. */
     int leader_id;  /* The leader that the node has named, or 0. */
     int64_t ballot; /* The ballot in which the node says that it leads, or 0. */

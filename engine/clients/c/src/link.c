@@ -9,6 +9,7 @@ void synod_link_close(synod_client_t *client, struct link *link)
     if (!is_open(link))
         return;
     synod_conn_close(&link->conn);
+    synod_turn_release(&link->turn);
     if (link->is_authenticated) {
         link->down_ns = client->now_ns;
         link->failures = age_ns(client, link) > PACE_NS ? 0 : link->failures;
@@ -86,6 +87,7 @@ void synod_link_on_authenticated(synod_client_t *client, struct link *link)
 {
     if (!link->is_authenticated)
         link->sent_ns = client->now_ns;
+    synod_turn_release(&link->turn);
     link->is_authenticated = true;
     link->is_refused = false;
     FOR_EACH_LINK (other, client)

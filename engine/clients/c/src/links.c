@@ -175,6 +175,9 @@ static int poll_link(synod_client_t *client, struct link *link)
 
 static int open_link(synod_client_t *client, struct link *link, struct node *node, int wanted_id)
 {
+    if (client->cluster.tls &&
+        !synod_turn_take(&link->turn, client->leader != NULL, client->now_ns))
+        return 0;
     link->opened_ns = client->awake_ns;
     link->down_ns = link->failures == 0 ? client->now_ns : link->down_ns;
     /* A read-only client prefers the nodes in the configured order, so it is more patient. */
@@ -298,8 +301,9 @@ static int open_next(synod_client_t *client)
         int index = (client->last_opened + i) % client->cluster.node_count;
         struct link *link = &client->links[1 + index];
         if ((!client->leader || is_standby(client, link)) && is_worth_opening(client, link)) {
-            client->last_opened = index + 1;
-            return open_link(client, link, node_of(client, link), 0);
+            int work = open_link(client, link, node_of(client, link), 0);
+            client->last_opened = work ? index + 1 : client->last_opened;
+            return work;
         }
     }
     return 0;

@@ -14,7 +14,7 @@ foreach(name socket setsockopt connect send recv close clock_gettime getaddrinfo
   target_compile_definitions(synod-faked PRIVATE ${name}=fake_${name})
 endforeach()
 
-foreach(file client_test.c parse_test.c cpp_test.cpp)
+foreach(file client_test.c parse_test.c turn_test.c cpp_test.cpp)
   get_filename_component(name ${file} NAME_WE)
   add_executable(${name} ${file})
   target_link_libraries(${name} PRIVATE synod-faked)

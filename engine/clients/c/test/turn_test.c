@@ -1,0 +1,25 @@
+#include "fake.h"
+
+#include "turn.h"
+
+int main(void)
+{
+    struct turn turns[MAX_TURNS], late = {0}, standby = {0};
+    int64_t now_ns = 1;
+    for (int i = 0; i < MAX_TURNS; i++)
+        CHECK(synod_turn_take(&turns[i], false, now_ns));
+    CHECK(!synod_turn_take(&late, false, now_ns));
+
+    /* A client without a leader precedes a standby connection. */
+    synod_turn_release(&turns[0]);
+    CHECK(!synod_turn_take(&standby, true, now_ns));
+    CHECK(synod_turn_take(&late, false, now_ns));
+
+    /* Turns expire, and their former holders cannot release them for the next ones. */
+    now_ns += TURN_NS;
+    for (int i = 0; i < MAX_TURNS / 4; i++)
+        CHECK(synod_turn_take(&standby, true, now_ns));
+    synod_turn_release(&late);
+    CHECK(!synod_turn_take(&standby, true, now_ns));
+    CHECK(synod_turn_take(&late, false, now_ns));
+}
