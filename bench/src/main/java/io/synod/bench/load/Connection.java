@@ -35,6 +35,9 @@ public interface Connection extends AutoCloseable {
    */
   int poll(ReplyHandler handler);
 
+  /** Sets the handler of the replies that a shared poller receives for this connection. */
+  default void deliverTo(final ReplyHandler handler) {}
+
   /**
    * Describes the client's settings for a report, or returns an empty string if it has none of its
    * own.

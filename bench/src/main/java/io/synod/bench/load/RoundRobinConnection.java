@@ -1,9 +1,11 @@
 package io.synod.bench.load;
 
+import io.synod.client.ClientPoller;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
@@ -12,12 +14,14 @@ import org.agrona.DirectBuffer;
  */
 public final class RoundRobinConnection implements Connection {
   /**
-   * One poll serves at most this many sessions. The load generator sends as many commands between
-   * two polls, so the client's time for each command does not grow with the sessions.
+   * Without a poller, one poll serves at most this many sessions. The load generator sends as many
+   * commands between two polls, so the client's time for each command does not grow with the
+   * sessions.
    */
   public static final int MAX_POLLED = 64;
 
   private final Session[] sessions;
+  private final ClientPoller poller;
   private ReplyHandler handler;
   private BooleanSupplier isForLast = () -> false;
   private int rotating;
@@ -31,6 +35,13 @@ public final class RoundRobinConnection implements Connection {
    * @param window the maximum number of commands in flight on one session.
    */
   public RoundRobinConnection(final List<? extends Connection> connections, final int window) {
+    this(connections, window, null);
+  }
+
+  /** Combines the connections of a poller, and takes ownership of that too. It may be null. */
+  public RoundRobinConnection(
+      final List<? extends Connection> connections, final int window, final ClientPoller poller) {
+    this.poller = poller;
     final int capacity = BitUtil.findNextPositivePowerOfTwo(window);
     sessions =
         connections.stream().map(each -> new Session(each, capacity)).toArray(Session[]::new);
@@ -59,6 +70,9 @@ public final class RoundRobinConnection implements Connection {
   @Override
   public int poll(final ReplyHandler replies) {
     handler = replies;
+    if (poller != null) {
+      return poller.poll();
+    }
     int work = 0;
     for (int i = Math.min(sessions.length, MAX_POLLED); i > 0; i--) {
       final Session session = sessions[nextToPoll];
@@ -82,6 +96,7 @@ public final class RoundRobinConnection implements Connection {
     for (final Session session : sessions) {
       session.connection.close();
     }
+    CloseHelper.close(poller);
   }
 
   private final class Session implements ReplyHandler {
@@ -101,6 +116,7 @@ public final class RoundRobinConnection implements Connection {
         return sequence;
       }
       final int slot = (int) sequence & (sequences.length - 1);
+      connection.deliverTo(this);
       sequences[slot] = sequence;
       numbers[slot] = ++last;
       return last;

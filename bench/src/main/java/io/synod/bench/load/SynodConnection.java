@@ -4,6 +4,7 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
 import io.synod.client.SynodClient;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 
 /** Adapts a {@link SynodClient} to the load generator. */
@@ -17,9 +18,15 @@ public final class SynodConnection implements Connection {
 
   /** Opens a client. This replaces the context's reply, query and connection listeners. */
   public SynodConnection(final ClientContext context) {
+    this(context, SynodClient::connect);
+  }
+
+  /** Opens a client with a factory, such as that of a poller. */
+  public SynodConnection(
+      final ClientContext context, final Function<ClientContext, SynodClient> factory) {
     this.context = context;
     client =
-        SynodClient.connect(
+        factory.apply(
             context
                 .replyListener(
                     (sequence, instance, buffer, offset, length) ->
@@ -70,6 +77,11 @@ public final class SynodConnection implements Connection {
   public int poll(final ReplyHandler handler) {
     replyHandler = handler;
     return client.poll();
+  }
+
+  @Override
+  public void deliverTo(final ReplyHandler handler) {
+    replyHandler = handler;
   }
 
   @Override

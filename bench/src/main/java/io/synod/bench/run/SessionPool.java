@@ -5,6 +5,8 @@ import io.synod.bench.load.Connection;
 import io.synod.bench.load.RoundRobinConnection;
 import io.synod.bench.load.SynodConnection;
 import io.synod.client.ClientContext;
+import io.synod.client.ClientPoller;
+import io.synod.client.SynodClient;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -42,6 +44,7 @@ public final class SessionPool implements AutoCloseable {
         count == 1
             ? capacity
             : Math.min(capacity, Integer.highestOneBit(Math.max(MIN_WINDOW, 2 * window / count)));
+    final ClientPoller poller = count == 1 ? null : new ClientPoller(SessionPool::rethrow);
     connections =
         IntStream.range(0, count)
             .mapToObj(
@@ -55,9 +58,15 @@ public final class SessionPool implements AutoCloseable {
                                 .maxInFlightBytes(
                                     Math.max(
                                         MIN_RESEND_BYTES,
-                                        Integer.highestOneBit(RESEND_BYTES / count))))))
+                                        Integer.highestOneBit(RESEND_BYTES / count)))),
+                        poller == null ? SynodClient::connect : poller::connect))
             .toList();
-    combined = count == 1 ? connections.get(0) : new RoundRobinConnection(connections, share);
+    combined =
+        count == 1 ? connections.get(0) : new RoundRobinConnection(connections, share, poller);
+  }
+
+  private static void rethrow(final SynodClient client, final RuntimeException failure) {
+    throw failure;
   }
 
   /** Returns the individual sessions, which only the polling thread may use. */

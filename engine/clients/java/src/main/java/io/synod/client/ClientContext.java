@@ -8,8 +8,10 @@ import io.synod.client.internal.core.ClientListeners;
 import io.synod.client.internal.core.SessionToken;
 import io.synod.codec.frame.ClientFrame;
 import io.synod.codec.frame.CommandEntry;
+import io.synod.net.protocol.ByteStream;
 import io.synod.net.protocol.ClientName;
 import io.synod.net.protocol.Endpoint;
+import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.Identity;
 import io.synod.net.tls.TlsContext;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -410,8 +413,12 @@ public final class ClientContext {
 
   /** Validates the settings, and returns the network of a client with a session or queries. */
   NetworkConnector connector() {
+    return connector(stream -> stream);
+  }
+
+  NetworkConnector connector(final Function<SocketStream, ByteStream> wrapper) {
     final ClientConfig config = validate();
-    return new NetworkConnector(config, tls);
+    return new NetworkConnector(config, tls, wrapper);
   }
 
   ClientListeners listeners() {

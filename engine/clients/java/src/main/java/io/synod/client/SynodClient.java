@@ -4,8 +4,11 @@ import io.synod.api.ReadConsistency;
 import io.synod.client.internal.BlockingCalls;
 import io.synod.client.internal.core.ClientCore;
 import io.synod.client.internal.core.OfferResult;
+import io.synod.net.protocol.ByteStream;
+import io.synod.net.socket.SocketStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -13,7 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A single-threaded client that sends commands and queries to a cluster, and allocates nothing in
  * the steady state. It is the counterpart of Aeron Cluster's {@code AeronCluster}. The client does
  * its work, including keep-alives, only inside {@link #poll}, so call that often. This class is not
- * thread-safe. {@link AsyncClient} is the thread-safe alternative with its own thread.
+ * thread-safe. {@link AsyncClient} is the thread-safe alternative with its own thread, and a {@link
+ * ClientPoller} polls many clients at once.
  *
  * <p>Commands are applied exactly once, in the order in which they were offered. After a failover,
  * the client resends each in-flight command within its session, and gets the original reply if the
@@ -35,9 +39,14 @@ public final class SynodClient implements AutoCloseable {
 
   private final BlockingCalls calls;
   private final ClientCore core;
+  private final Runnable onOffer;
 
-  private SynodClient(final ClientContext context) {
-    calls = new BlockingCalls(context.connector(), context.listeners());
+  SynodClient(
+      final ClientContext context,
+      final Function<SocketStream, ByteStream> wrapper,
+      final Runnable onOffer) {
+    this.onOffer = onOffer;
+    calls = new BlockingCalls(context.connector(wrapper), context.listeners());
     core = calls.core();
   }
 
@@ -49,7 +58,7 @@ public final class SynodClient implements AutoCloseable {
    * @throws IllegalArgumentException if settings are invalid; the message lists all of them.
    */
   public static SynodClient connect(final ClientContext context) {
-    return new SynodClient(context);
+    return new SynodClient(context, stream -> stream, () -> {});
   }
 
   /** Describes a negative result of {@link #offer}, {@link #tryClaim} or {@link #offerQuery}. */
@@ -70,6 +79,7 @@ public final class SynodClient implements AutoCloseable {
    * @throws SessionEndedException if the session has ended.
    */
   public long offer(final DirectBuffer buffer, final int offset, final int length) {
+    onOffer.run();
     return core.offer(buffer, offset, length);
   }
 
@@ -82,6 +92,7 @@ public final class SynodClient implements AutoCloseable {
    * @param command on success, wraps the uninitialised space until the next poll.
    */
   public long tryClaim(final int length, final UnsafeBuffer command) {
+    onOffer.run();
     return core.tryClaim(length, command);
   }
 
@@ -154,6 +165,7 @@ public final class SynodClient implements AutoCloseable {
       final int offset,
       final int length,
       final ReadConsistency consistency) {
+    onOffer.run();
     return core.offerQuery(buffer, offset, length, consistency);
   }
 
@@ -188,6 +200,7 @@ public final class SynodClient implements AutoCloseable {
    */
   public long offerStaleQuery(
       final DirectBuffer buffer, final int offset, final int length, final long minInstance) {
+    onOffer.run();
     return core.offerStaleQuery(buffer, offset, length, minInstance);
   }
 
@@ -360,5 +373,13 @@ public final class SynodClient implements AutoCloseable {
   @Override
   public void close() {
     core.close();
+  }
+
+  boolean isClosed() {
+    return core.isClosed();
+  }
+
+  boolean isBehind() {
+    return core.isBehind();
   }
 }

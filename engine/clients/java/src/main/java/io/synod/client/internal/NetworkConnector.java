@@ -11,6 +11,7 @@ import io.synod.net.socket.ClusterConnector;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
 import java.security.SecureRandom;
+import java.util.function.Function;
 import org.agrona.concurrent.SystemEpochNanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -19,13 +20,19 @@ public final class NetworkConnector implements Connector {
   private final ClientConfig config;
   private final TlsContext tls;
   private final ClusterConnector cluster;
+  private final Function<SocketStream, ByteStream> wrapper;
 
   /**
    * Creates a connector that has no resources of its own.
    *
    * @param tls null to connect without TLS.
+   * @param wrapper is applied to each new connection.
    */
-  public NetworkConnector(final ClientConfig config, final TlsContext tls) {
+  public NetworkConnector(
+      final ClientConfig config,
+      final TlsContext tls,
+      final Function<SocketStream, ByteStream> wrapper) {
+    this.wrapper = wrapper;
     this.config = config;
     this.tls = tls;
     cluster = new ClusterConnector(Service.SESSION, config.clusterId(), tls);
@@ -49,7 +56,7 @@ public final class NetworkConnector implements Connector {
       HandshakeLimit.PROCESS.onStarted(
           () -> stream.isOpen() || stream.failure() != null, System.nanoTime());
     }
-    return stream;
+    return wrapper.apply(stream);
   }
 
   @Override

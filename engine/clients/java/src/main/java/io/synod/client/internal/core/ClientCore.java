@@ -232,6 +232,10 @@ public final class ClientCore {
     return connection.isConnected() && connection.channel().isBackPressured();
   }
 
+  public boolean isClosed() {
+    return isClosed;
+  }
+
   public boolean isRelayed() {
     return connection.isRelayed();
   }
