@@ -157,6 +157,8 @@ static int poll_link(synod_client_t *client, struct link *link)
     int work = receive(client, link);
     if (!is_open(link))
         return 1;
+    if (link->conn.state == CONN_OPEN)
+        synod_turn_on_answer(&link->turn, client->now_ns);
     if (work >= 0 && !link->conn.is_behind && has_timed_out(client, link)) {
         work = synod_conn_timed_out(&link->conn);
         if (link == client->leader && client_has_requests(client))

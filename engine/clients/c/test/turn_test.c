@@ -10,6 +10,15 @@ int main(void)
         CHECK(synod_turn_take(&turns[i], false, now_ns));
     CHECK(!synod_turn_take(&late, false, now_ns));
 
+    /* Attempts at a silent host give way soon, but handshakes keep their turns. */
+    now_ns += SILENT_TURN_NS;
+    for (int i = 0; i < MAX_TURNS; i++) {
+        CHECK(synod_turn_take(&turns[i], false, now_ns));
+        synod_turn_on_answer(&turns[i], now_ns);
+    }
+    now_ns += SILENT_TURN_NS;
+    CHECK(!synod_turn_take(&late, false, now_ns));
+
     /* A client without a leader precedes a standby connection. */
     synod_turn_release(&turns[0]);
     CHECK(!synod_turn_take(&standby, true, now_ns));

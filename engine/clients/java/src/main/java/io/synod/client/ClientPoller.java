@@ -16,7 +16,7 @@ import org.agrona.CloseHelper;
  * Polls many {@link SynodClient}s on one thread, as a gateway with a session for each user does.
  * One selector watches all their connections, so only a client that has something to send or to
  * receive makes a system call. This class is not thread-safe, and the same thread must use its
- * clients.
+ * clients. Their timers, such as timeouts and tail-loss probes, are checked every 5 ms.
  *
  * <p>It allocates nothing in the steady state if {@code -XX:AutoBoxCacheMax} exceeds the highest
  * file descriptor, because the JDK's selector boxes those.
@@ -50,7 +50,8 @@ public final class ClientPoller implements AutoCloseable {
 
   /**
    * Creates a client as {@link SynodClient#connect} does, and polls it until it is closed or its
-   * session ends. All its methods can be used as usual.
+   * session ends. All its methods can be used as usual. Close it in either case, to free its
+   * memory.
    *
    * @throws IllegalStateException if the poller is closed.
    */
@@ -76,12 +77,17 @@ public final class ClientPoller implements AutoCloseable {
     isPolling = true;
     try {
       SocketWatch.select(selector);
-      if (System.nanoTime() - tickNs >= TICK_NS) {
+      final long selectedNs = System.nanoTime();
+      if (selectedNs - tickNs >= TICK_NS) {
         tick();
       }
+      // After a slow listener, the next client would miss the input that has arrived meanwhile.
       int work = 0;
       for (int left = due.size(); left > 0; left--) {
         work += due.remove().poll();
+        if (System.nanoTime() - selectedNs >= TICK_NS) {
+          return work + 1;
+        }
       }
       return work;
     } finally {
@@ -149,7 +155,8 @@ public final class ClientPoller implements AutoCloseable {
       watch.skipsEmptyReads(true);
       try {
         final int work = client.poll();
-        if (client.isBehind()) {
+        // A client may be behind with its replies, or have commands to resend after an admission.
+        if (work > 0) {
           schedule();
         }
         return work;

@@ -378,8 +378,4 @@ public final class SynodClient implements AutoCloseable {
   boolean isClosed() {
     return core.isClosed();
   }
-
-  boolean isBehind() {
-    return core.isBehind();
-  }
 }

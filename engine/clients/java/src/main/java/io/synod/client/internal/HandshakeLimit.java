@@ -14,32 +14,40 @@ final class HandshakeLimit {
   static final HandshakeLimit PROCESS = new HandshakeLimit();
   static final int MAX_HANDSHAKES = 16;
 
-  /** A node that does not answer, or a client that is not polled, delays the others this long. */
+  /** An attempt counts only this long unless the node answers, so a silent host holds up nobody. */
+  static final long MAX_SILENT_NS = TimeUnit.MILLISECONDS.toNanos(25);
+
+  /** A node that hangs after its answer, or a client that is not polled, counts this long. */
   static final long MAX_HOLD_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private record Handshake(BooleanSupplier isOver, long startNs) {}
+  private record Handshake(BooleanSupplier isSilent, BooleanSupplier isOver, long startNs) {}
 
   private final List<Handshake> running = new ArrayList<>();
   private long refusedNs = System.nanoTime() - MAX_HOLD_NS;
 
   /** Standby connections wait until no other client has had to wait for a while. */
   synchronized boolean mayStart(final boolean isStandby, final long nowNs) {
+    int count = 0;
     for (int i = running.size() - 1; i >= 0; i--) {
-      if (nowNs - running.get(i).startNs >= MAX_HOLD_NS || running.get(i).isOver.getAsBoolean()) {
+      final Handshake each = running.get(i);
+      if (nowNs - each.startNs >= MAX_HOLD_NS || each.isOver.getAsBoolean()) {
         running.remove(i);
+      } else if (nowNs - each.startNs < MAX_SILENT_NS || !each.isSilent.getAsBoolean()) {
+        count++;
       }
     }
     if (isStandby) {
-      return running.size() < MAX_HANDSHAKES / 4 && nowNs - refusedNs >= MAX_HOLD_NS;
+      return count < MAX_HANDSHAKES / 4 && nowNs - refusedNs >= MAX_HOLD_NS;
     }
-    if (running.size() >= MAX_HANDSHAKES) {
+    if (count >= MAX_HANDSHAKES) {
       refusedNs = nowNs;
     }
-    return running.size() < MAX_HANDSHAKES;
+    return count < MAX_HANDSHAKES;
   }
 
-  /** Counts a handshake. Other threads ask whether it is over, and a stale answer is harmless. */
-  synchronized void onStarted(final BooleanSupplier isOver, final long nowNs) {
-    running.add(new Handshake(isOver, nowNs));
+  /** Counts a handshake. Other threads ask for its state, and a stale answer is harmless. */
+  synchronized void onStarted(
+      final BooleanSupplier isSilent, final BooleanSupplier isOver, final long nowNs) {
+    running.add(new Handshake(isSilent, isOver, nowNs));
   }
 }

@@ -54,7 +54,9 @@ public final class NetworkConnector implements Connector {
     final SocketStream stream = cluster.connect(Endpoint.parse(endpoint), nodeId);
     if (tls != null) {
       HandshakeLimit.PROCESS.onStarted(
-          () -> stream.isOpen() || stream.failure() != null, System.nanoTime());
+          stream::isConnecting,
+          () -> stream.isOpen() || stream.failure() != null,
+          System.nanoTime());
     }
     return wrapper.apply(stream);
   }
