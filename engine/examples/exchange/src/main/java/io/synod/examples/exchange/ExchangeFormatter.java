@@ -18,8 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,14 +25,17 @@ import org.agrona.sbe.MessageDecoderFlyweight;
 
 /** Turns the exchange's messages and state into text for {@code synod journal} and {@code feed}. */
 public final class ExchangeFormatter implements ApplicationFormatter {
-  private static final Pattern SYMBOL = Pattern.compile("(?<=symbol=)-?\\d+");
+  private static final String SYMBOL = "symbol=";
 
   private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
+  /** A message's line is edited in place, because regular expressions would dominate a listing. */
+  private final StringBuilder text = new StringBuilder();
+
   /** Formats a command, a query, a reply or a report. Other bytes are shown in hexadecimal. */
   public String format(final byte[] message) {
-    final String text = formatCommand(new UnsafeBuffer(message), 0, message.length);
-    return text == null ? BitUtil.toHex(message) : text;
+    final String line = formatCommand(new UnsafeBuffer(message), 0, message.length);
+    return line == null ? BitUtil.toHex(message) : line;
   }
 
   @Override
@@ -45,16 +46,13 @@ public final class ExchangeFormatter implements ApplicationFormatter {
       if (decoder == null || header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
         return null;
       }
-      final String fields =
-          Messages.decode(decoder, header)
-              .toString()
-              .replaceFirst("^\\[(\\w+)]\\(sbe[^)]*\\):", "$1 ")
-              .replace('|', ' ');
-      // Clients choose their ids, which must not be able to forge a line or control a terminal.
-      return SYMBOL
-          .matcher(fields.strip().replaceAll("[^ -~]", "?"))
-          .replaceAll(
-              match -> Matcher.quoteReplacement(Symbols.unpack(Long.parseLong(match.group()))));
+      text.setLength(0);
+      Messages.decode(decoder, header).appendTo(text);
+      // A decoder prints itself as "[Name](header):field=value|field=value".
+      text.replace(text.indexOf("]"), text.indexOf(":") + 1, " ").deleteCharAt(0);
+      makePrintable();
+      unpackSymbols();
+      return text.toString();
     } catch (final IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
       // The message is truncated, or has an unknown enum value.
       return null;
@@ -128,6 +126,42 @@ public final class ExchangeFormatter implements ApplicationFormatter {
       }
     }
     return lines.toString();
+  }
+
+  /** Clients choose their ids, which must not be able to forge a line or control a terminal. */
+  private void makePrintable() {
+    int length = text.length();
+    while (text.charAt(length - 1) == '|' || Character.isWhitespace(text.charAt(length - 1))) {
+      length--;
+    }
+    text.setLength(length);
+    for (int i = 0; i < length; i++) {
+      final char character = text.charAt(i);
+      if (character == '|') {
+        text.setCharAt(i, ' ');
+      } else if (character < ' ' || character > '~') {
+        text.setCharAt(i, '?');
+      }
+    }
+  }
+
+  /** Replaces the number in each symbol field with the symbol's text. */
+  private void unpackSymbols() {
+    int at = text.indexOf(SYMBOL);
+    while (at >= 0) {
+      int start = at + SYMBOL.length();
+      final int digits = start < text.length() && text.charAt(start) == '-' ? start + 1 : start;
+      int end = digits;
+      while (end < text.length() && Character.isDigit(text.charAt(end))) {
+        end++;
+      }
+      if (end > digits) {
+        final String symbol = Symbols.unpack(Long.parseLong(text, start, end, 10));
+        text.replace(start, end, symbol);
+        start += symbol.length();
+      }
+      at = text.indexOf(SYMBOL, start);
+    }
   }
 
   private static List<Instrument> select(final Exchange exchange, final String symbols) {

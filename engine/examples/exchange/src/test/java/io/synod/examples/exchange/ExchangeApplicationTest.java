@@ -46,6 +46,16 @@ class ExchangeApplicationTest {
   }
 
   @Test
+  void shouldUnpackOnlyNumbersThatFollowTheWordSymbol() {
+    commands.newOrder(ClientOrderId.of("symbol=-|symbol=65"), Symbols.pack("A|B"), Side.BUY, 1, 5);
+    final String line = formatter.format(commands.toBytes());
+    assertTrue(line.contains(" clientOrderId=symbol=- symbol=A symbol=A|B price=1 "), line);
+
+    commands.newOrder(ClientOrderId.of("1"), -1, Side.BUY, 1, 5);
+    assertTrue(formatter.format(commands.toBytes()).contains(" symbol=???????? price=1 "));
+  }
+
+  @Test
   void shouldFormatTheMarketDataAndTheState() {
     trade();
 

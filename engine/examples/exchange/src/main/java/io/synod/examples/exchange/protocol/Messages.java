@@ -36,9 +36,11 @@ import io.synod.examples.exchange.codec.SetSuspendedDecoder;
 import io.synod.examples.exchange.codec.SubscribeDecoder;
 import io.synod.examples.exchange.codec.SupersedeDecoder;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.sbe.MessageDecoderFlyweight;
 
@@ -71,39 +73,41 @@ public final class Messages {
   /** The request id of a command that need not be checked for repetition. */
   public static final long NO_REQUEST_ID = 0;
 
-  private static final List<Supplier<MessageDecoderFlyweight>> DECODERS =
-      List.of(
-          NewOrderDecoder::new,
-          CancelOrderDecoder::new,
-          ReplaceOrderDecoder::new,
-          MassCancelDecoder::new,
-          SubscribeDecoder::new,
-          SetDayEndDecoder::new,
-          SupersedeDecoder::new,
-          DefineAccountDecoder::new,
-          DefineInstrumentDecoder::new,
-          SetHaltedDecoder::new,
-          SetSuspendedDecoder::new,
-          KillOrdersDecoder::new,
-          CloseAccountDecoder::new,
-          SetCapacityDecoder::new,
-          OrderQueryDecoder::new,
-          AccountQueryDecoder::new,
-          DepthQueryDecoder::new,
-          InstrumentsQueryDecoder::new,
-          CapacityQueryDecoder::new,
-          AccountsQueryDecoder::new,
-          OpenOrdersQueryDecoder::new,
-          BookPageQueryDecoder::new,
-          ResultDecoder::new,
-          ExecutionReportDecoder::new,
-          AccountStateDecoder::new,
-          DepthDecoder::new,
-          InstrumentsDecoder::new,
-          CapacityDecoder::new,
-          AccountsDecoder::new,
-          OpenOrdersDecoder::new,
-          BookPageDecoder::new);
+  /** The constructors of the decoders, by template id. */
+  private static final Map<Integer, Supplier<MessageDecoderFlyweight>> DECODERS =
+      Stream.<Supplier<MessageDecoderFlyweight>>of(
+              NewOrderDecoder::new,
+              CancelOrderDecoder::new,
+              ReplaceOrderDecoder::new,
+              MassCancelDecoder::new,
+              SubscribeDecoder::new,
+              SetDayEndDecoder::new,
+              SupersedeDecoder::new,
+              DefineAccountDecoder::new,
+              DefineInstrumentDecoder::new,
+              SetHaltedDecoder::new,
+              SetSuspendedDecoder::new,
+              KillOrdersDecoder::new,
+              CloseAccountDecoder::new,
+              SetCapacityDecoder::new,
+              OrderQueryDecoder::new,
+              AccountQueryDecoder::new,
+              DepthQueryDecoder::new,
+              InstrumentsQueryDecoder::new,
+              CapacityQueryDecoder::new,
+              AccountsQueryDecoder::new,
+              OpenOrdersQueryDecoder::new,
+              BookPageQueryDecoder::new,
+              ResultDecoder::new,
+              ExecutionReportDecoder::new,
+              AccountStateDecoder::new,
+              DepthDecoder::new,
+              InstrumentsDecoder::new,
+              CapacityDecoder::new,
+              AccountsDecoder::new,
+              OpenOrdersDecoder::new,
+              BookPageDecoder::new)
+          .collect(Collectors.toMap(each -> each.get().sbeTemplateId(), each -> each));
 
   /** The block lengths of the commands and the queries, by template id. */
   private static final int[] BLOCK_LENGTHS = new int[ResultDecoder.TEMPLATE_ID];
@@ -117,10 +121,7 @@ public final class Messages {
 
   /** Creates a decoder for the message with a template id, if there is one. */
   public static Optional<MessageDecoderFlyweight> newDecoder(final int templateId) {
-    return DECODERS.stream()
-        .map(Supplier::get)
-        .filter(d -> d.sbeTemplateId() == templateId)
-        .findAny();
+    return Optional.ofNullable(DECODERS.get(templateId)).map(Supplier::get);
   }
 
   /** Wraps a decoder around the message that follows a header. */
