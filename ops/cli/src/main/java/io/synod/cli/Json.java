@@ -27,6 +27,12 @@ public final class Json {
     return COMPACT.toJson(value);
   }
 
+  /** Appends a {@link #line} and a line feed. */
+  public static void appendLine(final StringBuilder lines, final Object value) {
+    COMPACT.toJson(value, lines);
+    lines.append('\n');
+  }
+
   /** Writes a value to a file in the format of {@link #text}. */
   public static void write(final Path file, final Object value) throws IOException {
     Files.writeString(file, text(value));

@@ -34,7 +34,13 @@ public final class MessageText {
 
   /** Replaces control characters, because the text may quote a client's bytes. */
   public static String oneLine(final String text) {
-    return text.replaceAll("\\p{Cntrl}", " ");
+    for (int i = 0; i < text.length(); i++) {
+      // This runs for every message, and a regular expression is many times slower than the scan.
+      if (Character.isISOControl(text.charAt(i))) {
+        return text.replaceAll("\\p{Cntrl}", " ");
+      }
+    }
+    return text;
   }
 
   public static String hex(final DirectBuffer buffer, final int offset, final int length) {

@@ -16,6 +16,7 @@ import io.synod.cli.LoggingOptions;
 import io.synod.cli.StoreArguments;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.Termination;
+import io.synod.cli.TimeText;
 import io.synod.cli.UserException;
 import io.synod.cli.journal.ArchiveHistory;
 import io.synod.cli.journal.ClusterHistory;
@@ -49,10 +50,6 @@ import picocli.CommandLine.Spec;
     })
 public final class ArchiveCommand {
   private ArchiveCommand() {}
-
-  private static String time(final long clusterTimeNs) {
-    return Instant.ofEpochSecond(0, clusterTimeNs).toString();
-  }
 
   @Command(
       name = "run",
@@ -164,11 +161,12 @@ public final class ArchiveCommand {
               archive.application(),
               start,
               last,
-              time(archive.lastTimeNs()),
+              TimeText.of(archive.lastTimeNs()),
               archive.snapshots().stream()
                   .map(
                       each ->
-                          new Snapshot(each.instance(), time(each.clusterTimeNs()), each.bytes()))
+                          new Snapshot(
+                              each.instance(), TimeText.of(each.clusterTimeNs()), each.bytes()))
                   .toList(),
               archive.gaps(start, last).stream()
                   .map(gap -> new Missing(gap.first(), gap.last(), archive.isAcknowledged(gap)))
@@ -281,7 +279,10 @@ public final class ArchiveCommand {
         return 0;
       }
       final String start =
-          " with the snapshot of instance " + base.instance() + " at " + time(base.clusterTimeNs());
+          " with the snapshot of instance "
+              + base.instance()
+              + " at "
+              + TimeText.of(base.clusterTimeNs());
       if (isDryRun) {
         out.println("the archive would begin" + start);
         return 0;

@@ -7,6 +7,7 @@ import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
 import io.synod.cli.ClusterOptions;
 import io.synod.cli.IdentityOption;
+import io.synod.cli.LineBuffer;
 import io.synod.cli.SettingsSources;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
@@ -109,7 +110,7 @@ public final class FeedCommand implements Callable<Integer> {
 
   private int follow(final ClientContext context, final ApplicationLoader loader)
       throws InterruptedException {
-    final PrintWriter out = spec.commandLine().getOut();
+    final LineBuffer out = new LineBuffer(spec.commandLine().getOut());
     final PrintWriter err = spec.commandLine().getErr();
     final Printer printer = new Printer(out, err, loader);
     final long startNs = System.nanoTime();
@@ -119,7 +120,8 @@ public final class FeedCommand implements Callable<Integer> {
         new FeedPosition(
             historyId == null ? 0 : historyId, from == null ? FeedSubscriber.NOW : from);
     final FeedSubscriber feed = FeedSubscriber.connect(context, start, printer);
-    try (feed) {
+    try (feed;
+        out) {
       while (printer.printed < limit && !Thread.interrupted()) {
         if (!isStarted && feed.nextEventNumber() > 0) {
           isStarted = true;
@@ -127,7 +129,7 @@ public final class FeedCommand implements Callable<Integer> {
         }
         if (feed.poll() > 0) {
           // The reader has closed the pipe, as head does.
-          if (out.checkError()) {
+          if (!out.flush()) {
             break;
           }
         } else if (!isWaitReported
@@ -164,7 +166,7 @@ public final class FeedCommand implements Callable<Integer> {
 
   private final class Printer implements FeedListener {
     private final ApplicationLoader loader;
-    private final PrintWriter out;
+    private final LineBuffer out;
     private final PrintWriter err;
     private EventText text;
     private long printed;
@@ -172,7 +174,7 @@ public final class FeedCommand implements Callable<Integer> {
     private long last;
     private long lost;
 
-    private Printer(final PrintWriter out, final PrintWriter err, final ApplicationLoader loader) {
+    private Printer(final LineBuffer out, final PrintWriter err, final ApplicationLoader loader) {
       this.loader = loader;
       this.out = out;
       this.err = err;
@@ -190,7 +192,8 @@ public final class FeedCommand implements Callable<Integer> {
         text = new EventText(loader.formatterFor(applicationName(), "the cluster"), json);
       }
       if (printed < limit) {
-        out.print(text.line(number, clusterTimeNs, buffer, offset, length) + '\n');
+        text.append(out.text(), number, clusterTimeNs, buffer, offset, length);
+        out.flushIfFull();
         if (printed == 0) {
           first = number;
         }

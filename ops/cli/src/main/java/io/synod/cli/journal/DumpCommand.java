@@ -8,8 +8,10 @@ import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
 import io.synod.cli.Choice;
 import io.synod.cli.Json;
+import io.synod.cli.LineBuffer;
 import io.synod.cli.MessageText;
 import io.synod.cli.Table;
+import io.synod.cli.TimeText;
 import io.synod.codec.log.EntryKind;
 import io.synod.codec.log.RecordedHashDecoder;
 import io.synod.paxos.Ballot;
@@ -20,8 +22,6 @@ import io.synod.server.internal.storage.journal.tools.JournalCorruption;
 import io.synod.server.internal.storage.journal.tools.JournalReader;
 import io.synod.server.internal.storage.journal.tools.JournalRecord;
 import io.synod.server.internal.storage.journal.tools.JournalVisitor;
-import java.io.PrintWriter;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -53,8 +53,6 @@ import picocli.CommandLine.Spec;
 final class DumpCommand implements Callable<Integer>, JournalVisitor {
   private static final Table COLUMNS = new Table(left("", 8), left("", 7), left("", 0));
 
-  private static final int CHECK_MASK = (1 << 10) - 1;
-
   @Spec private CommandSpec spec;
   @Mixin private JournalFiles files;
   @Mixin private RecordFilter filter;
@@ -82,7 +80,7 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
   private ApplicationFormatter formatter;
   private final List<Map<String, Object>> commands = new ArrayList<>();
   private final Commands reader = new Commands(new Entries(), this::onChange);
-  private PrintWriter out;
+  private LineBuffer out;
   private long clusterTimeNs;
   private long printed;
 
@@ -96,9 +94,10 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
   @Override
   public Integer call() {
     Arguments.checkPositive(spec, "--limit", limit);
-    out = spec.commandLine().getOut();
     try (JournalReader journal = files.open();
-        ApplicationLoader loader = applications.open()) {
+        ApplicationLoader loader = applications.open();
+        LineBuffer lines = new LineBuffer(spec.commandLine().getOut())) {
+      out = lines;
       formatter = loader.formatterFor(journal.application(), files.directory());
       journal.read(this);
     }
@@ -120,22 +119,22 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
       }
     }
     if (json) {
-      out.print(Json.line(fields(record, problem)) + '\n');
+      Json.appendLine(out.text(), fields(record, problem));
     } else {
       print(record, problem);
     }
     printed++;
-    // Stop if the reader has closed the pipe, as head does. The check flushes, so it is rare.
-    return printed < limit && ((printed & CHECK_MASK) != 0 || !out.checkError());
+    return out.flushIfFull() && printed < limit;
   }
 
   @Override
   public void onCorruption(final JournalCorruption corruption) {
-    if (json) {
-      out.print(Json.line(CorruptionText.fields(corruption, files)) + '\n');
-    } else {
-      out.print(CorruptionText.line(corruption, files) + '\n');
-    }
+    final String line =
+        json
+            ? Json.line(CorruptionText.fields(corruption, files))
+            : CorruptionText.line(corruption, files);
+    out.text().append(line).append('\n');
+    out.flushIfFull();
   }
 
   private Map<String, Object> fields(final JournalRecord record, final String problem) {
@@ -179,18 +178,18 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
       line.append(record.length() == 0 ? " no-op" : " bytes=" + record.length());
     }
     if (clusterTimeNs > 0) {
-      line.append(" time=").append(Instant.ofEpochSecond(0, clusterTimeNs));
+      line.append(" time=").append(TimeText.of(clusterTimeNs));
     }
     line.append(" at ").append(files.name(record.file())).append(':').append(record.fileOffset());
     line.append(record.isIntact() ? "" : " CORRUPT");
     line.append(problem == null ? "" : " MALFORMED: " + problem);
-    final StringBuilder lines = new StringBuilder();
+    final StringBuilder lines = out.text();
     lines.append(COLUMNS.line(record.number(), Choice.word(record.kind()), line.substring(1)));
     for (final Map<String, Object> command : commands) {
       lines.append("\n         ");
       command.forEach((name, value) -> lines.append(' ').append(text(name, value)));
     }
-    out.print(lines.append('\n'));
+    lines.append('\n');
   }
 
   private void onChange(final Configuration change) {

@@ -1,5 +1,6 @@
 package io.synod.cli.journal;
 
+import io.synod.cli.TimeText;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -35,7 +36,7 @@ public record Moment(long instance, long timeNs) {
 
   /** Formats a cluster time, which is 0 before the first batch. */
   public static String time(final long timeNs) {
-    return timeNs == 0 ? "-" : Instant.ofEpochSecond(0, timeNs).toString();
+    return timeNs == 0 ? "-" : TimeText.of(timeNs);
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.synod.api.ApplicationFormatter;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Json;
-import java.io.PrintWriter;
+import io.synod.cli.LineBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -28,8 +28,6 @@ import picocli.CommandLine.Spec;
       "2:invalid arguments"
     })
 final class PrintCommand implements Callable<Integer> {
-  private static final int CHECK_MASK = (1 << 10) - 1;
-
   @Spec private CommandSpec spec;
 
   @Mixin private PeriodOptions period;
@@ -41,9 +39,9 @@ final class PrintCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    final PrintWriter out = spec.commandLine().getOut();
     try (ClusterHistory history = period.open();
-        ApplicationLoader loader = applications.open()) {
+        ApplicationLoader loader = applications.open();
+        LineBuffer out = new LineBuffer(spec.commandLine().getOut())) {
       final Application application = period.application(loader, history);
       final ApplicationFormatter formatter = application.formatter();
       final ReplayStart start = period.start(history, true);
@@ -54,26 +52,30 @@ final class PrintCommand implements Callable<Integer> {
           (instance, buffer, offset, length) -> {
             for (final Transcript.Step step : transcript.apply(instance, buffer, offset, length)) {
               if (!period.isBefore(step.instance, step.timeNs)) {
-                out.print(json ? json(step, formatter) : text(step, formatter));
+                append(out.text(), step, formatter);
               }
             }
-            // Stop if the reader has closed the pipe. The check flushes, so it is rare.
-            return (instance & CHECK_MASK) != 0 || !out.checkError();
+            return out.flushIfFull();
           });
-      if (!out.checkError()) {
+      if (out.flush()) {
         transcript.replay().compareWithLaterRecords(period.to());
       }
-    } finally {
-      out.flush();
     }
     return 0;
   }
 
-  private static String text(final Transcript.Step step, final ApplicationFormatter formatter) {
-    return step.heading(formatter) + '\n' + step.outcome("  ", formatter);
+  private void append(
+      final StringBuilder lines, final Transcript.Step step, final ApplicationFormatter formatter) {
+    if (json) {
+      Json.appendLine(lines, fields(step, formatter));
+    } else {
+      step.appendHeading(lines, formatter);
+      step.appendOutcome(lines, "  ", formatter);
+    }
   }
 
-  private static String json(final Transcript.Step step, final ApplicationFormatter formatter) {
+  private static Map<String, Object> fields(
+      final Transcript.Step step, final ApplicationFormatter formatter) {
     final Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("instance", step.instance);
     fields.put("clusterTimeNs", step.timeNs);
@@ -82,6 +84,6 @@ final class PrintCommand implements Callable<Integer> {
     if (step.failure != null) {
       fields.put("failure", step.failure);
     }
-    return Json.line(fields) + '\n';
+    return fields;
   }
 }

@@ -116,13 +116,12 @@ final class ReleaseComparison {
               && one.outputs.equals(other.outputs)
               && (one.failure == null) == (other.failure == null);
       if (!isSameOutput || !Objects.equals(one.state, other.state)) {
-        difference =
-            String.format(
-                "the %s first differ at%n%s%n%s%s",
-                isSameOutput ? "states" : "messages",
-                one.heading(first.formatter()),
-                one.outcome("- ", first.formatter()),
-                other.outcome("+ ", second.formatter()));
+        final StringBuilder lines = new StringBuilder();
+        lines.append(isSameOutput ? "the states" : "the messages").append(" first differ at\n");
+        one.appendHeading(lines, first.formatter());
+        one.appendOutcome(lines, "- ", first.formatter());
+        other.appendOutcome(lines, "+ ", second.formatter());
+        difference = lines.toString();
         return false;
       }
       calls = one.number;

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -34,11 +33,36 @@ final class Transcript implements ReplySink, PushSink, EventSink {
   record Message(Kind kind, long id, long sequence, DirectBuffer payload) {
     Map<String, Object> fields(final ApplicationFormatter formatter) {
       final Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("entry", kind.name().toLowerCase(Locale.ROOT));
+      fields.put("entry", kind.word);
       fields.put(kind.idName, id);
       if (sequence > 0) {
         fields.put("sequence", sequence);
       }
+      final String text = text(formatter);
+      if (text == null) {
+        fields.put("payload", hex());
+      } else if (!text.isEmpty()) {
+        fields.put("text", text);
+      }
+      return fields;
+    }
+
+    void appendLine(final StringBuilder lines, final ApplicationFormatter formatter) {
+      final String text = text(formatter);
+      lines.append(kind.word).append(' ').append(kind.idName).append('=').append(id);
+      if (sequence > 0) {
+        lines.append(" sequence=").append(sequence);
+      }
+      if (text == null) {
+        lines.append(" payload=").append(hex());
+      } else if (!text.isEmpty()) {
+        lines.append(' ').append(text);
+      }
+      lines.append('\n');
+    }
+
+    /** Returns null if the formatter does not recognise the payload. */
+    private String text(final ApplicationFormatter formatter) {
       final MessageText.Format format =
           switch (kind) {
             case COMMAND -> formatter::formatCommand;
@@ -48,22 +72,11 @@ final class Transcript implements ReplySink, PushSink, EventSink {
             default ->
                 (buffer, offset, length) -> buffer.getStringWithoutLengthUtf8(offset, length);
           };
-      final String text = MessageText.format(format, payload, 0, payload.capacity());
-      if (text == null) {
-        fields.put("payload", MessageText.hex(payload, 0, payload.capacity()));
-      } else if (!text.isEmpty()) {
-        fields.put("text", text);
-      }
-      return fields;
+      return MessageText.format(format, payload, 0, payload.capacity());
     }
 
-    String line(final ApplicationFormatter formatter) {
-      return fields(formatter).entrySet().stream()
-          .map(
-              each ->
-                  (each.getKey().matches("entry|text") ? "" : each.getKey() + "=")
-                      + each.getValue())
-          .collect(Collectors.joining(" "));
+    private String hex() {
+      return MessageText.hex(payload, 0, payload.capacity());
     }
   }
 
@@ -78,6 +91,7 @@ final class Transcript implements ReplySink, PushSink, EventSink {
     PUSH("session"),
     EVENT("number");
 
+    private final String word = name().toLowerCase(Locale.ROOT);
     private final String idName;
 
     Kind(final String idName) {
@@ -106,15 +120,21 @@ final class Transcript implements ReplySink, PushSink, EventSink {
       timeNs = context.clusterTimeNs();
     }
 
-    /** Returns a line for each message and for the failure. */
-    String outcome(final String prefix, final ApplicationFormatter formatter) {
-      final StringBuilder text = new StringBuilder();
-      outputs.forEach(each -> text.append(prefix).append(each.line(formatter)).append('\n'));
-      return failure == null ? text.toString() : text + prefix + "failure " + failure + '\n';
+    /** Appends the line that describes the call. */
+    void appendHeading(final StringBuilder lines, final ApplicationFormatter formatter) {
+      lines.append("instance=").append(instance).append(" time=").append(Moment.time(timeNs));
+      input.appendLine(lines.append(' '), formatter);
     }
 
-    String heading(final ApplicationFormatter formatter) {
-      return "instance=" + instance + " time=" + Moment.time(timeNs) + " " + input.line(formatter);
+    /** Appends a line for each message and for the failure. */
+    void appendOutcome(
+        final StringBuilder lines, final String prefix, final ApplicationFormatter formatter) {
+      for (final Message output : outputs) {
+        output.appendLine(lines.append(prefix), formatter);
+      }
+      if (failure != null) {
+        lines.append(prefix).append("failure ").append(failure).append('\n');
+      }
     }
   }
 
