@@ -128,8 +128,8 @@ public final class FeedCommand implements Callable<Integer> {
           err.println("starting at event " + feed.nextEventNumber());
         }
         if (feed.poll() > 0) {
-          // The reader has closed the pipe, as head does.
-          if (!out.flush()) {
+          // The disk is full, or the reader has closed the pipe, as head does.
+          if (!printer.flush()) {
             break;
           }
         } else if (!isWaitReported
@@ -151,8 +151,8 @@ public final class FeedCommand implements Callable<Integer> {
     } catch (final IllegalStateException e) {
       throw new UserException(e.getMessage(), e);
     }
-    if (printer.printed > 0) {
-      err.println("to continue: --history " + feed.historyId() + " --from " + (printer.last + 1));
+    if (printer.unwritten > 0) {
+      err.println("to continue: --history " + feed.historyId() + " --from " + printer.unwritten);
     }
     err.printf(
         "%d events in %.1f s%s%n",
@@ -173,6 +173,9 @@ public final class FeedCommand implements Callable<Integer> {
     private long first;
     private long last;
     private long lost;
+
+    /** The first event that is not known to be written, or 0 before any has arrived. */
+    private long unwritten;
 
     private Printer(final LineBuffer out, final PrintWriter err, final ApplicationLoader loader) {
       this.loader = loader;
@@ -196,10 +199,22 @@ public final class FeedCommand implements Callable<Integer> {
         out.flushIfFull();
         if (printed == 0) {
           first = number;
+          unwritten = number;
         }
         last = number;
         printed++;
       }
+    }
+
+    /** Returns false if a write has failed. */
+    private boolean flush() {
+      if (!out.flush()) {
+        return false;
+      }
+      if (printed > 0) {
+        unwritten = last + 1;
+      }
+      return true;
     }
 
     @Override

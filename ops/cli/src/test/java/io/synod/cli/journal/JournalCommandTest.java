@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
 import io.synod.cli.CommandRun;
+import io.synod.cli.FailingOutput;
 import io.synod.cli.SumMachine;
 import io.synod.cli.TestJournal;
 import io.synod.paxos.Ballot;
@@ -115,6 +116,19 @@ class JournalCommandTest {
         run.out());
     assertTrue(run("dump", "--instances=33", "--payload=ascii").out().contains("payload=B......."));
     assertFalse(run("dump", "--payload=none").out().contains("payload="));
+  }
+
+  @Test
+  void shouldStopIfTheOutputFails() {
+    for (final String command : List.of("dump", "print")) {
+      final String[] arguments = {
+        "journal", command, directory.toString(), "--application=" + SumMachine.class.getName()
+      };
+      final FailingOutput out = new FailingOutput(0);
+      assertEquals(0, out.run(arguments).exitCode());
+      assertTrue(out.offered() > 0, command);
+      assertTrue(out.offered() < CommandRun.of(arguments).out().length(), command);
+    }
   }
 
   @Test
