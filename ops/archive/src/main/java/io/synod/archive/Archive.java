@@ -366,15 +366,21 @@ public final class Archive implements AutoCloseable {
    * first snapshot of an archive without a log is its beginning.
    */
   public SnapshotEntry addSnapshot(final Path file) {
-    final SnapshotMetadata head = SnapshotReader.head(file);
-    checkOwner(file.toString(), head.clusterId());
-    return addSnapshot(file, head.instance(), head.clusterTimeNs());
+    return addSnapshot(file, done -> {});
   }
 
-  SnapshotEntry addSnapshot(final Path file, final long instance, final long clusterTimeNs) {
+  /** The progress is in bytes, up to twice the file's length. */
+  SnapshotEntry addSnapshot(final Path file, final LongConsumer progress) {
+    final SnapshotMetadata head = SnapshotReader.head(file);
+    checkOwner(file.toString(), head.clusterId());
+    return addSnapshot(file, head.instance(), head.clusterTimeNs(), progress);
+  }
+
+  SnapshotEntry addSnapshot(
+      final Path file, final long instance, final long clusterTimeNs, final LongConsumer progress) {
     final SnapshotEntry entry;
     try (InputStream input = Files.newInputStream(file)) {
-      final String checksum = ObjectDigest.copy(input, OutputStream.nullOutputStream(), done -> {});
+      final String checksum = ObjectDigest.copy(input, OutputStream.nullOutputStream(), progress);
       entry = new SnapshotEntry(instance, clusterTimeNs, Files.size(file), clusterId, checksum);
     } catch (final IOException e) {
       throw new ArchiveException(
@@ -383,7 +389,12 @@ public final class Archive implements AutoCloseable {
     if (lastInstance() == 0) {
       new Mark(Catalog.Type.START, 1, entry.instance()).put(store);
     }
-    store.put(entry.name(), entry.bytes(), () -> Files.newInputStream(file));
+    store.put(
+        entry.name(),
+        entry.bytes(),
+        () ->
+            new CountingInput(
+                Files.newInputStream(file), done -> progress.accept(entry.bytes() + done)));
     store.put(Catalog.SNAPSHOT + entry.id(), new byte[0]);
     return entry;
   }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Writes a backup, which is an archive with one snapshot, a part of the log, or both. */
 public final class Backup implements AutoCloseable {
@@ -40,18 +41,21 @@ public final class Backup implements AutoCloseable {
    * Stores the first state and reads it back.
    *
    * @param snapshot null if the backup begins with the first instance of the log.
+   * @param progress receives the finished share of the work, as a part of the snapshot's length.
    * @return the writer of the values that follow.
    */
   public LogWriter begin(
       final long clusterId,
       final String application,
       final Configuration origin,
-      final Path snapshot) {
+      final Path snapshot,
+      final LongConsumer progress) {
     archive = new Archive(store, clusterId, application, origin, List.of());
     long instance = 0;
     if (snapshot != null) {
-      final SnapshotEntry entry = archive.addSnapshot(snapshot);
-      archive.verify(entry, done -> {});
+      // The snapshot is read three times: to hash it, to store it and to verify it.
+      final SnapshotEntry entry = archive.addSnapshot(snapshot, done -> progress.accept(done / 3));
+      archive.verify(entry, done -> progress.accept((2 * entry.bytes() + done) / 3));
       instance = entry.instance();
       snapshotBytes = entry.bytes();
     }

@@ -59,7 +59,7 @@ final class Histories {
     final byte[] bytes = new byte[100];
     new Random(instance).nextBytes(bytes);
     return archive.addSnapshot(
-        Files.write(directory.resolve("snapshot"), bytes), instance, 1000 * instance);
+        Files.write(directory.resolve("snapshot"), bytes), instance, 1000 * instance, done -> {});
   }
 
   static void assertReads(final Archive archive, final long after, final long through) {

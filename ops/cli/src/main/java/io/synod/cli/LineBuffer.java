@@ -36,7 +36,7 @@ public final class LineBuffer implements AutoCloseable {
    */
   public boolean flush() {
     if (!text.isEmpty()) {
-      write();
+      TaskProgress.printAbove(this::write);
     }
     return !hasFailed;
   }

@@ -53,9 +53,10 @@ public final class SnapshotVerifier {
               "%s belongs to application %s, not to %s: use a snapshot of %3$s",
               file, head.application(), application));
     }
-    try (SnapshotReader reader = SnapshotReader.open(file, head.clusterId())) {
+    try (SnapshotReader reader = SnapshotReader.open(file, head.clusterId());
+        TaskProgress progress = TaskProgress.onTerminal("loading", file.toFile().length())) {
       SupportedVersions.of(machine).check(head.applicationVersion(), "the snapshot");
-      reader.loadInto(machine, systemState, () -> {});
+      reader.loadInto(machine, systemState, () -> progress.to(reader.position()));
     } catch (final SnapshotException | UnsupportedVersionException e) {
       throw new UserException(application + " cannot load " + file + ": " + e.getMessage(), e);
     } catch (final RuntimeException e) {

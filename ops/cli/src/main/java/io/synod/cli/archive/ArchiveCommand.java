@@ -121,7 +121,8 @@ public final class ArchiveCommand {
 
     @Override
     public final Integer call() throws IOException {
-      try (Archive archive = Archive.open(location, store.options())) {
+      try (Archive archive =
+          TaskProgress.during("opening", () -> Archive.open(location, store.options()))) {
         return run(archive, spec.commandLine().getOut());
       }
     }

@@ -6,6 +6,7 @@ import io.synod.archive.LogWriter;
 import io.synod.cli.AdminOptions;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
+import io.synod.cli.BackupStart;
 import io.synod.cli.ClusterOptions;
 import io.synod.cli.FileProblem;
 import io.synod.cli.Json;
@@ -99,7 +100,8 @@ public final class BackupCommand implements Callable<Integer> {
     final ReplayStart start = download(log, source.snapshotFor(source.appliedThrough()), file);
     final LiveHistory history = new LiveHistory(log, source);
     final LogWriter values =
-        backup.begin(source.clusterId(), source.application(), source.origin(), start.file());
+        BackupStart.store(
+            backup, source.clusterId(), source.application(), source.origin(), start.file());
     history.readApplied(start.instance(), values::onValue);
     final long bytes = backup.finish(System.out);
     if (isStream() && System.out.checkError()) {

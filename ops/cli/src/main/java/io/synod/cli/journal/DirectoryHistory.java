@@ -71,7 +71,7 @@ public final class DirectoryHistory implements ClusterHistory {
   @Override
   public long unbrokenAfter() {
     if (unbrokenAfter == ABSENT) {
-      unbrokenAfter = journal.unbrokenAfter();
+      unbrokenAfter = TaskProgress.during("scanning", journal::unbrokenAfter);
     }
     return unbrokenAfter;
   }

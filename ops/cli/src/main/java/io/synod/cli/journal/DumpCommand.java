@@ -11,6 +11,7 @@ import io.synod.cli.Json;
 import io.synod.cli.LineBuffer;
 import io.synod.cli.MessageText;
 import io.synod.cli.Table;
+import io.synod.cli.TaskProgress;
 import io.synod.cli.TimeText;
 import io.synod.codec.log.EntryKind;
 import io.synod.codec.log.RecordedHashDecoder;
@@ -81,6 +82,7 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
   private final List<Map<String, Object>> commands = new ArrayList<>();
   private final Commands reader = new Commands(new Entries(), this::onChange);
   private LineBuffer out;
+  private TaskProgress progress;
   private long clusterTimeNs;
   private long printed;
 
@@ -99,7 +101,10 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
         LineBuffer lines = new LineBuffer(spec.commandLine().getOut())) {
       out = lines;
       formatter = loader.formatterFor(journal.application(), files.directory());
-      journal.read(this);
+      try (TaskProgress bar = TaskProgress.onTerminal("dump", journal.totalBytes())) {
+        progress = bar;
+        journal.read(this);
+      }
     }
     return 0;
   }
@@ -135,6 +140,11 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
             : CorruptionText.line(corruption, files);
     out.text().append(line).append('\n');
     out.flushIfFull();
+  }
+
+  @Override
+  public void onProgress(final long readBytes, final long totalBytes) {
+    progress.to(readBytes);
   }
 
   private Map<String, Object> fields(final JournalRecord record, final String problem) {

@@ -8,6 +8,7 @@ import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
 import io.synod.cli.Json;
 import io.synod.cli.Table;
+import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
@@ -149,7 +150,8 @@ final class ReplayCommand implements Callable<Integer> {
     final PrintWriter out = spec.commandLine().getOut();
     final SnapshotMetadata head = replay.head();
     final String state = formatState(application, replay);
-    final Map<String, String> hashes = hashes(replay.applier());
+    final Map<String, String> hashes =
+        TaskProgress.during("hashing", () -> hashes(replay.applier()));
     replay.reportFailures(spec.commandLine().getErr());
     if (json) {
       final Map<String, Object> fields = new LinkedHashMap<>();

@@ -4,6 +4,7 @@ import io.synod.archive.Archive;
 import io.synod.archive.ArchiveException;
 import io.synod.archive.StoreOptions;
 import io.synod.cli.StoreArguments;
+import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
@@ -33,7 +34,8 @@ public final class SourceOptions {
     }
     Archive archive = null;
     try {
-      archive = Archive.open(source, store.options(), scratch);
+      archive =
+          TaskProgress.during("opening", () -> Archive.open(source, store.options(), scratch));
       return new ArchiveHistory(archive, scratch);
     } catch (final ArchiveException e) {
       CloseHelper.quietClose(archive);

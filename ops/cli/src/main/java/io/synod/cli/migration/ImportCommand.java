@@ -11,6 +11,7 @@ import io.synod.archive.StoreOptions;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
+import io.synod.cli.BackupStart;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
 import io.synod.cli.journal.Moment;
@@ -144,8 +145,12 @@ public final class ImportCommand implements Callable<Integer> {
       }
       copyLog(
           recorded,
-          backup.begin(
-              RecordedReplay.CLUSTER_ID, application.name(), Configuration.servers(1), first));
+          BackupStart.store(
+              backup,
+              RecordedReplay.CLUSTER_ID,
+              application.name(),
+              Configuration.servers(1),
+              first));
       backup.finish(OutputStream.nullOutputStream());
       Files.move(result, destination);
       return recorded;

@@ -2,6 +2,7 @@ package io.synod.cli.recover;
 
 import io.synod.cli.JvmSetup;
 import io.synod.cli.SnapshotVerifier;
+import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
 import io.synod.server.common.SafetyStopException;
 import io.synod.server.internal.clients.feed.EventFeed;
@@ -61,8 +62,10 @@ public final class UnsafeRecoverCommand implements Callable<Integer> {
     } catch (final JournalException e) {
       throw new UserException(e.getMessage(), e);
     }
+    final long covered = coveredThrough();
     try (UnsafeRecovery lost =
-        UnsafeRecovery.open(directory, coveredThrough(), RecoveryProgress.NONE)) {
+        TaskProgress.during(
+            "reading", () -> UnsafeRecovery.open(directory, covered, RecoveryProgress.NONE))) {
       return recover(lost);
     } catch (final JournalException e) {
       throw new UserException(e.getMessage(), e);

@@ -8,6 +8,7 @@ import io.synod.archive.Backup;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
+import io.synod.cli.BackupStart;
 import io.synod.cli.FileProblem;
 import io.synod.cli.JvmSetup;
 import io.synod.cli.MessageText;
@@ -42,6 +43,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -164,7 +166,8 @@ public final class RestoreCommand implements Callable<Integer> {
             state
                 .log()
                 .accept(
-                    backup.begin(
+                    BackupStart.store(
+                            backup,
                             history.clusterId(),
                             history.application(),
                             history.origin(),
@@ -193,15 +196,14 @@ public final class RestoreCommand implements Callable<Integer> {
    */
   private List<Long> revocations(final ClusterHistory history, final SnapshotMetadata end) {
     final PrintWriter err = spec.commandLine().getErr();
+    final List<String> losses = new ArrayList<>();
     final Set<Long> last =
         new TreeSet<>(
-            history.revokedAfter(
-                end.instance(),
-                loss ->
-                    err.println(
-                        "warning: "
-                            + loss
-                            + ". If a certificate was revoked there, revoke it again")));
+            TaskProgress.during(
+                "revocations", () -> history.revokedAfter(end.instance(), losses::add)));
+    for (final String loss : losses) {
+      err.println("warning: " + loss + ". If a certificate was revoked there, revoke it again");
+    }
     final Set<Long> all = new TreeSet<>(last);
     all.addAll(end.configuration(history.origin()).agreed().revoked());
     // If both do not fit, the operator has undone the earlier revocations to make room.
@@ -319,14 +321,14 @@ public final class RestoreCommand implements Callable<Integer> {
       return replayedState(history, start, scratch);
     }
     SnapshotVerifier.checkLoads(start.file(), start.head(), loader);
-    return RestoreSource.of(start.file());
+    return hashed(start.file());
   }
 
   /** If nobody has asked the state machine for a snapshot, the new cluster inherits its log. */
   private RestoreSource replayedState(
       final ClusterHistory history, final ReplayStart start, final Path scratch) {
     if (replay.machine().declaration().snapshotPolicy() == SnapshotPolicy.AUTOMATIC) {
-      return RestoreSource.of(replay.save(scratch.resolve("result")));
+      return hashed(TaskProgress.during("saving", () -> replay.save(scratch.resolve("result"))));
     }
     if (!replay.isRepeatable()) {
       throw new UserException(
@@ -343,7 +345,11 @@ public final class RestoreCommand implements Callable<Integer> {
                   handler.onValue(instance, buffer, offset, length);
                   return true;
                 });
-    return RestoreSource.of(start.file(), log, replay.head());
+    return TaskProgress.during("hashing", () -> RestoreSource.of(start.file(), log, replay.head()));
+  }
+
+  private static RestoreSource hashed(final Path snapshot) {
+    return TaskProgress.during("hashing", () -> RestoreSource.of(snapshot));
   }
 
   /** Clients may have seen commands committed that a single node knows only as votes. */

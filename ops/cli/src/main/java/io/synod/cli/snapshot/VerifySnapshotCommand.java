@@ -6,6 +6,7 @@ import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Json;
 import io.synod.cli.SettingsSources;
 import io.synod.cli.SnapshotVerifier;
+import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
 import io.synod.cli.journal.ClusterHistory;
 import io.synod.cli.journal.DirectoryHistory;
@@ -99,7 +100,10 @@ final class VerifySnapshotCommand implements Callable<Integer> {
     fields.put("file", file.toString());
     try {
       final SnapshotMetadata head = SnapshotVerifier.verify(file);
-      final String fullHash = HexFormat.of().toHexDigits(SnapshotReader.fullStateHash(file));
+      final String fullHash =
+          HexFormat.of()
+              .toHexDigits(
+                  TaskProgress.during("hashing", () -> SnapshotReader.fullStateHash(file)));
       fields.putAll(SnapshotFiles.fields(head));
       fields.put("fullHash", fullHash);
       say(String.format("intact: instance %s, full hash %s, %s", head.instance(), fullHash, file));

@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.synod.cli.ChildProcess;
 import io.synod.cli.CommandRun;
+import io.synod.cli.FakeTerminal;
 import io.synod.cli.SumCluster;
 import io.synod.cli.SumMachine;
 import io.synod.client.SynodClient;
@@ -90,6 +91,25 @@ class BackupCommandTest {
     try (SumCluster again = start(2, "new", false, NODES);
         SynodClient client = connect(again)) {
       assertEquals(COMMANDS + 10, sum(client));
+    }
+  }
+
+  @Test
+  void shouldShowEveryStepOfABackupAndOfItsCheckOnATerminal() {
+    final String backup = temp.resolve("backup").toString();
+    try (SumCluster alone = start(1, "old", true, 1);
+        SynodClient client = connect(alone);
+        FakeTerminal terminal = new FakeTerminal()) {
+      add(client, 5);
+      assertEquals(0, terminal.run("backup", backup, "--nodes=" + nodes()));
+      assertEquals(List.of("backup", "storing", "log"), terminal.tasks());
+    }
+    try (FakeTerminal terminal = new FakeTerminal()) {
+      final String sum = "--application=" + SumMachine.class.getName();
+      assertEquals(0, terminal.run("archive", "verify", backup, sum));
+      assertEquals(
+          List.of("opening", "snapshots", "log", "download", "checking", "loading", "replay"),
+          terminal.tasks());
     }
   }
 

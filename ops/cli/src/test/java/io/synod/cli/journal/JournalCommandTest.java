@@ -10,6 +10,7 @@ import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
 import io.synod.cli.CommandRun;
 import io.synod.cli.FailingOutput;
+import io.synod.cli.FakeTerminal;
 import io.synod.cli.SumMachine;
 import io.synod.cli.TestJournal;
 import io.synod.paxos.Ballot;
@@ -40,6 +41,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,6 +131,26 @@ class JournalCommandTest {
       assertTrue(out.offered() > 0, command);
       assertTrue(out.offered() < CommandRun.of(arguments).out().length(), command);
     }
+  }
+
+  @Test
+  void shouldShowProgressOnATerminalAndLeaveTheSameText() {
+    final String sum = "--application=" + SumMachine.class.getName();
+    final Map<String, List<String>> tasks =
+        Map.of(
+            "dump", List.of("dump"),
+            "print", List.of("scanning", "replay"),
+            "replay", List.of("replay", "hashing"));
+    tasks.forEach(
+        (command, expected) -> {
+          final String[] arguments = {"journal", command, directory.toString(), sum};
+          final CommandRun plain = CommandRun.of(arguments);
+          try (FakeTerminal terminal = new FakeTerminal()) {
+            assertEquals(0, terminal.run(arguments));
+            assertEquals(expected, terminal.tasks());
+            assertEquals(plain.out(), terminal.screen());
+          }
+        });
   }
 
   @Test

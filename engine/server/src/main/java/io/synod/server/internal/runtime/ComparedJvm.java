@@ -6,9 +6,9 @@ import java.util.regex.Pattern;
 
 /** Prepares the child processes in which the same state machine runs for a comparison. */
 public final class ComparedJvm {
-  /** Agents and recordings would clash over a port or a file. */
+  /** Agents and recordings would clash over a port or a file. A child has no terminal. */
   private static final Pattern NOT_INHERITED =
-      Pattern.compile("-(agent|javaagent|Xrunjdwp|XX:StartFlightRecording).*");
+      Pattern.compile("-(agent|javaagent|Xrunjdwp|XX:StartFlightRecording|Dsynod\\.terminal).*");
 
   private static final int HASHES = 1009;
 

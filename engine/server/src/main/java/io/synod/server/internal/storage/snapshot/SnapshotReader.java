@@ -194,6 +194,11 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
     return head;
   }
 
+  /** Returns the number of the file's bytes that have been read and verified. */
+  public long position() {
+    return position;
+  }
+
   @Override
   public int applicationVersion() {
     return head.applicationVersion();
