@@ -32,9 +32,10 @@ find_java() {
   else
     java=$(command -v java) || fail "no java found: install a $1 17 or later, or set JAVA_HOME to one"
   fi
-  # The release is the first number in a line such as: openjdk version "17.0.15" 2025-04-15.
-  # Before Java 9 it was the second number: java version "1.8.0_292"
-  release=$(drop_jvm_variables && "$java" -version 2>&1) ||
+  # Unlike -version, -fullversion loads the JVM's library without starting it.
+  # The release is the first number in a line such as: openjdk full version "17.0.15+6".
+  # Before Java 9 it was the second number: java full version "1.8.0_292-b10"
+  release=$(drop_jvm_variables && "$java" -fullversion 2>&1) ||
     fail "$java does not run: set JAVA_HOME to a $1 17 or later"
   release=${release#* version \"}
   release=${release#1.}
@@ -76,12 +77,17 @@ launch() {
 }
 
 # Sets $kind to the line of jvm.properties that has the heap flags for a command line:
-# tool, node or small. The JVM needs these flags before it can read the settings, so the setting
-# "profile" is looked up here too. As for every setting, --set overrides the environment, which
-# overrides the file.
+# light, tool, node or small. The JVM needs these flags before it can read the settings, so the
+# setting "profile" is looked up here too. As for every setting, --set overrides the environment,
+# which overrides the file.
 find_kind() {
   kind=tool in_file='' in_arguments='' previous=''
   [ "${1:-}" != --debug ] || shift
+  case ${1:-help} in
+    -V | --version | -h | --help | help | flags | init | cert | status | members | leader | settings | version)
+      kind=light
+      ;;
+  esac
   [ "${1:-}" = node ] || return 0
   shift
   for word; do
@@ -113,7 +119,7 @@ find_collector() {
   done
   case $kind in
     tool) collector=ParallelGC ;;
-    small) collector=SerialGC ;;
+    light | small) collector=SerialGC ;;
     node) if has_zgc; then collector=ZGC; else collector=; fi ;;
   esac
 }

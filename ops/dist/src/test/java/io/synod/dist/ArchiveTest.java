@@ -164,7 +164,7 @@ class ArchiveTest {
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod archive list | <-Db> | <-Da>",
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod restore --supervised | <-Da> | <-Db>",
         "17 | SYNOD_JAVA_OPTS=-Da SYNOD_TOOL_OPTS=-Db synod restore | <-Db> | <-Da>",
-        "17 | JAVA_TOOL_OPTIONS=-XX:+UseZGC synod status | ParallelGC | ZGC",
+        "17 | JAVA_TOOL_OPTIONS=-XX:+UseZGC synod status | SerialGC | ZGC",
         "17 | JAVA_TOOL_OPTIONS=-XX:+UseZGC synod node | <-XX:+UseZGC> | SerialGC",
         "17 | synod node small | SerialGC | ZGC",
         "17 | SYNOD_PROFILE=small synod node | HeapSizeLimit | ZGC",
@@ -179,7 +179,13 @@ class ArchiveTest {
         "17 | SYNOD_JAVA_OPTS=-XX:+UseG1GC synod node small | HeapSizeLimit | -Xmn",
         "17 | synod bench host | /bench/*: | HeapSizeLimit",
         "17 | synod node bench | /lib/*> | /bench/",
-        "17 | synod status small | ParallelGC | HeapSizeLimit"
+        "17 | synod status small | SerialGC | HeapSizeLimit",
+        "17 | synod --version | <-XX:TieredStopAtLevel=1> | ParallelGC",
+        "17 | synod --debug members list | <-XX:TieredStopAtLevel=1> | ParallelGC",
+        "17 | SYNOD_TOOL_OPTS=-XX:+UseG1GC synod status | <-XX:+UseG1GC> | SerialGC",
+        "17 | synod journal replay status | ParallelGC | TieredStopAtLevel",
+        "17 | synod an-application-command | ParallelGC | TieredStopAtLevel",
+        "17 | synod node status | ZGC | TieredStopAtLevel"
       })
   void shouldPassTheRightArgumentsToJava(
       final int release, final String command, final String present, final String absent)
@@ -188,7 +194,7 @@ class ArchiveTest {
     Files.writeString(
         java,
         "#!/bin/sh\n[ \"$1\" != \"$REFUSED\" ] || exit 1\n"
-            + "[ \"$1\" = -version ] && [ -z \"$JAVA_TOOL_OPTIONS\" ] && echo 'openjdk version \""
+            + "[ \"$1\" = -fullversion ] && [ -z \"$JAVA_TOOL_OPTIONS\" ] && echo 'openjdk full version \""
             + release
             + ".0.1\"' || printf '<%s>' $JAVA_TOOL_OPTIONS \"$@\"\n");
     assertTrue(java.toFile().setExecutable(true));

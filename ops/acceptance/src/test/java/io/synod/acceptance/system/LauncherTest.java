@@ -25,7 +25,7 @@ class LauncherTest {
 
   @Test
   void shouldSayOneLineWhenTheJdkIsTooOld() throws Exception {
-    fakeJava("echo 'openjdk version \"11.0.2\" 2019-01-15' >&2");
+    fakeJava("echo 'openjdk full version \"11.0.2+9\"' >&2");
     final String text = fail(directory, LAUNCHER);
     assertTrue(text.contains("is version 11: Synod needs a JDK 17 or later"), text);
   }
@@ -53,7 +53,7 @@ class LauncherTest {
   void shouldFindTheProjectWhenStartedThroughLinks() throws Exception {
     final Path first = Files.createSymbolicLink(directory.resolve("first"), LAUNCHER);
     final Path second = Files.createSymbolicLink(directory.resolve("second"), first);
-    fakeJava("echo 'openjdk version \"1.8.0_292\"' >&2");
+    fakeJava("echo 'openjdk full version \"1.8.0_292-b10\"' >&2");
     assertTrue(fail(directory, second).contains("is version 8:"));
   }
 
