@@ -22,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -32,8 +33,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
 
 /**
  * The client of the admin API that every command uses. {@link AdminOptions} creates it from the
@@ -59,7 +63,18 @@ public final class AdminClient {
 
   /** Each HttpClient has a thread, so clients without TLS share one, which is created on demand. */
   private static final class Shared {
-    static final HttpClient HTTP = builder(Duration.ofSeconds(1)).build();
+    static final HttpClient HTTP = builder(Duration.ofSeconds(1)).sslContext(unusedTls()).build();
+
+    /** An HttpClient needs a context, and the default one would parse all public authorities. */
+    private static SSLContext unusedTls() {
+      try {
+        final SSLContext context = SSLContext.getInstance("TLS");
+        context.init(new KeyManager[0], new TrustManager[0], null);
+        return context;
+      } catch (final GeneralSecurityException e) {
+        throw new IllegalStateException("this JVM does not support TLS", e);
+      }
+    }
   }
 
   private final HttpClient tls;
@@ -248,6 +263,19 @@ public final class AdminClient {
         : "TLS failed ("
             + reason
             + "): is this the admin port of a node with tls.certificate.file?";
+  }
+
+  /**
+   * Ends every HttpClient of a process that is about to exit. The JVM would wait 300 ms for their
+   * selector threads, which are blocked in native code. An HttpClient cannot be closed in Java 17.
+   */
+  static void endAll() {
+    for (final Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().startsWith("HttpClient-")
+          && thread.getName().endsWith("-SelectorManager")) {
+        thread.interrupt();
+      }
+    }
   }
 
   private static HttpClient.Builder builder(final Duration connectTimeout) {

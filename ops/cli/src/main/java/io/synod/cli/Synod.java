@@ -88,13 +88,11 @@ public final class Synod implements Runnable {
           AutoComplete.GenerateCompletion.class,
           CommandLine.HelpCommand.class);
 
+  private static final String DEBUG = "--debug";
   private static final int FAILED = 1;
   private static final int USAGE = 2;
 
-  @Option(
-      names = "--debug",
-      scope = ScopeType.INHERIT,
-      description = "Print stack traces of errors.")
+  @Option(names = DEBUG, scope = ScopeType.INHERIT, description = "Print stack traces of errors.")
   private boolean debug;
 
   @Spec private CommandSpec spec;
@@ -135,6 +133,7 @@ public final class Synod implements Runnable {
     final int exitCode =
         CompletableFuture.supplyAsync(() -> run(out, err, arguments), deepStack).join();
     out.flush();
+    AdminClient.endAll();
     System.exit(exitCode);
   }
 
@@ -162,17 +161,24 @@ public final class Synod implements Runnable {
    * them, so the tree has only the command that the arguments name, unless it describes the others.
    */
   static CommandLine commandLine(final String... arguments) {
-    final List<Class<?>> all = new ArrayList<>(COMMANDS);
-    ServiceLoader.load(CommandProvider.class).forEach(provider -> all.addAll(provider.commands()));
-    final List<Class<?>> named =
-        all.stream().filter(type -> arguments.length > 0 && isNamed(type, arguments[0])).toList();
     final CommandLine commandLine = new CommandLine(new Synod(), Synod::create);
-    (named.isEmpty() ? all : named).forEach(commandLine::addSubcommand);
+    commandsFor(List.of(arguments)).forEach(commandLine::addSubcommand);
     commandLine.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     commandLine
         .getHelpSectionMap()
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandList::render);
     return Choice.register(commandLine);
+  }
+
+  private static List<Class<?>> commandsFor(final List<String> arguments) {
+    if (arguments.equals(List.of("--version")) || arguments.equals(List.of("-V"))) {
+      return List.of();
+    }
+    final List<Class<?>> all = new ArrayList<>(COMMANDS);
+    ServiceLoader.load(CommandProvider.class).forEach(provider -> all.addAll(provider.commands()));
+    final String name = arguments.stream().dropWhile(DEBUG::equals).findFirst().orElse("");
+    final List<Class<?>> named = all.stream().filter(type -> isNamed(type, name)).toList();
+    return named.isEmpty() ? all : named;
   }
 
   private static boolean isNamed(final Class<?> type, final String name) {

@@ -24,7 +24,6 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
 import org.agrona.CloseHelper;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -51,8 +50,6 @@ public final class TlsContext {
   /** Both libraries prefer AES-256, which is slower and no stronger than the key exchange. */
   static final List<String> CIPHER_SUITES =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
-
-  private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
 
   /** The JDK's limit for AES-GCM. */
   private static final long BYTES_PER_KEY = 1L << 37;
@@ -230,7 +227,9 @@ public final class TlsContext {
       try {
         openSsl = new OpenSslContext(files.key, files.chain, files.authorities, files.verifier);
       } catch (final SSLException e) {
-        LOG.warn("TLS uses the JDK, which is slower and allocates: {}", e.getMessage());
+        // A static logger would make every short command initialise the logging library.
+        LoggerFactory.getLogger(TlsContext.class)
+            .warn("TLS uses the JDK, which is slower and allocates: {}", e.getMessage());
       }
     }
     return openSsl;
