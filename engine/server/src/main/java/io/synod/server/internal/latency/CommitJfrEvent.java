@@ -5,6 +5,7 @@ import jdk.jfr.Description;
 import jdk.jfr.Event;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
+import jdk.jfr.Registered;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
@@ -17,6 +18,7 @@ import jdk.jfr.Timespan;
 @Description("Every commit that took at least a millisecond, and one in 1,024 of the others")
 @Category("Synod")
 @StackTrace(false)
+@Registered(false)
 final class CommitJfrEvent extends Event {
   @Label("Node")
   int node;

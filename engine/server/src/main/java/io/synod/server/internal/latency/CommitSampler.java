@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 final class CommitSampler {
   private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final int ONE_IN = 1024;
-  private static final CommitJfrEvent COMMITS = new CommitJfrEvent();
-  private static final VoteJfrEvent VOTES = new VoteJfrEvent();
+  private static final CommitJfrEvent COMMITS = JfrEvents.register(new CommitJfrEvent());
+  private static final VoteJfrEvent VOTES = JfrEvents.register(new VoteJfrEvent());
 
   private final int nodeId;
   private int seen;

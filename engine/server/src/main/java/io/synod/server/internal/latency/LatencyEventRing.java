@@ -27,7 +27,7 @@ public final class LatencyEventRing {
   private static final int DURATION = 3;
   private static final int DETAIL = 4;
   private static final LatencyEvent.Kind[] KINDS = LatencyEvent.Kind.values();
-  private static final LatencyJfrEvent PROBE = new LatencyJfrEvent();
+  private static final LatencyJfrEvent PROBE = JfrEvents.register(new LatencyJfrEvent());
 
   private final int nodeId;
   private final Map<LatencyEvent.Kind, PauseLog> pauses = new EnumMap<>(LatencyEvent.Kind.class);

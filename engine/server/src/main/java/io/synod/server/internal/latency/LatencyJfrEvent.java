@@ -5,6 +5,7 @@ import jdk.jfr.Description;
 import jdk.jfr.Event;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
+import jdk.jfr.Registered;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
@@ -16,6 +17,7 @@ import jdk.jfr.Timespan;
         + " roll")
 @Category("Synod")
 @StackTrace(false)
+@Registered(false)
 final class LatencyJfrEvent extends Event {
   @Label("Node")
   int node;
