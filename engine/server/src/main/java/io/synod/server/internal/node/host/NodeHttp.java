@@ -6,37 +6,45 @@ import io.synod.server.internal.node.admin.AdminService;
 import io.synod.server.internal.node.admin.AdminSource;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.SideFunction;
+import io.synod.server.internal.runtime.ThreadWorker;
 import org.agrona.CloseHelper;
 
 /** A node's HTTP server, which starts as soon as its port and address are usable. */
 final class NodeHttp implements AdminService {
-  /** Null if the server was required. */
-  private final SideFunction opening;
+  private final ThreadWorker starter = new ThreadWorker("synod-http-start");
+
+  /** Null if the server was required, and until the first attempt has ended. */
+  private volatile SideFunction opening;
 
   private volatile AdminService server;
 
   private String notReadyReason = "is starting";
   private AdminSource node;
 
-  /** Starts the server. Unless it is required, a failed start is repeated instead of thrown. */
+  /**
+   * Starts the server. Unless it is required, a failed start is repeated instead of thrown, and the
+   * node recovers in the meantime, because loading the server's classes takes long.
+   */
   NodeHttp(final NodeConfig config, final boolean isRequired, final NodeLogger logger) {
 
     final AdminProvider provider = AdminProvider.find().orElseThrow();
     final Runnable start = () -> onStarted(provider.start(config, logger));
     if (isRequired) {
       start.run();
-      opening = null;
     } else {
-      opening = new SideFunction("its HTTP server", start, logger::onWarning);
+      starter.start(() -> opening = new SideFunction("its HTTP server", start, logger::onWarning));
     }
   }
 
+  /** Returns after the first attempt to start the server has ended. */
   @Override
-  public synchronized void serve(final AdminSource source) {
-    node = source;
-
-    if (server != null) {
-      server.serve(node);
+  public void serve(final AdminSource source) {
+    starter.join();
+    synchronized (this) {
+      node = source;
+      if (server != null) {
+        server.serve(node);
+      }
     }
   }
 
@@ -55,7 +63,7 @@ final class NodeHttp implements AdminService {
 
   @Override
   public void close() {
-
+    starter.join();
     CloseHelper.close(opening);
     CloseHelper.close(server);
   }
