@@ -1,11 +1,11 @@
 package io.synod.server.internal.storage.datadir;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.synod.server.internal.runtime.UninterruptibleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -62,15 +62,20 @@ public interface Disk {
             final long alignment = Files.getFileStore(file).getBlockSize();
             if (alignment > 0 && BLOCK_LENGTH % alignment == 0) {
               return UninterruptibleFiles.open(
-                  file,
-                  StandardOpenOption.WRITE,
-                  StandardOpenOption.DSYNC,
-                  ExtendedOpenOption.DIRECT);
+                  file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, direct());
             }
-          } catch (final IOException | UnsupportedOperationException notOffered) {
+          } catch (final IOException
+              | UnsupportedOperationException
+              | ReflectiveOperationException notOffered) {
             // Some file systems refuse direct writes, as tmpfs does before Linux 6.6.
           }
           return Disk.super.openForBlocks(file);
+        }
+
+        /** Newer compilers warn about this class, and that warning cannot be suppressed. */
+        private static OpenOption direct() throws ReflectiveOperationException {
+          return (OpenOption)
+              Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
         }
 
         @Override
