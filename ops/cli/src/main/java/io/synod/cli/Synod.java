@@ -29,6 +29,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -132,9 +134,13 @@ public final class Synod implements Runnable {
         task -> new Thread(null, task, "synod", UserCode.STACK_LENGTH).start();
     final int exitCode =
         CompletableFuture.supplyAsync(() -> run(out, err, arguments), deepStack).join();
-    out.flush();
+    // A pipe fails whenever its reader has seen enough, as head does.
+    final boolean isIncomplete = out.checkError() && Files.isRegularFile(Path.of("/dev/stdout"));
+    if (isIncomplete) {
+      err.println("synod: the output file is incomplete, because a write failed; check its disk");
+    }
     AdminClient.endAll();
-    System.exit(exitCode);
+    System.exit(isIncomplete && exitCode == 0 ? FAILED : exitCode);
   }
 
   /**

@@ -11,6 +11,7 @@ import io.synod.pki.TemporaryAuthority;
 import io.synod.test.ChildJvm;
 import io.synod.test.TestPorts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -51,6 +52,19 @@ class CommandStartTest {
     final String output =
         ChildJvm.run(ChildJvm.command(List.of(), Exit.class, TestPorts.endpoint()), directory);
     assertTrue(output.endsWith("ended"), output);
+  }
+
+  @Test
+  void shouldFailIfItsOutputFileCannotBeWritten() throws Exception {
+    final List<String> version = ChildJvm.command(List.of(), Synod.class, "--version");
+    final Process process =
+        new ProcessBuilder(ChildJvm.after(": >out && exec 1<out", version))
+            .directory(directory.toFile())
+            .start();
+    final String errors =
+        new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(1, process.waitFor(), errors);
+    assertTrue(errors.contains("the output file is incomplete"), errors);
   }
 
   private static Set<String> commands(final String... arguments) {
