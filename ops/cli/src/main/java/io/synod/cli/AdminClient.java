@@ -61,9 +61,11 @@ public final class AdminClient {
   /** A state hash in hexadecimal, and the last instance that was applied to that state. */
   public record Hash(long appliedThrough, String hash) {}
 
+  private static final ThreadGroup THREADS = new ThreadGroup("synod-admin");
+
   /** Each HttpClient has a thread, so clients without TLS share one, which is created on demand. */
   private static final class Shared {
-    static final HttpClient HTTP = builder(Duration.ofSeconds(1)).sslContext(unusedTls()).build();
+    static final HttpClient HTTP = start(builder(Duration.ofSeconds(1)).sslContext(unusedTls()));
 
     /** An HttpClient needs a context, and the default one would parse all public authorities. */
     private static SSLContext unusedTls() {
@@ -95,7 +97,7 @@ public final class AdminClient {
     tls =
         context == null
             ? null
-            : builder(Duration.ofSeconds(4)).sslContext(context.sslContext()).build();
+            : start(builder(Duration.ofSeconds(4)).sslContext(context.sslContext()));
     identity = context == null ? null : context.own();
     this.readToken = readToken;
     this.adminToken = adminToken;
@@ -266,16 +268,17 @@ public final class AdminClient {
   }
 
   /**
-   * Ends every HttpClient of a process that is about to exit. The JVM would wait 300 ms for their
+   * Ends the clients of a process that is about to exit. The JVM would wait 300 ms for their
    * selector threads, which are blocked in native code. An HttpClient cannot be closed in Java 17.
    */
   static void endAll() {
-    for (final Thread thread : Thread.getAllStackTraces().keySet()) {
-      if (thread.getName().startsWith("HttpClient-")
-          && thread.getName().endsWith("-SelectorManager")) {
-        thread.interrupt();
-      }
-    }
+    THREADS.interrupt();
+  }
+
+  /** A client's threads inherit their group, which tells them from an application's clients. */
+  private static HttpClient start(final HttpClient.Builder builder) {
+    return CompletableFuture.supplyAsync(builder::build, task -> new Thread(THREADS, task).start())
+        .join();
   }
 
   private static HttpClient.Builder builder(final Duration connectTimeout) {

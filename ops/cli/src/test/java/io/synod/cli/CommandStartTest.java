@@ -11,6 +11,11 @@ import io.synod.pki.TemporaryAuthority;
 import io.synod.test.ChildJvm;
 import io.synod.test.TestPorts;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,8 +99,13 @@ class CommandStartTest {
               .filter(thread -> thread.getName().contains("Selector"))
               .findAny()
               .orElseThrow();
+      final HttpClient foreign = HttpClient.newHttpClient();
       AdminClient.endAll();
       selector.join();
+      final HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + absent)).build();
+      assertThrows(
+          ConnectException.class,
+          () -> foreign.send(request, HttpResponse.BodyHandlers.discarding()));
       System.out.print("ended");
     }
   }

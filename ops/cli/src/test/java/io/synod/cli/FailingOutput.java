@@ -8,7 +8,7 @@ import java.io.Writer;
 /** A buffered standard output that fails after some text, as a full disk or a closed pipe does. */
 public final class FailingOutput extends Writer {
   private final StringBuilder buffered = new StringBuilder();
-  private final StringBuffer written = new StringBuffer();
+  private final StringWriter written = new StringWriter();
   private final int capacity;
   private long offered;
 
@@ -42,7 +42,7 @@ public final class FailingOutput extends Writer {
 
   @Override
   public void flush() throws IOException {
-    if (written.length() + buffered.length() > capacity) {
+    if (written.getBuffer().length() + buffered.length() > capacity) {
       throw new IOException("No space left on device");
     }
     written.append(buffered);
