@@ -7,12 +7,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.util.function.Consumer;
 
 /** Watches the connections of one client with a selector that many clients share. */
 public final class SocketWatch {
-  private static final Consumer<SelectionKey> ON_READABLE =
-      key -> ((WatchedStream) key.attachment()).onReadable();
 
   private final Selector selector;
   private final Runnable onWork;
@@ -32,7 +29,7 @@ public final class SocketWatch {
   /** Tells the watches of a selector which of their connections have input. */
   public static void select(final Selector selector) {
     try {
-      selector.selectNow(ON_READABLE);
+      selector.selectNow(key -> ((WatchedStream) key.attachment()).onReadable());
     } catch (final IOException e) {
       throw new UncheckedIOException("the selector of the clients has failed", e);
     }
