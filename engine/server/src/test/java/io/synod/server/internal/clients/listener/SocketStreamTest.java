@@ -306,9 +306,16 @@ class SocketStreamTest {
     for (int i = 0; i < 1000; i++) {
       connecting.add(port.connect(SESSION, 0, client));
     }
+    // The listener turns away those that would wait too long, and they return a few at a time.
+    final List<SocketStream> open = new ArrayList<>();
     await(
         () -> {
-          connecting.removeIf(stream -> stream.advance() || stream.failure() != null);
+          connecting.stream().filter(SocketStream::advance).forEach(open::add);
+          connecting.stream().filter(each -> each.failure() != null).forEach(SocketStream::close);
+          connecting.removeIf(stream -> stream.isOpen() || stream.failure() != null);
+          while (connecting.size() < 16 && open.size() + connecting.size() < 1000) {
+            connecting.add(port.connect(SESSION, 0, client));
+          }
           return connecting.isEmpty();
         });
     await(() -> port.listener.connections() == 1000);
