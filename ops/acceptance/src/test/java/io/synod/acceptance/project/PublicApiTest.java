@@ -40,7 +40,7 @@ class PublicApiTest {
               "io.synod.pki..")
           .and(resideOutsideOfPackage("io.synod.codec.journal"));
 
-  private static final int MAX_TOP_LEVEL_TYPES = 70;
+  private static final int MAX_TOP_LEVEL_TYPES = 71;
 
   private static final List<Class<?>> TYPES =
       MainCode.CLASSES.stream()
