@@ -61,6 +61,15 @@ final class DayLedger implements FeedListener {
     }
   }
 
+  /** Lets a new day use the id of an order again, if that order has never traded. */
+  void forget(final int order) {
+    accepted.clear(order);
+  }
+
+  boolean isAccepted(final int order) {
+    return accepted.get(order);
+  }
+
   void checkSettled() {
     assertEquals(0, missingFills, "fills without a report");
     assertEquals(0, cash, "the buyers' cash against the sellers'");

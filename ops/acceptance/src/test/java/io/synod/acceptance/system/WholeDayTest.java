@@ -111,8 +111,9 @@ class WholeDayTest {
     expected = Reason.NONE;
     commands.setDayEnd(Messages.END_DAY_NOW);
     members.forEach(this::send);
+    ledger.forget(2);
     sendOrder(2);
-    pollUntil(() -> inFlight == 0);
+    pollUntil(() -> inFlight == 0 && ledger.isAccepted(2));
     System.out.printf("trading day: the end of the day: longest gap %.1f ms%n", longestGapNs / 1e6);
   }
 
