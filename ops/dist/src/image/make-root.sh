@@ -18,9 +18,8 @@ mkdir -p "$root/bin" "$root/etc" "$root/opt/app" "$root/tmp" "$root/var/lib/syno
 # A state machine may use any standard API, so all of Java SE is included.
 "$jdk/bin/jlink" --output "$root/opt/java" --no-header-files --no-man-pages --add-modules \
   java.se,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
-# The class data archives shorten every start. ZGC does not compress references, so it needs its own.
+# The class data archive shortens every start.
 "$root/opt/java/bin/java" -Xshare:dump >/dev/null
-"$root/opt/java/bin/java" -Xshare:dump -XX:-UseCompressedOops >/dev/null
 cp -L /bin/sh "$root/bin/sh"
 
 # The desktop libraries would need X11 and fonts, which a node never loads.
