@@ -75,7 +75,7 @@ public final class CompareCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "steady",
       description =
-          "Any of steady, failover, many-clients and reads, or large-state alone (default: ${DEFAULT-VALUE}). Only steady covers several --loads, --payloads and kinds of storage, and runs on --hosts.")
+          "Any of steady, failover, many-clients, reads and interfaces, or large-state alone (default: ${DEFAULT-VALUE}). Only steady covers several --loads, --payloads and kinds of storage, and runs on --hosts.")
   private List<Situation> situations;
 
   @Option(

@@ -29,6 +29,9 @@ import org.agrona.CloseHelper;
  * {@link HostCommand}. Ids start at 1.
  */
 final class LocalNodes implements Nodes {
+  /** The override that replaces the system's usual service. */
+  static final String APPLICATION = "application.name";
+
   private final Deployment deployment;
   private final Path directory;
   private final Map<String, String> overrides;
@@ -56,6 +59,10 @@ final class LocalNodes implements Nodes {
       close();
       throw e;
     }
+  }
+
+  Path directory() {
+    return directory;
   }
 
   ProcessCluster processes() {
@@ -123,7 +130,8 @@ final class LocalNodes implements Nodes {
   private ProcessCluster prepareSynod(final List<Integer> ids) {
     final Map<String, String> settings = new HashMap<>(deployment.synodSettings());
     settings.putAll(overrides);
-    final List<String> options = List.of("--application=" + application());
+    final List<String> options =
+        List.of("--application=" + overrides.getOrDefault(APPLICATION, application()));
     final LoopbackCluster cluster =
         new LoopbackCluster(
             deployment.hosts(), ids, directory, deployment.port(), settings, options);

@@ -101,7 +101,15 @@ final class ManyClientsTrial extends SituationTrial {
     // This comes just before the idle sessions, so that both loads run the same compiled code.
     final Load busy = measureLoad("1 busy", system.pollForLeader(), system.connection(), WINDOW);
     try (Sessions sessions = open(workload.sessions())) {
-      await("connected", sessions);
+      if (trial.system().isSynod()) {
+        await("connected", sessions);
+      } else if (!connects("connected", sessions)) {
+        // On few cores, this many streams overload Aeron Cluster's media drivers.
+        outcome
+            .sample("Connecting", "%,d sessions".formatted(sessions.count()))
+            .count("connected within " + TIMEOUT_S + " s", sessions.connected().getAsInt());
+        return;
+      }
       final Load idle = measureBesideIdle(sessions);
       final Sample ratios = outcome.sample("Ratios", "");
       ratios.ratio("throughput with idle sessions / without", idle.perSecond(), busy.perSecond());
@@ -155,17 +163,26 @@ final class ManyClientsTrial extends SituationTrial {
             .count();
   }
 
-  /** Polls the sessions until all are connected, and records how long that took. */
   private void await(final String event, final Sessions sessions) {
+    if (!connects(event, sessions)) {
+      throw new UserException(
+          "only %,d of %,d sessions %s within %d s"
+              .formatted(sessions.connected().getAsInt(), sessions.count(), event, TIMEOUT_S));
+    }
+  }
+
+  /**
+   * Polls the sessions until all are connected, and records how long that took. Returns false after
+   * the timeout.
+   */
+  private boolean connects(final String event, final Sessions sessions) {
     final String row = "%,d sessions %s".formatted(sessions.count(), event);
     final long startNs = System.nanoTime();
     final IdleStrategy idle = Idle.YIELD.strategy();
     try (PauseMeter pauses = PauseMeter.start()) {
       while (sessions.connected().getAsInt() < sessions.count()) {
         if (System.nanoTime() - startNs > TimeUnit.SECONDS.toNanos(TIMEOUT_S)) {
-          throw new UserException(
-              "only %,d of %s within %d s"
-                  .formatted(sessions.connected().getAsInt(), row, TIMEOUT_S));
+          return false;
         }
         idle.idle(
             IdlePoller.pollAll(sessions.all(), sessions.count())
@@ -175,6 +192,7 @@ final class ManyClientsTrial extends SituationTrial {
           .sample("Connecting", row)
           .time("time", (System.nanoTime() - startNs) / 1e3)
           .pauses(pauses.take());
+      return true;
     }
   }
 

@@ -43,7 +43,8 @@ final class Outcome {
     round = trial.round();
     situation = trial.situation();
     network = trial.setup().network();
-    subject = trial.system().toString();
+    // One table covers all interfaces, and its rows name their systems.
+    subject = situation == Situation.INTERFACES ? "" : trial.system().toString();
   }
 
   /** Adds an empty sample to a row of a table, and returns it. The row's name may be empty. */

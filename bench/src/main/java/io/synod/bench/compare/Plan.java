@@ -55,6 +55,7 @@ record Plan(
       case FAILOVER -> TYPICAL_RESTARTS_MS;
       case MANY_CLIENTS -> ManyClientsTrial.LOADS * loadMs;
       case READS -> ReadsTrial.LOADS * loadMs;
+      case INTERFACES -> InterfacesTrial.LOADS * loadMs + InterfacesTrial.TYPICAL_JOBS_MS;
       case LARGE_STATE ->
           loadMs + TYPICAL_RESTARTS_MS + TYPICAL_MS_PER_MB * trial.setup().stateMb();
     };

@@ -43,7 +43,14 @@ enum Situation {
       plans one election for a transfer of leadership, and one for each of the two \
       configurations of a replacement. A restart lasts from the start of the process until its \
       service has caught up. Its *rest* excludes the start of the JVM, the engine's start on an \
-      empty node, and the replay.""");
+      empty node, and the replay."""),
+  INTERFACES(
+      "Interfaces",
+      """
+      Each row names an interface and, after the slash, the baseline that was measured beside it. \
+      A speed above 1 means that the interface is the faster one. The cluster has TLS, except for \
+      the `ClusteredService`. The tools work on the exchange's log, and their times include the \
+      start of their JVM, as does that of the bare subscriber.""");
 
   final String title;
   final String method;
@@ -64,6 +71,7 @@ enum Situation {
               SystemUnderTest.SYNOD,
               SystemUnderTest.TCP_ECHO);
       case READS -> EnumSet.of(SystemUnderTest.SYNOD_TLS, SystemUnderTest.SYNOD);
+      case INTERFACES -> EnumSet.of(SystemUnderTest.SYNOD_TLS);
       default ->
           EnumSet.of(
               SystemUnderTest.AERON_CLUSTER, SystemUnderTest.SYNOD_TLS, SystemUnderTest.SYNOD);

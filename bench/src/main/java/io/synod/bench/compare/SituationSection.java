@@ -188,7 +188,7 @@ final class SituationSection {
   }
 
   private static String name(final String subject, final String row) {
-    return row.isEmpty() ? subject : subject + ": " + row;
+    return row.isEmpty() || subject.isEmpty() ? subject + row : subject + ": " + row;
   }
 
   private static <K, V> List<V> group(

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** The part of a trial that depends on its situation. It runs in the trial's own JVM. */
-abstract class SituationTrial {
+abstract class SituationTrial implements TrialProgram {
   static final long TIMEOUT_S = 60;
 
   /** Marks the lines of the trial's output that the comparison shows. */
@@ -65,7 +65,8 @@ abstract class SituationTrial {
   abstract void measure() throws IOException, InterruptedException;
 
   /** Starts the system, measures it and stops it. A failure after the first sample keeps them. */
-  final Outcome run(final Path directory) throws IOException, InterruptedException {
+  @Override
+  public final Outcome run(final Path directory) throws IOException, InterruptedException {
     final Map<String, String> overrides = prepare();
     final Deployment deployment = trial.deployment();
     final Nodes nodes =

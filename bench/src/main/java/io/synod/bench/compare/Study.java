@@ -35,7 +35,11 @@ enum Study {
   MANY_CLIENTS(
       Situation.MANY_CLIENTS.title,
       Situation.MANY_CLIENTS.method,
-      "--situations many-clients --systems synod,tcp-echo --warm-up 15s --duration 10s"),
+      "--situations many-clients --systems synod,aeron-cluster,tcp-echo --warm-up 15s --duration 10s"),
+  INTERFACES(
+      Situation.INTERFACES.title,
+      Situation.INTERFACES.method,
+      "--situations interfaces --durability durable --warm-up 10s --duration 10s --rounds 1"),
   LARGE_STATE(
       Situation.LARGE_STATE.title,
       Situation.LARGE_STATE.method,

@@ -62,14 +62,14 @@ enum SystemUnderTest {
    * @param orders see {@link TrialSizes#orders}.
    */
   CommandSupplier source(final int length, final String orders) {
-    if (this != ORDER_BOOK) {
-      return CommandSupplier.echo(length);
-    }
-    final OrderFlow flow =
-        orders == null
-            ? new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1)
-            : new LobsterFlow(Path.of(orders), SYMBOLS, 1, true);
-    return flow.withDefinitions();
+    return this == ORDER_BOOK ? flow(orders).withDefinitions() : CommandSupplier.echo(length);
+  }
+
+  /** Returns a new flow for the exchange, from a LOBSTER file or generated if that is null. */
+  static OrderFlow flow(final String orders) {
+    return orders == null
+        ? new GeneratedFlow(FlowProfile.ITCH, SYMBOLS, ORDERS_PER_SYMBOL, 1, 1)
+        : new LobsterFlow(Path.of(orders), SYMBOLS, 1, true);
   }
 
   @Override

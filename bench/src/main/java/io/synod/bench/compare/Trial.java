@@ -29,6 +29,11 @@ record Trial(
     return new Deployment(system, setup, tuning, port, remote.addresses());
   }
 
+  /** Returns the same trial for another system. */
+  Trial on(final SystemUnderTest other) {
+    return new Trial(round, situation, other, setup, loads, workload, port, tuning, remote);
+  }
+
   /** Returns a new source of commands for the system. */
   CommandSupplier source() {
     return system.source(setup.length(), workload.orders());

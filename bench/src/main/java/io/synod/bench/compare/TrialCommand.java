@@ -34,12 +34,13 @@ public final class TrialCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     final Path directory = file.toAbsolutePath().getParent();
     final Trial trial = Json.read(file, Trial.class);
-    final SituationTrial situation =
+    final TrialProgram situation =
         switch (trial.situation()) {
           case STEADY -> new SteadyTrial(trial);
           case FAILOVER -> new FailoverTrial(trial);
           case MANY_CLIENTS -> new ManyClientsTrial(trial);
           case READS -> new ReadsTrial(trial);
+          case INTERFACES -> new InterfacesTrial(trial);
           case LARGE_STATE ->
               trial.system().isSynod()
                   ? new SynodLargeStateTrial(trial)

@@ -141,19 +141,28 @@ record TrialRunner(Path data, Path saved) {
         "the client",
         log,
         isLoopback ? List.of() : NetworkNamespace.launcher(),
-        Stream.concat(trial.tuning().collector().jvmFlags().stream(), CLIENT_HEAP.stream())
+        Stream.of(trial.tuning().collector().jvmFlags(), CLIENT_HEAP, CheckoutPrograms.jvmFlags())
+            .flatMap(List::stream)
             .toList(),
         List.of("bench-trial", input.toString(), isLoopback ? "none" : NetworkNamespace.current()));
   }
 
   private static long timeoutS(final Trial trial) {
     final int loads =
-        trial.situation() == Situation.READS ? ReadsTrial.LOADS : trial.loads().size();
+        switch (trial.situation()) {
+          case READS -> ReadsTrial.LOADS;
+          case INTERFACES -> InterfacesTrial.LOADS;
+          default -> trial.loads().size();
+        };
+    final long jobsMs =
+        trial.situation() == Situation.INTERFACES
+            ? MAX_WARM_UPS * InterfacesTrial.TYPICAL_JOBS_MS
+            : 0;
     final long limitMs =
         (MAX_WARM_UPS + loads) * trial.workload().warmUpMs()
             + (MAX_PERIODS + loads) * trial.workload().measuredMs();
     return GRACE_S
-        + TimeUnit.MILLISECONDS.toSeconds(limitMs)
+        + TimeUnit.MILLISECONDS.toSeconds(limitMs + jobsMs)
         + MAX_S_PER_MB * trial.setup().stateMb();
   }
 

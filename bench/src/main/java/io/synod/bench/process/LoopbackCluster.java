@@ -211,6 +211,11 @@ public final class LoopbackCluster extends ProcessCluster {
     return IDS.stream().map(this::endpoint).toList();
   }
 
+  /** Returns the endpoints, separated by commas. */
+  public String addresses() {
+    return endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(","));
+  }
+
   /** Returns a new client context that points at this cluster, without a certificate. */
   public ClientContext client() {
     return client(hosts, basePort);

@@ -89,6 +89,34 @@ class SituationsTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("benchmarks")
+  @Timeout(900)
+  void shouldTimeEachInterfaceBesideItsBaselineInOneTable() throws IOException {
+    compare("interfaces", "comparison.md", "--warm-up=10ms", "--duration=50ms");
+
+    final List<Sample> samples = outcomes[0].samples;
+    assertEquals(1, samples.stream().map(each -> each.table).distinct().count());
+    for (final String name :
+        List.of(
+            "`AsyncClient`",
+            "pushes",
+            "a `ClusteredService`",
+            "`status`",
+            "`feed`",
+            "`journal print`",
+            "`archive run`",
+            "`restore`",
+            "`backup`",
+            "the FIX gateway",
+            "`import`",
+            "`trial`")) {
+      assertTrue(samples.stream().anyMatch(each -> each.row.startsWith(name)), name);
+    }
+    assertEquals(samples.size(), values("", "speed").filter(ratio -> ratio > 0).count());
+  }
+
+  @Test
   void shouldRefuseAStateThatDoesNotFitIntoMemory() throws IOException {
     assumeTrue(HostInfo.availableMemory() < 500L << 30);
 

@@ -66,10 +66,20 @@ public final class ChildProcess implements AutoCloseable {
       final List<String> launcher,
       final List<String> jvmArguments,
       final List<String> arguments) {
+    return program(name, log, command(launcher, jvmArguments, arguments));
+  }
+
+  /**
+   * Starts any program, which appends its output to a log.
+   *
+   * @throws UserException if it cannot be started.
+   */
+  public static ChildProcess program(
+      final String name, final Path log, final List<String> command) {
     return start(
         name,
         log,
-        new ProcessBuilder(command(launcher, jvmArguments, arguments))
+        new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
   }
@@ -119,11 +129,16 @@ public final class ChildProcess implements AutoCloseable {
   /** Builds the command line that runs a class of this class path, with the required JVM flags. */
   public static List<String> javaCommand(final List<String> jvmArguments, final String mainClass) {
     final List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(java());
     command.addAll(JvmFlags.current());
     command.addAll(jvmArguments);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
     return command;
+  }
+
+  /** Returns the executable of this JVM. */
+  public static String java() {
+    return Path.of(System.getProperty("java.home"), "bin", "java").toString();
   }
 
   public Process process() {

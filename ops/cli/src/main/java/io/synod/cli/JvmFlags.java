@@ -51,6 +51,22 @@ public final class JvmFlags {
     return List.copyOf(flags);
   }
 
+  /** Returns the heap and collector flags that the launchers add for a tool that reads a log. */
+  public static List<String> ofTool() {
+    return ofKind("tool", "ParallelGC");
+  }
+
+  /** Returns the same for a command that computes little, such as {@code synod status}. */
+  public static List<String> ofLightTool() {
+    return ofKind("light", "SerialGC");
+  }
+
+  private static List<String> ofKind(final String kind, final String collector) {
+    final Properties properties = load();
+    return split(
+        properties.getProperty(kind) + " " + properties.getProperty(kind + "." + collector));
+  }
+
   /** A JVM that was built without ZGC lacks its options. */
   private static boolean hasZgc() {
     return JvmCheck.option("ZUncommit").isPresent();

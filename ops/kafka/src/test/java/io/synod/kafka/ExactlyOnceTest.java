@@ -1,5 +1,11 @@
 package io.synod.kafka;
 
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import io.synod.test.Await;
+import io.synod.bench.process.KafkaProcesses;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -65,7 +71,7 @@ class ExactlyOnceTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
 
-  private KafkaCluster kafka;
+  private KafkaProcesses kafka;
   private KafkaConsumer<String, String> committed;
   private KafkaConsumer<String, String> written;
   private long lastCommitted;
@@ -79,7 +85,7 @@ class ExactlyOnceTest {
     final String classPath = Files.readString(Path.of(System.getProperty("synod.kafka.classpath")));
     final int port = TestPorts.cluster();
     try (LoopbackCluster cluster = cluster(port);
-        KafkaCluster processes = new KafkaCluster(directory, classPath, port + 300)) {
+        KafkaProcesses processes = new KafkaProcesses(directory, PluginTest.java(classPath), port + 300)) {
       kafka = processes;
       kafka.startBroker();
       kafka.startWorker(plugins);
@@ -96,8 +102,8 @@ class ExactlyOnceTest {
           SETTINGS.formatted(LoopbackCluster.CLUSTER_ID, nodes, identity));
 
       try (AsyncClient client = AsyncClient.launch(cluster.client("load"));
-          KafkaConsumer<String, String> first = kafka.consumer("events", "read_committed");
-          KafkaConsumer<String, String> second = kafka.consumer("events", "read_uncommitted")) {
+          KafkaConsumer<String, String> first = consumer(port + 300, "events", "read_committed");
+          KafkaConsumer<String, String> second = consumer(port + 300, "events", "read_uncommitted")) {
         committed = first;
         written = second;
         final CompletableFuture<Void> load = CompletableFuture.runAsync(() -> load(client));
@@ -109,7 +115,7 @@ class ExactlyOnceTest {
           cluster.kill(id);
           awaitCommitted(published.get() + 100);
           cluster.start(id);
-          kafka.await(() -> "node " + id, () -> cluster.isReady(id));
+          await(() -> "node " + id, () -> cluster.isReady(id));
         }
         for (int kills = 0; !hasAborted; kills++) {
           assertTrue(kills < 5, "no kill has interrupted a transaction");
@@ -149,7 +155,7 @@ class ExactlyOnceTest {
 
   private void killWorkerInTransaction(final Path plugins) throws Exception {
     awaitCommitted(published.get());
-    kafka.await(() -> "an open transaction", () -> consume() < lastWritten);
+    await(() -> "an open transaction", () -> consume() < lastWritten);
     kafka.killWorker();
     kafka.startWorker(plugins);
     awaitCommitted(published.get() + 100);
@@ -183,7 +189,7 @@ class ExactlyOnceTest {
 
   private String awaitStatus(final String state) throws InterruptedException {
     final AtomicReference<String> status = new AtomicReference<>();
-    kafka.await(
+    await(
         () -> state + " in " + status,
         () -> {
           status.set(kafka.request(200, "GET", CONNECTOR + "/status", ""));
@@ -193,7 +199,7 @@ class ExactlyOnceTest {
   }
 
   private void awaitCommitted(final long number) throws InterruptedException {
-    kafka.await(() -> "event " + number + " after " + lastCommitted, () -> consume() >= number);
+    await(() -> "event " + number + " after " + lastCommitted, () -> consume() >= number);
   }
 
   /** Checks that the committed records are exactly the events, and returns the last number. */
@@ -209,5 +215,33 @@ class ExactlyOnceTest {
       lastWritten = Long.parseLong(record.key());
     }
     return lastCommitted;
+  }
+
+  private void await(final Supplier<String> what, final Callable<Boolean> condition) {
+    Await.await(
+        Await.polling(100),
+        () -> what.get() + "; see the logs in " + directory,
+        () -> {
+          kafka.checkAlive();
+          return condition.call();
+        });
+  }
+
+  private static KafkaConsumer<String, String> consumer(final int port, final String topic, final String isolationLevel) {
+    final KafkaConsumer<String, String> consumer =
+        new KafkaConsumer<>(
+            Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + port,
+                "isolation.level",
+                isolationLevel,
+                "auto.offset.reset",
+                "earliest",
+                "max.poll.records",
+                100_000),
+            new StringDeserializer(),
+            new StringDeserializer());
+    consumer.assign(List.of(new TopicPartition(topic, 0)));
+    return consumer;
   }
 }

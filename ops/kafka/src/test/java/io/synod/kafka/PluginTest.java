@@ -1,5 +1,7 @@
 package io.synod.kafka;
 
+import io.synod.test.ChildJvm;
+import io.synod.bench.process.KafkaProcesses;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -25,20 +27,16 @@ import org.slf4j.Logger;
 class PluginTest {
   @TempDir private Path directory;
 
-  /** Unpacks the plug-in, and returns its jars. */
   static List<Path> install(final Path pluginPath) throws IOException {
-    final List<Path> jars = new ArrayList<>();
-    try (ZipFile zip = new ZipFile(System.getProperty("synod.kafka.plugin"))) {
-      for (final ZipEntry entry : Collections.list(zip.entries())) {
-        if (entry.getName().endsWith(".jar")) {
-          final Path jar = pluginPath.resolve(entry.getName());
-          Files.createDirectories(jar.getParent());
-          Files.copy(zip.getInputStream(entry), jar);
-          jars.add(jar);
-        }
-      }
-    }
-    return jars;
+    return KafkaProcesses.install(Path.of(System.getProperty("synod.kafka.plugin")), pluginPath);
+  }
+
+  /** Returns the command for a small JVM without the flags that Synod needs. */
+  static List<String> java(final String classPath, final String... arguments) {
+    final List<String> command = ChildJvm.java();
+    command.addAll(List.of("-XX:+UseSerialGC", "-Xmx512m", "-cp", classPath));
+    command.addAll(List.of(arguments));
+    return command;
   }
 
   @Test
@@ -61,7 +59,7 @@ class PluginTest {
           Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
     }
     final Process process =
-        KafkaCluster.java(String.join(File.pathSeparator, classPath), Validate.class.getName())
+        new ProcessBuilder(java(String.join(File.pathSeparator, classPath), Validate.class.getName())).redirectErrorStream(true)
             .start();
     final String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertEquals(0, process.waitFor(), output);
