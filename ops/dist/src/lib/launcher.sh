@@ -65,10 +65,12 @@ launch() {
       generational) case $collector:$release in ZGC:2[12]) flags="$flags $value" ;; esac ;;
     esac
   done <"$properties"
-  if [ -t 1 ]; then
+  # A progress bar on standard error would disturb a pager at the end of a pipe, but not a file.
+  if [ -t 1 ] || { [ -t 2 ] && [ -f /dev/stdout ]; }; then
     # stty prints the number of rows and then the number of columns.
     size=$(stty size <&2 2>/dev/null) || size=
-    flags="$flags -Dsynod.terminal=true -Dsynod.columns=${size#* }"
+    flags="$flags -Dsynod.columns=${size#* }"
+    [ ! -t 1 ] || flags="$flags -Dsynod.terminal=true"
   fi
   # Word splitting is intended. The user's options come last, so they override the defaults.
   # shellcheck disable=SC2086

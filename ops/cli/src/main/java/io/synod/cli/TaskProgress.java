@@ -43,7 +43,7 @@ public final class TaskProgress implements AutoCloseable {
     this.printsLines = printsLines;
     this.task = task;
     this.total = total;
-    final int columns = Terminal.columns();
+    final int columns = Terminal.progressColumns();
     display = columns == 0 ? null : Display.open(columns);
     bar =
         display == null
@@ -80,7 +80,9 @@ public final class TaskProgress implements AutoCloseable {
   /** Erases the bar, and runs an action that prints whole lines. The bar reappears below them. */
   static void printAbove(final Runnable print) {
     synchronized (DISPLAYS) {
-      erase();
+      if (Terminal.columns() > 0) {
+        erase();
+      }
       print.run();
     }
   }

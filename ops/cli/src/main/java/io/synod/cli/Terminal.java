@@ -5,6 +5,7 @@ package io.synod.cli;
  * system properties.
  */
 public final class Terminal {
+  private static final String COLUMNS = "synod.columns";
   private static final int MIN_COLUMNS = 20;
   private static final int DEFAULT_COLUMNS = 80;
 
@@ -12,10 +13,16 @@ public final class Terminal {
 
   /** Returns the terminal's width, or 0 if the output goes to a file or a pipe. */
   public static int columns() {
-    if (!Boolean.getBoolean("synod.terminal")) {
-      return 0;
-    }
-    final int columns = Integer.getInteger("synod.columns", DEFAULT_COLUMNS);
+    return Boolean.getBoolean("synod.terminal") ? width() : 0;
+  }
+
+  /** Returns the width for a progress bar, which is also shown while the output goes to a file. */
+  static int progressColumns() {
+    return System.getProperty(COLUMNS) == null ? columns() : width();
+  }
+
+  private static int width() {
+    final int columns = Integer.getInteger(COLUMNS, DEFAULT_COLUMNS);
     return columns < MIN_COLUMNS ? DEFAULT_COLUMNS : columns;
   }
 }

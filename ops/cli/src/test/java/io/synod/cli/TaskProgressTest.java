@@ -25,6 +25,21 @@ class TaskProgressTest {
   }
 
   @Test
+  void shouldShowABarWhileTheOutputGoesToAFile() {
+    System.setProperty("synod.columns", "80");
+    try (FakeTerminal terminal = new FakeTerminal()) {
+      System.clearProperty("synod.terminal");
+      try (TaskProgress progress = TaskProgress.onTerminal("reading", 100)) {
+        progress.to(1);
+        Await.await("the bar", () -> terminal.tasks().contains("reading"));
+      }
+      assertEquals("", terminal.screen());
+    } finally {
+      System.clearProperty("synod.columns");
+    }
+  }
+
+  @Test
   void shouldKeepAnInterruptWhenABarCloses() {
     try (FakeTerminal terminal = new FakeTerminal()) {
       TaskProgress.during(

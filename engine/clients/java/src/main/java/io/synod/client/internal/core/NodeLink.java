@@ -1,5 +1,6 @@
 package io.synod.client.internal.core;
 
+import org.agrona.collections.Hashing;
 import io.synod.net.protocol.FrameChannel;
 
 /**
@@ -283,7 +284,9 @@ final class NodeLink {
     }
     final long delayNs =
         (config.paceNs() / RETRY_DIVISOR) << Math.min(failures, MAX_RETRY_DOUBLINGS);
-    retryNs = failures++ == 0 ? nowNs : nowNs + delayNs;
+    // The clocks of a crowd's clients differ in their low digits, which spreads their attempts.
+    final long jitterNs = Math.floorMod(Hashing.hash(nowNs), delayNs / 2 + 1);
+    retryNs = failures++ == 0 ? nowNs : nowNs + delayNs - jitterNs;
     state = State.CLOSED;
     awaitsAnswer = false;
     isBroken = false;
