@@ -19,7 +19,7 @@ public enum Mistake {
     this.label = label;
   }
 
-  /** Returns the name in the guide's tables. */
+  /** Returns a description for the messages of the tests. */
   String label() {
     return label;
   }

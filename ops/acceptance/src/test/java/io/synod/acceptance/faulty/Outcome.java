@@ -2,7 +2,7 @@ package io.synod.acceptance.faulty;
 
 import java.util.Locale;
 
-/** What becomes of a node or a rehearsal. The guide's tables use these names in lower case. */
+/** What becomes of a node or a rehearsal. {@link Guide} returns these names in lower case. */
 enum Outcome {
   RIGHT,
   LOAD_FAILS,
