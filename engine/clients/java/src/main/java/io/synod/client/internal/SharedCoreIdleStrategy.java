@@ -10,22 +10,19 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  * instance.
  *
  * <p>Linux schedules the threads of each terminal session or service as a group, and a yield only
- * gives way to the thread's own group. With three nodes on two cores, each started in its own
- * terminal, one node yielded 34,000 times in 380 ms while another waited for that core and was
- * presumed dead.
+ * gives way to the thread's own group. Without the sleep, a node could therefore keep a node of
+ * another group off the core for longer than an election timeout.
  *
  * <p>The strategy also yields after several consecutive cycles with work. Otherwise busy threads on
  * one core alternate only at the scheduler's time slice, which lasts milliseconds, while the
- * responses of one wait for the other. At a load that gave each thread a little work in every
- * cycle, that more than doubled the median latency.
+ * responses of one wait for the other.
  */
 public final class SharedCoreIdleStrategy implements IdleStrategy {
   private static final int YIELDS_PER_SLEEP = 63;
 
   /**
    * This many yields directly after work count as one, because a response is likely to arrive soon
-   * and a sleep takes 60 µs. With 8, more than 1% of single in-flight commits hit a sleep. Higher
-   * values gain nothing.
+   * and a sleep takes 60 µs.
    */
   private static final int EARLY_YIELDS = 16;
 

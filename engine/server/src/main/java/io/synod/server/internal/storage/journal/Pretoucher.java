@@ -18,8 +18,8 @@ import org.agrona.DirectBuffer;
  * node's thread takes no page faults. The file's disk blocks are already allocated.
  *
  * <p>The first store to an uncached page makes the kernel read that page and a full read-ahead
- * window, although the file holds no data there. With a read-ahead of 8 MiB, this paused the
- * appending thread for 18 ms. Writing zeros costs a fifth as much as reading them page by page.
+ * window, although the file holds no data there. That can pause the appending thread for
+ * milliseconds. Writing zeros is cheaper than reading them page by page.
  */
 final class Pretoucher implements AutoCloseable {
   private static final int MIN_AHEAD = 1024 * 1024;
