@@ -35,6 +35,8 @@ jobs:
         with:
           distribution: temurin
           java-version: ${{ matrix.jdk }}
+      # The step lint installs its programs from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
       - run: ${{ matrix.command }}
       - uses: actions/upload-artifact@v4
         if: failure()
