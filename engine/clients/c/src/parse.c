@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #define TOKEN_PREFIX "synod1-"
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 static bool is_space(char c)
 {
@@ -37,6 +38,15 @@ static struct span split(struct span *text, char separator)
     struct span head = take(text, found ? (size_t)(found - text->data) : text->length);
     take(text, found ? 1 : 0);
     return trim(head);
+}
+
+/* Files that were joined can have a byte order mark on any line. */
+static struct span take_line(struct span *text)
+{
+    size_t mark = strlen(BYTE_ORDER_MARK);
+    if (text->length >= mark && memcmp(text->data, BYTE_ORDER_MARK, mark) == 0)
+        take(text, mark);
+    return split(text, '\n');
 }
 
 static bool parse_number(struct span text, unsigned base, uint64_t max, uint64_t *value)
@@ -100,8 +110,10 @@ const char *synod_parse_properties(struct span text, struct properties *properti
 {
     struct span cluster_id = span_of("");
     *properties = (struct properties){0};
+    if (contains(text, '\0')) /* UTF-16 has this byte in every ASCII character. */
+        return "the file is not UTF-8 text, so save it as UTF-8";
     while (text.length > 0) {
-        struct span value = split(&text, '\n');
+        struct span value = take_line(&text);
         struct span name = split(&value, '='); /* That of a comment matches nothing. */
         if (span_is(name, "cluster.id"))
             cluster_id = trim(value);

@@ -32,6 +32,15 @@ static void parses_properties(void)
     CHECK(synod_parse_properties(span_of("cluster.id=1\ntls.key.file=k"), &properties));
 }
 
+static void reads_properties_as_windows_saves_them(void)
+{
+    struct properties properties;
+    CHECK(!synod_parse_properties(span_of("\357\273\277cluster.id=7\r\n\357\273\277members=a:1"),
+                                  &properties));
+    CHECK(properties.cluster_id == 7 && span_is(properties.members, "a:1"));
+    CHECK(strstr(synod_parse_properties((struct span){"\377\376c\0l\0", 6}, &properties), "UTF-8"));
+}
+
 static void parses_the_token_that_it_formats(void)
 {
     struct token token = {7, -1, 2, 9, UINT32_MAX}, parsed;
@@ -49,5 +58,6 @@ int main(void)
 {
     parses_members();
     parses_properties();
+    reads_properties_as_windows_saves_them();
     parses_the_token_that_it_formats();
 }

@@ -14,6 +14,19 @@ _TLS_NAMES = ("tls.certificate.file", "tls.key.file", "tls.ca.file")
 _REMEDY = "use a client's directory from `synod init` or `synod cert issue`"
 
 
+def read_lines(file: str | os.PathLike[str]) -> list[str]:
+    """Returns the lines of a file in a client's directory, or raises ConfigError."""
+    try:
+        text = Path(file).read_text("utf-8")
+    except UnicodeError:
+        raise ConfigError(f"{file} is not UTF-8 text; save it as UTF-8") from None
+    except (OSError, ValueError) as error:
+        cause = getattr(error, "strerror", error)
+        raise ConfigError(f"cannot read {file}: {cause}; {_REMEDY}") from None
+    # Files that were joined can have a byte order mark on any line.
+    return [line.lstrip("\ufeff") for line in text.split("\n")]
+
+
 class Member(NamedTuple):
     """An entry of a list of members. Its id is 0 if the list has only an address."""
 
@@ -67,11 +80,7 @@ class Config:
     def load(cls, directory: str | os.PathLike[str]) -> "Config":
         """Reads a client directory. Raises ConfigError if it is missing or invalid."""
         file = Path(directory, "cluster.properties").absolute()
-        try:
-            lines = [line.partition("=") for line in file.read_text("utf-8").split("\n")]
-        except (OSError, ValueError) as error:
-            cause = getattr(error, "strerror", error)
-            raise ConfigError(f"cannot read {file}: {cause}; {_REMEDY}") from None
+        lines = [line.partition("=") for line in read_lines(file)]
         values = {name.strip(): value.strip() for name, _, value in lines}
         files = [file.parent / values[name] for name in _TLS_NAMES if values.get(name)]
         for name in ("cluster.id", "members", *(_TLS_NAMES if files else ())):

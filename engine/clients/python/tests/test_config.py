@@ -1,6 +1,7 @@
 """Checks the directory loader, and the errors of a client that cannot connect."""
 
 import socket
+from pathlib import Path
 
 import pytest
 
@@ -19,11 +20,17 @@ def test_loads_a_directory(tmp_path):
     assert synod.Config.load(tmp_path) == expected
 
 
+def test_skips_byte_order_marks(tmp_path: Path) -> None:
+    text = "\ufeffcluster.id=7\r\n\ufeffmembers=a:1\r\n"
+    (tmp_path / "cluster.properties").write_bytes(text.encode())
+    assert synod.Config.load(tmp_path) == synod.Config(["a:1"], 7)
+
+
 @pytest.mark.parametrize(
     "text, cause",
     [
         (None, "cannot read .*cluster.properties.*synod init"),
-        ("\xff", "cannot read"),
+        ("\xff", "cluster.properties is not UTF-8 text; save it as UTF-8"),
         ("members=a:1", "lacks cluster.id"),
         ("cluster.id=7", "lacks members"),
         (VALID + "cluster.id=x", "not a number"),

@@ -213,7 +213,7 @@ class NodeContextTest {
     final Path none = directory.resolve("none");
     final IllegalArgumentException thrown =
         assertThrows(IllegalArgumentException.class, () -> NodeContext.load(none));
-    assertEquals("there is no such settings file: " + none, thrown.getMessage());
+    assertEquals("there is no such file: " + none, thrown.getMessage());
   }
 
   @Test

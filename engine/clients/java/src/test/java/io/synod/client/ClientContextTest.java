@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.client.internal.core.ClientConfig;
 import io.synod.net.protocol.Endpoint;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,6 +86,17 @@ class ClientContextTest {
 
     assertEquals(7, config.clusterId());
     assertEquals(List.of("a:1", "[::1]:2", "balancer:3"), config.endpoints());
+  }
+
+  @Test
+  void shouldSkipAByteOrderMarkAndNameAnotherEncoding(@TempDir final Path directory)
+      throws IOException {
+    final Path file = directory.resolve("cluster.properties");
+    Files.writeString(file, "\uFEFFcluster.id=7\r\nmembers=a:1\r\n");
+    assertEquals(7, ClientContext.load(directory).validate().clusterId());
+
+    Files.writeString(file, "cluster.id=7\r\nmembers=a:1\r\n", StandardCharsets.UTF_16);
+    assertRefused(directory, "save it as UTF-8");
   }
 
   @Test

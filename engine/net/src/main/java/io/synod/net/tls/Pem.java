@@ -1,11 +1,13 @@
 package io.synod.net.tls;
 
+import io.synod.net.text.TextFile;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -24,6 +26,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
@@ -43,7 +46,21 @@ public final class Pem {
   /** Returns the certificates of a file in their order. There is at least one. */
   public static List<X509Certificate> certificates(final Path file) {
     final String remedy = file + " must hold certificates in PEM format (BEGIN CERTIFICATE)";
-    try (InputStream input = Files.newInputStream(file)) {
+    final String text;
+    try {
+      // The JDK skips a certificate whose first line is indented.
+      text =
+          TextFile.lines(file).stream()
+              .map(String::strip)
+              .collect(Collectors.joining("\n", "", "\n"));
+    } catch (final IllegalArgumentException e) {
+      // The file may have the binary format DER.
+      throw e.getCause() instanceof CharacterCodingException
+          ? new IllegalArgumentException(remedy + ", saved as UTF-8", e)
+          : e;
+    }
+    final InputStream input = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
+    try {
       final List<X509Certificate> certificates =
           CertificateFactory.getInstance("X.509").generateCertificates(input).stream()
               .map(X509Certificate.class::cast)
@@ -52,10 +69,6 @@ public final class Pem {
         throw new IllegalArgumentException(remedy);
       }
       return certificates;
-    } catch (final NoSuchFileException e) {
-      throw new IllegalArgumentException("there is no such file: " + file, e);
-    } catch (final IOException e) {
-      throw new IllegalArgumentException(file + " cannot be read: " + e, e);
     } catch (final CertificateException e) {
       throw new IllegalArgumentException(remedy, e);
     }

@@ -1,9 +1,8 @@
 package io.synod.net.tls;
 
+import io.synod.net.text.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -45,14 +44,12 @@ public final class PrivateFile {
                   file));
         }
       }
-      return Files.readAllLines(file, StandardCharsets.UTF_8).stream()
+      return TextFile.lines(file).stream()
           .map(String::strip)
           .filter(line -> !line.isEmpty() && !line.startsWith("#"))
           .toList();
-    } catch (final NoSuchFileException e) {
-      throw new IllegalArgumentException("there is no such file: " + file, e);
     } catch (final IOException e) {
-      throw new IllegalArgumentException(file + " cannot be read: " + e, e);
+      throw new IllegalArgumentException(TextFile.problem(file, e), e);
     }
   }
 

@@ -25,6 +25,13 @@ class PrivateFileTest {
     assertRefused(file, "r--r-----");
   }
 
+  @Test
+  void shouldReadATokenAsWindowsSavesIt(@TempDir final Path directory) throws IOException {
+    final Path file = Files.writeString(directory.resolve("token"), "\uFEFF0123456789abcdef\r\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    assertEquals("0123456789abcdef", PrivateFile.token(file));
+  }
+
   private static void assertRefused(final Path file, final String mode) throws IOException {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
     assertThrows(IllegalArgumentException.class, () -> PrivateFile.lines(file));

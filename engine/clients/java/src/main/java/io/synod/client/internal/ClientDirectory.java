@@ -1,7 +1,7 @@
 package io.synod.client.internal;
 
-import io.synod.net.protocol.NameValueLines;
-import java.io.IOException;
+import io.synod.net.text.NameValueLines;
+import io.synod.net.text.TextFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,14 +33,10 @@ public record ClientDirectory(long clusterId, List<String> endpoints, List<Path>
     final Map<String, String> settings;
     try {
       // Like the other clients, this one skips a malformed line, and takes a name's last value.
-      settings = NameValueLines.parse(file.toString(), Files.readAllLines(file), new ArrayList<>());
-    } catch (final IOException e) {
-      throw new IllegalArgumentException(
-          file
-              + " cannot be read ("
-              + e.getClass().getSimpleName()
-              + "): name a client's directory from synod init or synod cert issue",
-          e);
+      settings = NameValueLines.parse(file.toString(), TextFile.lines(file), new ArrayList<>());
+    } catch (final IllegalArgumentException e) {
+      final String remedy = "; name a client's directory from synod init or synod cert issue";
+      throw Files.exists(file) ? e : new IllegalArgumentException(e.getMessage() + remedy, e);
     }
     final UnaryOperator<String> setting =
         name -> {

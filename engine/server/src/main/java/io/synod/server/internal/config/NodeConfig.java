@@ -243,7 +243,7 @@ public final class NodeConfig {
   boolean hasData() {
     final String path = get(NodeSettings.DATA_DIR);
     return path != null
-        && Setting.checkPath(path) == null
+        && PathSyntax.check(path) == null
         && !Files.notExists(Path.of(path, NodeSettings.MANIFEST_FILE_NAME));
   }
 

@@ -534,7 +534,7 @@ public final class NodeSettings {
   }
 
   private static String checkDataDirectory(final String path) {
-    return path.isBlank() ? checkNotBlank(path) : Setting.checkPath(path);
+    return path.isBlank() ? checkNotBlank(path) : PathSyntax.check(path);
   }
 
   private static String checkApplicationName(final String name) {

@@ -102,7 +102,7 @@ public record Setting<T>(
 
   /** A path that is empty by default. */
   static Setting<String> optionalPath(final String name) {
-    return text(name, "path", "", Setting::checkPath);
+    return text(name, "path", "", PathSyntax::check);
   }
 
   Setting<T> withHelp(final String text) {
@@ -143,10 +143,6 @@ public record Setting<T>(
     return value instanceof Enum<?> constant
         ? constant.name().toLowerCase(Locale.ROOT).replace('_', '-')
         : value.toString();
-  }
-
-  static String checkPath(final String path) {
-    return path.indexOf('\0') < 0 ? null : "must not contain a NUL character";
   }
 
   private static Function<String, Long> numberParser(final String unit) {

@@ -1,13 +1,8 @@
 package io.synod.server.internal.config;
 
-import io.synod.net.protocol.NameValueLines;
-import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
+import io.synod.net.text.NameValueLines;
+import io.synod.net.text.TextFile;
 import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +25,7 @@ final class SettingsParser {
    */
   static Map<String, String> read(final Path file, final List<String> problems) {
     final Map<String, String> texts =
-        NameValueLines.parse(file.toString(), readLines(file), problems);
+        NameValueLines.parse(file.toString(), TextFile.lines(file), problems);
     texts.replaceAll((name, text) -> locate(file, name, text));
     return texts;
   }
@@ -73,7 +68,7 @@ final class SettingsParser {
       }
       return value;
     } catch (final IllegalArgumentException e) {
-      problems.add(setting.name() + "=" + text + " " + e.getMessage());
+      problems.add(setting.name() + "=" + text + " " + e.getMessage() + syntaxHint(text));
       return setting.defaultValue();
     }
   }
@@ -94,20 +89,12 @@ final class SettingsParser {
     }
   }
 
-  private static List<String> readLines(final Path file) {
-    try {
-      return Files.readAllLines(file, StandardCharsets.UTF_8);
-    } catch (final NoSuchFileException e) {
-      throw new IllegalArgumentException("there is no such settings file: " + file, e);
-    } catch (final CharacterCodingException e) {
-      throw new IllegalArgumentException("the settings file is not UTF-8 text: " + file, e);
-    } catch (final AccessDeniedException e) {
-      throw new IllegalArgumentException(
-          "the settings file cannot be read: permission denied: " + file, e);
-    } catch (final IOException e) {
-      throw new IllegalArgumentException(
-          "the settings file cannot be read: " + file + ": " + e.getMessage(), e);
+  /** The format has neither quotes nor trailing comments, which other formats allow. */
+  private static String syntaxHint(final String text) {
+    if (text.matches(".*\\h[#;].*")) {
+      return "; give a comment its own line";
     }
+    return text.matches("[\"'].*") ? "; remove the quotes" : "";
   }
 
   private static String suggestion(final String unknownName) {

@@ -134,6 +134,49 @@ class SettingSourcesTest {
     assertEquals("data", builder.get("data.dir"));
   }
 
+  @Test
+  void shouldSkipAByteOrderMark() throws IOException {
+    final Path file = Files.writeString(directory.resolve("f"), "\uFEFFnode.id=2\r\n");
+    assertEquals("2", NodeContext.load(file).get("node.id"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '^',
+      value = {
+        "data.dir | \"/var/lib/synod\" | has quotes",
+        "data.dir | 'data' | has quotes",
+        "data.dir | “data” | has quotes",
+        "data.dir | /var/lib/synod # the fast disk | has a comment",
+        "data.dir | data\t; the fast disk | has a comment",
+        "data.dir | data // the fast disk | has a comment",
+        "data.dir | ~/synod | has a ~",
+        "data.dir | ${HOME}/synod | has a variable",
+        "data.dir | $HOME/synod | has a variable",
+        "data.dir | /var/lib/synod-$NODE | has a variable",
+        "aeron.dir | /dev/shm/$(POD) | has a variable",
+        "tls.key.file | /etc/synod/~/tls.key | has a ~",
+        "bootstrap | true # only once | give a comment its own line",
+        "node.id | \"1\" | remove the quotes"
+      })
+  void shouldNameTheSyntaxOfAShell(final String name, final String text, final String problem) {
+    final String message =
+        assertThrows(IllegalArgumentException.class, () -> parse(name, text)).getMessage();
+    assertTrue(message.startsWith(name + "=" + text) && message.contains(problem), message);
+  }
+
+  @Test
+  void shouldTakeAPathLiterallyIfItExistsOrIsPlain() throws IOException {
+    for (final String name : List.of("~", "${HOME}", "disk #2")) {
+      final String path = Files.createDirectory(directory.resolve(name)) + "/data";
+      assertEquals(path, parse("data.dir", path));
+    }
+    for (final String path : List.of("/Ann's data/c#", "/tmp/Outer$Inner", "data~1")) {
+      assertEquals(path, parse("data.dir", path));
+    }
+  }
+
   private static Object parse(final String name, final String text) {
     final Setting<?> setting =
         NodeSettings.all().stream().filter(each -> each.name().equals(name)).findAny().get();

@@ -3,11 +3,12 @@ package io.synod.examples.exchange.fix;
 import io.synod.client.ClientContext;
 import io.synod.examples.exchange.codec.Flag;
 import io.synod.examples.exchange.codec.SelfTradePrevention;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -156,7 +157,9 @@ record SessionOptions(
   }
 
   private static String account(final Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
+    try {
+      final String text = String.join("\n", SettingsFile.lines(file));
+      final InputStream in = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
       final X509Certificate certificate =
           (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
       return Stream.ofNullable(certificate.getSubjectAlternativeNames())

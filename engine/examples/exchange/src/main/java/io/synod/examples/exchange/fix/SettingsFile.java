@@ -43,21 +43,27 @@ final class SettingsFile {
    */
   SettingsFile(final Path file) throws IOException {
     this.file = file;
-    final List<String> lines;
-    try {
-      lines = Files.readAllLines(file);
-    } catch (final CharacterCodingException e) {
-      throw new IllegalArgumentException(file + " is not UTF-8 text: save it as UTF-8", e);
-    }
+    final List<String> lines = lines(file);
     for (int i = 0; i < lines.size(); i++) {
       try {
-        // Files that were joined can have a byte order mark on any line.
-        read(i + 1, lines.get(i).replaceFirst("^[\\h\\uFEFF]+", "").trim());
+        read(i + 1, lines.get(i));
       } catch (final IllegalArgumentException | ConfigError e) {
         throw problem(i + 1, e.getMessage());
       }
     }
     sections.forEach(this::addSession);
+  }
+
+  /** Returns the trimmed lines of a text file. */
+  static List<String> lines(final Path file) throws IOException {
+    try {
+      // Files that were joined can have a byte order mark on any line.
+      return Files.readAllLines(file).stream()
+          .map(line -> line.replaceFirst("^[\\h\\uFEFF]+", "").trim())
+          .toList();
+    } catch (final CharacterCodingException e) {
+      throw new IllegalArgumentException(file + " is not UTF-8 text: save it as UTF-8", e);
+    }
   }
 
   private void read(final int number, final String line) throws ConfigError {

@@ -11,14 +11,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.client.ClientContext;
 import io.synod.examples.exchange.codec.Flag;
+import io.synod.net.tls.Pem;
 import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
 import java.util.List;
 import java.util.Set;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +55,18 @@ class GatewaySettingsTest {
 
     assertEquals(Flag.YES, options.cancelOnDisconnect());
     assertEquals(options(PLAIN), options);
+  }
+
+  @Test
+  void shouldReadAnIdentityThatHasAByteOrderMark() throws Exception {
+    // Any certificate will do, so the test takes one that the JDK trusts.
+    final TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+    factory.init((KeyStore) null);
+    final String pem =
+        Pem.text(((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers()[0]);
+    Files.writeString(directory.resolve("tls.crt"), "\uFEFF" + pem);
+
+    assertEquals(directory, options(PLAIN + "Identity=" + directory).identity());
   }
 
   @Test

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.synod.client.ClientContext;
 import io.synod.net.tls.Handshakes;
 import io.synod.net.tls.Identity;
+import io.synod.net.tls.Pem;
 import io.synod.net.tls.TlsContext;
 import io.synod.pki.TemporaryAuthority;
 import java.io.IOException;
@@ -168,6 +169,17 @@ class TlsContextTest {
     assertRefused("is not the key of", () -> conclude(ann));
     TemporaryAuthority.write(ann, "tls.crt", authority.certificate());
     assertRefused("URI:synod://cluster-ID/ROLE/NAME", () -> conclude(ann));
+  }
+
+  @Test
+  void shouldReadEveryCertificateOfJoinedFiles() throws Exception {
+    final String saved = "\uFEFF" + authority.certificate().replace("\n", "\r\n");
+    final Path file = directory.resolve("joined.crt");
+    Files.writeString(file, saved + saved + authority.certificate().indent(2));
+    assertEquals(3, Pem.certificates(file).size());
+
+    Files.write(file, Pem.certificates(file).get(0).getEncoded());
+    assertRefused("in PEM format", () -> Pem.certificates(file));
   }
 
   /** Uses an intermediate authority, and the key formats that older tools write. */

@@ -1,4 +1,4 @@
-package io.synod.net.protocol;
+package io.synod.net.text;
 
 import java.util.LinkedHashMap;
 import java.util.List;
