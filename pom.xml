@@ -58,6 +58,7 @@
     <commonmark.version>0.33.0</commonmark.version>
     <!-- Later versions of Error Prone and of the formatter do not run on Java 17. -->
     <error-prone.version>2.42.0</error-prone.version>
+    <fastcsv.version>4.1.0</fastcsv.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -411,6 +412,11 @@
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna-platform</artifactId>
         <version>${jna.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.knowm.xchart</groupId>

@@ -6,9 +6,8 @@ import io.synod.examples.exchange.codec.Side;
 import java.nio.file.Path;
 
 /**
- * Reads a LOBSTER order-book file, which has no header. Each row lists the levels from the best to
- * the worst, each as ask price, ask size, bid price and bid size. A level of size 0 is empty
- * regardless of its price.
+ * Reads a LOBSTER order-book file. Each row lists the levels from the best to the worst, each as
+ * ask price, ask size, bid price and bid size. A level of size 0 is empty regardless of its price.
  */
 final class LobsterDepths implements AutoCloseable {
   private static final int COLUMNS_PER_LEVEL = 4;
@@ -41,7 +40,8 @@ final class LobsterDepths implements AutoCloseable {
       start(columns);
     }
     if (columns != levels * COLUMNS_PER_LEVEL) {
-      throw rows.error("has " + columns + " columns, but line 1 has " + levels * COLUMNS_PER_LEVEL);
+      throw rows.error(
+          "has " + columns + " columns, but the first row has " + levels * COLUMNS_PER_LEVEL);
     }
     askLevels = readSide(Side.SELL, 1, askPrices, askSizes);
     bidLevels = readSide(Side.BUY, 3, bidPrices, bidSizes);

@@ -1,36 +1,60 @@
 package io.synod.bench.flow;
 
-import io.synod.cli.FileProblem;
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
 import io.synod.cli.UserException;
+import io.synod.net.text.TextFile;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.agrona.CloseHelper;
 
 /**
- * A strict reader for files of comma-separated numbers, without a header, quoting or empty lines.
- * Errors name the file, line and column.
+ * Reads a table of numbers from a CSV file, also after a spreadsheet has saved it. Blank rows and
+ * the titles above the first number are skipped. Errors name the file, line and column.
  */
 public final class CsvRows implements AutoCloseable {
-  /** The maximum length of a line in bytes. */
-  public static final int MAX_LINE_LENGTH = 1 << 16;
+  /** The maximum length of a row in characters. */
+  static final int MAX_ROW_LENGTH = 1 << 16;
 
-  private static final int MAX_COLUMNS = 1 << 12;
-  private static final Pattern SECONDS = Pattern.compile("[0-9]+(\\.[0-9]+)?");
   private static final int MAX_SHOWN_LENGTH = 40;
 
+  /** A table has at least four columns, so a single semicolon in a title does not match. */
+  private static final Pattern OTHER_SEPARATOR = Pattern.compile("([;\t])(?:.*?\\1){2}");
+
+  private static final Pattern PADDING = Pattern.compile("^\\h+|\\h+$");
+  private static final Pattern NUMBER = Pattern.compile("[-+]?[0-9][0-9.,]*");
+  private static final Pattern SECONDS = Pattern.compile("[0-9]+([.,][0-9]+)?");
+  private static final Pattern WHOLE = Pattern.compile("([-+]?[0-9]+)([.,]0+)?");
+
+  /** Such a number, as 1.000 or 34,200, has either a fraction or a thousands separator. */
+  private static final Pattern AMBIGUOUS = Pattern.compile("[-+]?[0-9]{1,3}[.,][0-9]{3}");
+
+  /** The columns that could change places without any value becoming invalid. */
+  private static final Map<String, String> OPPOSITES =
+      Map.of("price", "size", "size", "price", "ask", "bid", "bid", "ask");
+
+  private static final String PLAIN =
+      ": save the numbers without formatting, as LOBSTER writes them";
+
   private final Path file;
-  private final InputStream input;
-  private final byte[] chunk = new byte[1 << 16];
-  private final byte[] line = new byte[MAX_LINE_LENGTH];
-  private int chunkPosition;
-  private int chunkLength;
-  private String[] fields = {};
+  private final String separator;
+  private final Iterator<CsvRecord> records;
+  private final List<String> fields = new ArrayList<>();
+  private BufferedReader text;
+  private List<String> titles = List.of();
+  private long line;
   private int row;
 
   /**
@@ -41,49 +65,57 @@ public final class CsvRows implements AutoCloseable {
   public CsvRows(final Path file) {
     this.file = file;
     try {
-      if (Files.isDirectory(file)) {
-        throw new UserException("file=" + file + " is a directory");
-      }
-      input = Files.newInputStream(file);
-    } catch (final NoSuchFileException e) {
-      throw new UserException("file=" + file + " does not exist", e);
+      text = TextFile.open(file);
+      separator = separator(text);
     } catch (final IOException e) {
-      throw unreadable(e);
+      close();
+      throw new UserException(TextFile.problem(file, e), e);
     }
+    records =
+        CsvReader.builder()
+            .fieldSeparator(separator)
+            .trimWhitespacesAroundQuotes(true)
+            .allowExtraFields(true)
+            .allowMissingFields(true)
+            .maxBufferSize(MAX_ROW_LENGTH)
+            .ofCsvRecord(text)
+            .iterator();
   }
 
   /**
    * Reads the next row, and returns false at the end of the file.
    *
-   * @throws UserException if the file is empty, a line is empty or too long, or reading fails.
+   * @throws UserException if the file has no numbers, is malformed, or cannot be read.
    */
   public boolean next() {
-    final int length = readLine();
-    if (length < 0) {
-      if (row == 0) {
-        throw new UserException("file=" + file + " is empty");
+    while (readFields()) {
+      if (fields.isEmpty()) {
+        continue;
       }
-      return false;
+      if (row > 0 || fields.stream().anyMatch(NUMBER.asMatchPredicate())) {
+        row++;
+        return true;
+      }
+      titles = List.copyOf(fields);
     }
-    row++;
-    if (length == 0) {
-      throw error("is empty");
+    if (row == 0) {
+      final String problem =
+          titles.isEmpty()
+              ? " is empty"
+              : " has no row of numbers: separate the columns with commas, semicolons or tabs";
+      throw new UserException("file=" + file + problem);
     }
-    fields = new String(line, 0, length, StandardCharsets.US_ASCII).split(",", -1);
-    if (fields.length > MAX_COLUMNS) {
-      throw error("has more than " + MAX_COLUMNS + " columns");
-    }
-    return true;
+    return false;
   }
 
-  /** Returns the number of the current row, starting at 1. */
+  /** Returns the number of the current row, starting at 1. Skipped lines do not count. */
   public int row() {
     return row;
   }
 
-  /** Returns the number of columns in the current row. */
+  /** Returns the number of columns in the current row, without the empty ones at its end. */
   public int columns() {
-    return fields.length;
+    return fields.size();
   }
 
   /**
@@ -91,14 +123,22 @@ public final class CsvRows implements AutoCloseable {
    *
    * @param column the column, starting at 1.
    * @param name the column's name in error messages.
-   * @throws UserException if the field is not an integer or is too large.
+   * @throws UserException if the field is not an integer or is too large, or its title names
+   *     another column.
    */
   public long integer(final int column, final String name) {
-    final String field = fields[column - 1];
+    if (row == 1 && titles.size() == fields.size()) {
+      checkTitle(column, name);
+    }
+    final String field = fields.get(column - 1);
+    final Matcher whole = WHOLE.matcher(field);
+    if (!whole.matches() || (whole.group(2) != null && AMBIGUOUS.matcher(field).matches())) {
+      throw notPlain(column, name, "has a fraction or a thousands separator");
+    }
     try {
-      return Long.parseLong(field);
+      return Long.parseLong(whole.group(1));
     } catch (final NumberFormatException e) {
-      throw error(column, name, field.matches("-?[0-9]+") ? "is too large" : "is not a number");
+      throw error(column, name, "is too large");
     }
   }
 
@@ -110,12 +150,14 @@ public final class CsvRows implements AutoCloseable {
    * @throws UserException if the field is not such a number or is too large.
    */
   public long secondsAsNanos(final int column, final String name) {
-    final String field = fields[column - 1];
-    if (!SECONDS.matcher(field).matches()) {
-      throw error(column, name, "is not a number");
+    final String field = fields.get(column - 1);
+    final boolean isAsInLobster = separator.equals(",") && !field.contains(",");
+    if (!SECONDS.matcher(field).matches()
+        || (!isAsInLobster && AMBIGUOUS.matcher(field).matches())) {
+      throw notPlain(column, name, "may have a thousands separator or a sign");
     }
     try {
-      return new BigDecimal(field)
+      return new BigDecimal(field.replace(',', '.'))
           .movePointRight(9)
           .setScale(0, RoundingMode.DOWN)
           .longValueExact();
@@ -129,64 +171,80 @@ public final class CsvRows implements AutoCloseable {
    * 1.
    */
   public UserException error(final int column, final String name, final String problem) {
-    final String field = fields[column - 1].replaceAll("[^ -~]", "?");
-    final String shown =
-        field.length() > MAX_SHOWN_LENGTH ? field.substring(0, MAX_SHOWN_LENGTH) + "…" : field;
     return new UserException(
-        "file=%s line=%s column=%s (%s): '%s' %s"
-            .formatted(file, row, column, name, shown, problem));
+        "file=%s line=%s column=%s (%s): %s %s"
+            .formatted(file, line, column, name, quote(fields.get(column - 1)), problem));
   }
 
   /** Returns an exception that describes a problem with the current row. */
   public UserException error(final String problem) {
-    return new UserException("file=" + file + " line=" + row + ": " + problem);
+    return new UserException("file=" + file + " line=" + line + ": " + problem);
   }
 
   @Override
   public void close() {
+    CloseHelper.quietClose(text);
+  }
+
+  private static String separator(final BufferedReader text) throws IOException {
+    final char[] start = new char[MAX_ROW_LENGTH];
+    text.mark(start.length + 1);
+    final int length = Math.max(0, text.read(start));
+    text.reset();
+    final Matcher other = OTHER_SEPARATOR.matcher(new String(start, 0, length));
+    return other.find() ? other.group(1) : ",";
+  }
+
+  private boolean readFields() {
     try {
-      input.close();
-    } catch (final IOException e) {
-      throw unreadable(e);
-    }
-  }
-
-  /** Reads a line and returns its length without the terminator, or -1 at the end of the file. */
-  private int readLine() {
-    int length = 0;
-    while (true) {
-      if (chunkPosition == chunkLength && !fill()) {
-        return length == 0 ? -1 : withoutReturn(length);
+      if (!records.hasNext()) {
+        return false;
       }
-      final byte next = chunk[chunkPosition++];
-      if (next == '\n') {
-        return withoutReturn(length);
-      }
-      if (length == MAX_LINE_LENGTH) {
-        row++;
-        throw error("is longer than " + MAX_LINE_LENGTH + " bytes; is this a file of numbers?");
-      }
-      line[length++] = next;
+    } catch (final UncheckedIOException e) {
+      throw new UserException(TextFile.problem(file, e.getCause()), e);
+    } catch (final CsvParseException e) {
+      throw new UserException(
+          "file=%s is not a CSV file after line %s: look for a stray quote or an endless line"
+              .formatted(file, line),
+          e);
     }
-  }
-
-  private int withoutReturn(final int length) {
-    return length > 0 && line[length - 1] == '\r' ? length - 1 : length;
-  }
-
-  private boolean fill() {
-    try {
-      chunkPosition = 0;
-      chunkLength = Math.max(0, input.read(chunk));
-      return chunkLength > 0;
-    } catch (final IOException e) {
-      throw unreadable(e);
+    final CsvRecord record = records.next();
+    line = record.getStartingLineNumber();
+    fields.clear();
+    record.getFields().forEach(field -> fields.add(PADDING.matcher(field).replaceAll("")));
+    while (!fields.isEmpty() && fields.get(fields.size() - 1).isEmpty()) {
+      fields.remove(fields.size() - 1);
     }
+    return true;
   }
 
-  private UserException unreadable(final IOException cause) {
+  private void checkTitle(final int column, final String name) {
+    final String title = titles.get(column - 1);
+    final String words = title.toLowerCase(Locale.ROOT);
+    OPPOSITES.forEach(
+        (word, opposite) -> {
+          if (name.contains(word) && words.contains(opposite) && !words.contains(word)) {
+            throw error(
+                column,
+                name,
+                "is under the title " + quote(title) + ": keep LOBSTER's order of columns");
+          }
+        });
+  }
 
-    return new UserException(
-        "file=" + file + " cannot be read: " + FileProblem.describe(cause), cause);
+  private UserException notPlain(final int column, final String name, final String ifFormatted) {
+    final String field = fields.get(column - 1);
+    if (field.matches("[-+]?[0-9][0-9.,]*[eE][-+]?[0-9]+")) {
+      return error(column, name, "has an exponent, so it may have lost digits" + PLAIN);
+    }
+    final boolean isFormatted = field.matches("[-+]?[0-9][0-9.,'\\h]*");
+    return error(column, name, (isFormatted ? ifFormatted : "is not a number") + PLAIN);
+  }
+
+  private static String quote(final String field) {
+    final String shown = field.replaceAll("[^ -~]", "?");
+    return "'"
+        + (shown.length() > MAX_SHOWN_LENGTH ? shown.substring(0, MAX_SHOWN_LENGTH) + "…" : shown)
+        + "'";
   }
 }

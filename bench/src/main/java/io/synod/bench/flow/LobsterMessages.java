@@ -4,9 +4,9 @@ import io.synod.cli.UserException;
 import java.nio.file.Path;
 
 /**
- * Reads a LOBSTER message file, whose rows are the events of an exchange's book. The file has no
- * header. The columns are the time in seconds after midnight, the type, the order id, the size, the
- * price in dollars times 10,000, and the side of the resting order (1 for buy, -1 for sell).
+ * Reads a LOBSTER message file, whose rows are the events of an exchange's book. The columns are
+ * the time in seconds after midnight, the type, the order id, the size, the price in dollars times
+ * 10,000, and the side of the resting order (1 for buy, -1 for sell).
  */
 public final class LobsterMessages implements AutoCloseable {
   /** A new limit order was added to the book. */

@@ -202,7 +202,7 @@ class BookCheckTest {
     assertRefused("line=1: has 6 columns, but an order-book file", messages, messages);
     assertRefused("line=1: has 4 columns, not the 6", List.of(row), List.of(row));
     assertRefused(
-        "line=2: has 8 columns, but line 1 has 4", messages, List.of(row, row + ",0,0,0,0"));
+        "line=2: has 8 columns, but the first row has 4", messages, List.of(row, row + ",0,0,0,0"));
     assertRefused("line=1 column=2 (ask size): 'x' is not", messages, List.of("1000000,x,1,1"));
     assertRefused("line=1 column=4 (bid size): '-1' is less", messages, List.of("10,1,1,-1"));
     assertRefused("column=1 (ask price): '0' is less than 1", messages, List.of("0,1,1,1"));

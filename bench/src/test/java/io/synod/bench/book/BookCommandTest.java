@@ -44,7 +44,7 @@ class BookCommandTest {
 
     assertEquals(1, run("check", "--messages", missing, "--book", missing));
 
-    assertEquals("synod: file=" + missing + " does not exist", err.toString().strip());
+    assertEquals("synod: there is no such file: " + missing, err.toString().strip());
     assertEquals("", out.toString());
   }
 

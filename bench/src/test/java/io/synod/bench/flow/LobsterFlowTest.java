@@ -10,8 +10,11 @@ import io.synod.examples.exchange.codec.ExecType;
 import io.synod.examples.exchange.codec.Side;
 import io.synod.examples.exchange.engine.Book;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,8 +91,18 @@ class LobsterFlowTest {
   void shouldSayWhatIsWrongWhenTheFileCannotBeUsed() throws IOException {
     assertFails("", "is empty");
     assertFails("34200.1,5,0,10,5853350,1\n", "adds no order");
+    assertFails("Time,Type,OrderID,Size,Price,Direction\n", "has no row of numbers");
+    assertFails("1.1 1 11 100 5853300 1\n", "separate the columns with");
     assertFails(
-        "Time,Type,OrderID,Size,Price,Direction\n", "line=1 column=1 (time): 'Time' is not");
+        "Time,Type,ID,Price,Size,Side\n1,1,1,5,3,1",
+        "column=4 (size): '5' is under the title 'Price'");
+    assertFails(
+        "1,1,1,5,3,1\nTime,Type,ID,Size,Price,Side", "line=2 column=1 (time): 'Time' is not");
+    assertFails("1,1,1,5,585.33,1", "'585.33' has a fraction or a thousands separator");
+    assertFails("1;1;1;1.000;3;1", "'1.000' has a fraction or a thousands separator");
+    assertFails("1,1,1,5,5.85E+06,1", "'5.85E+06' has an exponent");
+    assertFails("34.200;1;1;5;3;1", "'34.200' may have a thousands separator");
+    assertFails("\"34,200\",1,1,5,3,1", "'34,200' may have a thousands separator");
     assertFails("1.1,1,11,100,5853300,1\n1.1,1,11,100\n", "line=2: has 4 columns, not the 6");
     assertFails("1.1,8,11,100,5853300,1\n", "line=1 column=2 (type): '8' is not between 1 and 7");
     assertFails("1.1,1,0,100,5853300,1\n", "column=3 (order id): '0' is less than 1");
@@ -101,10 +114,9 @@ class LobsterFlowTest {
     assertFails("1.1,1,1,-,3,1\n", "column=4 (size): '-' is not a number");
     assertFails("1.1,1,99999999999999999999,5,3,1\n", "column=3 (order id)");
     assertFails("1.1.1,1,1,5,3,1\n", "column=1 (time)");
-    assertFails("1.1,1,1,5,3,1\n\n1.1,1,1,5,3,1\n", "line=2: is empty");
+    assertFails("1.1,1,1,5,3,1\n\n1.1,1,1,5,3\n", "line=3: has 5 columns");
     assertFails("1.1,1,1,5,999999999999999999,1\n", "line=1: price=999999999999999999");
-    assertFails("x".repeat(CsvRows.MAX_LINE_LENGTH + 1), "line=1: is longer than");
-    assertFails(",".repeat(5000) + "\n", "line=1: has more than 4096 columns");
+    assertFails("x".repeat(2 * CsvRows.MAX_ROW_LENGTH), "is not a CSV file");
     assertFails("1.1,1,\u0007,5,3,1\n", "'?' is not a number");
   }
 
@@ -113,7 +125,7 @@ class LobsterFlowTest {
     final Path missing = directory.resolve("none.csv");
     final UserException error =
         assertThrows(UserException.class, () -> new LobsterFlow(missing, 1, 1, true));
-    assertEquals("file=" + missing + " does not exist", error.getMessage());
+    assertEquals("there is no such file: " + missing, error.getMessage());
     assertThrows(UserException.class, () -> new LobsterFlow(directory, 1, 1, true));
   }
 
@@ -133,6 +145,49 @@ class LobsterFlowTest {
       assertFalse(messages.isBuy());
       assertFalse(messages.next());
     }
+  }
+
+  @Test
+  void shouldReadAFileAsSpreadsheetsSaveIt() throws IOException {
+    final List<String> expected = read(MESSAGES);
+    for (final String saved :
+        List.of(
+            "\uFEFF" + MESSAGES,
+            "\n" + MESSAGES.replace("\n", "\r\n\r\n") + ",,,,,\r\n",
+            "AAPL; 21 June\n\nTime,Type,Order ID,Size,Price,Direction\n" + MESSAGES,
+            MESSAGES.replaceAll("[^,\n]+", "\"$0\"").replace(",", ", "),
+            MESSAGES.replace(",", " ,\u00a0").replace("\n", " ,,\n"),
+            MESSAGES.replace(',', '\t'),
+            MESSAGES.replace(',', ';').replace('.', ','),
+            MESSAGES.replaceAll(",-?\\d+", "$0.0"))) {
+      assertEquals(expected, read(saved), saved);
+    }
+  }
+
+  @Test
+  void shouldNameTheEncodingThatItNeeds() throws IOException {
+    final Path file = Files.writeString(file(""), MESSAGES, StandardCharsets.UTF_16);
+    final UserException error = assertThrows(UserException.class, () -> new LobsterMessages(file));
+    assertEquals(file + " is not UTF-8 text: save it as UTF-8", error.getMessage());
+  }
+
+  private List<String> read(final String content) throws IOException {
+    final List<String> rows = new ArrayList<>();
+    try (LobsterMessages each = new LobsterMessages(file(content))) {
+      while (each.next()) {
+        rows.add(
+            each.row()
+                + " "
+                + List.of(
+                    each.timeNs(),
+                    each.type(),
+                    each.orderId(),
+                    each.size(),
+                    each.price(),
+                    each.isBuy()));
+      }
+    }
+    return rows;
   }
 
   private void assertFails(final String content, final String part) throws IOException {
