@@ -86,7 +86,12 @@ function markBook(problem, symbol) {
 
 async function poll() {
   try {
-    const state = await get('state');
+    const [state, current] = await Promise.all([get('state'), get('token')]);
+    if (current.token !== token) {
+      // Another demo has started on this port.
+      location.reload();
+      return;
+    }
     renderFailover(state.failover);
     renderBook(state.book);
   } catch {
@@ -115,7 +120,6 @@ steps.setAttribute('aria-live', 'polite');
 error.setAttribute('role', 'alert');
 byId('summary').after(side);
 setToken('read', token);
-setToken('admin', token);
 poll();
 const route = (id) => new URL(`demo/node/${id}/`, location.href).href;
 start([1, 2, 3].map(route), route);

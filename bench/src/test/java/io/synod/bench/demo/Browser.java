@@ -3,6 +3,7 @@ package io.synod.bench.demo;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.synod.bench.load.Await;
+import io.synod.bench.process.Shell;
 import io.synod.cli.UserException;
 import java.io.File;
 import java.io.IOException;
@@ -31,7 +32,13 @@ final class Browser implements AutoCloseable {
 
   final ChromeDriver driver;
 
+  /** Starts a browser that accepts any certificate. */
   Browser(final String... arguments) {
+    this(Map.of(), true, arguments);
+  }
+
+  private Browser(
+      final Map<String, String> environment, final boolean acceptsAll, final String... arguments) {
     final ChromeOptions options = new ChromeOptions().setBinary(program("chromium"));
     // The sandbox does not work as root or in most containers. The browser only visits loopback.
     options.addArguments(
@@ -41,7 +48,7 @@ final class Browser implements AutoCloseable {
         "--disable-dev-shm-usage",
         "--no-proxy-server");
     options.addArguments(arguments);
-    options.setAcceptInsecureCerts(true);
+    options.setAcceptInsecureCerts(acceptsAll);
     final LoggingPreferences logs = new LoggingPreferences();
     logs.enable(LogType.BROWSER, Level.WARNING);
     options.setCapability("goog:loggingPrefs", logs);
@@ -49,8 +56,20 @@ final class Browser implements AutoCloseable {
         new ChromeDriver(
             new ChromeDriverService.Builder()
                 .usingDriverExecutable(program("chromedriver"))
+                .withEnvironment(environment)
                 .build(),
             options);
+  }
+
+  /** Starts a browser that checks certificates, and whose user has imported one authority. */
+  static Browser trusting(final Path authority, final Path home) throws InterruptedException {
+    Shell.run(
+        "mkdir -p \"$2\"; \"$1\" -d \"sql:$2\" -N --empty-password; \"$1\" -d \"sql:$2\" -A -t C,, -n synod -i \"$3\"",
+        program("certutil"),
+        home.resolve(".pki/nssdb"),
+        authority);
+    return new Browser(
+        Map.of("HOME", home.toString()), false, "--host-resolver-rules=MAP other 127.0.0.1");
   }
 
   /** Sets the size of the current tab in CSS pixels, and its preferred colour scheme. */

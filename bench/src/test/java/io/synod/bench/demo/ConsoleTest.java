@@ -115,7 +115,8 @@ class ConsoleTest {
       // The action must reach the member of the row, and not the node that relays it.
       final int follower = leader(browser) == 2 ? 3 : 2;
       browser.click("#member-" + follower + " .transfer");
-      browser.submit("#admin-token", token);
+      assertEquals("", browser.text("#action-token-field"), "the sign-in has given the token");
+      browser.click("#action-confirm");
       browser.await("#toast", "Node " + follower + " is now the leader");
       browser.click("#member-" + (5 - follower) + " .snapshot");
       browser.click("#action-confirm");
@@ -124,6 +125,24 @@ class ConsoleTest {
       checkRepeatedWarnings(browser);
       checkArchive(browser, cluster);
       checkWaitingNode(browser, cluster);
+    }
+  }
+
+  @Test
+  void shouldFollowTheNextDemoInTheSameTab() throws Exception {
+    try (Browser browser = new Browser()) {
+      for (int run = 0; run < 2; run++) {
+        try (ChildProcess demo =
+            startDemo(List.of(), "--rate=100", "--set=idle.strategy=back-off")) {
+          if (run == 0) {
+            browser.driver.get(awaitAddress(demo));
+          }
+          browser.await("#verdict", "leads");
+          demo.terminate();
+          demo.awaitEnd(60);
+          browser.await("#verdict", "No connection");
+        }
+      }
     }
   }
 
@@ -194,12 +213,22 @@ class ConsoleTest {
     browser.submit("#read-token", READ_TOKEN);
     browser.await("#verdict", "Healthy.*\\s+Node \\d leads, and the cluster tolerates 1 failure");
 
-    // A token must also be accepted if the answers take longer than a round of polls.
+    browser.click("#forget");
+    browser.await("#verdict", "Token required");
+    browser.submit("#read-token", READ_TOKEN);
+    browser.await("#verdict", "leads");
+    assertEquals(
+        0L,
+        browser.driver.executeScript("return document.querySelectorAll('.period.down').length"));
+
+    // A token must also be judged if the answers take longer than a round of polls.
     browser.click("#forget");
     browser.await("#verdict", "Token required");
     browser.driver.executeScript(
         "const direct = fetch; window.fetch = (...all) =>"
             + " new Promise(go => setTimeout(go, 1000)).then(() => direct(...all))");
+    browser.submit("#read-token", "wrong");
+    browser.await("#sign-in-error", "rejected");
     browser.submit("#read-token", READ_TOKEN);
     browser.await("#verdict", "leads");
   }

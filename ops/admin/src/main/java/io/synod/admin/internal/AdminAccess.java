@@ -157,10 +157,13 @@ final class AdminAccess {
 
   /** Returns true if a request has a certificate or a valid token. Without TLS it may need none. */
   boolean hasCredential(final Request request) {
-    final String authorization = request.getHeaders().get(HttpHeader.AUTHORIZATION);
     return party(request) != null
-        || isToken(authorization, settings.adminToken())
-        || isToken(authorization, settings.readToken());
+        || hasAdminToken(request)
+        || isToken(request.getHeaders().get(HttpHeader.AUTHORIZATION), settings.readToken());
+  }
+
+  boolean hasAdminToken(final Request request) {
+    return isToken(request.getHeaders().get(HttpHeader.AUTHORIZATION), settings.adminToken());
   }
 
   private String remedy(final Access access) {

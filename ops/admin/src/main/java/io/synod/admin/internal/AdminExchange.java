@@ -31,6 +31,7 @@ public final class AdminExchange {
   private final ConnectionBudget budget;
   private final AdminSource node;
   private final Routes.Route route;
+  private final boolean hasAdminToken;
   private JsonFields body;
 
   AdminExchange(
@@ -39,13 +40,15 @@ public final class AdminExchange {
       final Callback done,
       final ConnectionBudget budget,
       final AdminSource node,
-      final Routes.Route route) {
+      final Routes.Route route,
+      final boolean hasAdminToken) {
     this.request = request;
     this.response = response;
     this.done = done;
     this.budget = budget;
     this.node = node;
     this.route = route;
+    this.hasAdminToken = hasAdminToken;
   }
 
   /** Returns the node. It is null while the node starts, which only a public route can see. */
@@ -61,6 +64,10 @@ public final class AdminExchange {
   /** Returns the Authorization header, or null if there is none. */
   String authorization() {
     return request.getHeaders().get(HttpHeader.AUTHORIZATION);
+  }
+
+  boolean hasAdminToken() {
+    return hasAdminToken;
   }
 
   /** Returns the query string, or null if there is none. */

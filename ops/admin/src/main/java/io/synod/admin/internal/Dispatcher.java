@@ -73,7 +73,9 @@ final class Dispatcher extends Handler.Abstract {
     // Load balancers probe with HEAD. Jetty omits the body of the response.
     final boolean isHeadProbe = request.getMethod().equals("HEAD") && PROBES.contains(path);
     final Routes.Route route = routes.find(isHeadProbe ? "GET" : request.getMethod(), path);
-    final AdminExchange exchange = new AdminExchange(request, response, done, budget, node, route);
+    final AdminExchange exchange =
+        new AdminExchange(
+            request, response, done, budget, node, route, access.hasAdminToken(request));
     CrossSitePolicy.protect(response.getHeaders());
     try {
       final CrossSitePolicy.Origin origin = access.share(request, node, response.getHeaders());

@@ -60,7 +60,12 @@ final class NodeRoutes {
   }
 
   private static void status(final AdminExchange exchange) {
-    exchange.sendJson(OK_200, json -> StatusJson.status(json, exchange.node()));
+    exchange.sendJson(
+        OK_200,
+        json -> {
+          StatusJson.status(json, exchange.node());
+          json.name("isAdminToken").value(exchange.hasAdminToken());
+        });
   }
 
   private static void latency(final AdminExchange exchange) {

@@ -429,6 +429,7 @@ components:
         notReadyReason: {type: string}
         stale: {$ref: "#/components/schemas/Stale"}
         startedMs: {$ref: "#/components/schemas/TimeMs"}
+        isAdminToken: {type: boolean, description: Whether the token of this request is the node's admin token.}
     Event:
       type: object
       required: [number, timeMs, level, kind, message]

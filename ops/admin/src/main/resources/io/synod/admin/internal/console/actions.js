@@ -1,4 +1,5 @@
 // The admin actions. Each asks for confirmation, and for the admin token unless the tab has it.
+// If the node has no admin token, the dialog shows the equivalent command.
 import {ApiError, request, setToken, tokens} from './api.js';
 import {byId, setText} from './dom.js';
 import {integer, sentence} from './format.js';
@@ -31,20 +32,45 @@ function describe(error) {
       sentence(error.message);
 }
 
+/** Returns the admin token if the tab has it, which may be the token of the sign-in. */
+const adminToken = ({target}) => tokens.admin ?? (target.status.isAdminToken ? tokens.read : null);
+
+const lacksAdminToken = ({target}) => target.status.settings['admin.token.file'] === '';
+
+const shellWord = (word) => (/^[\w.:=/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+function showCommand({target, command}) {
+  const {'tls.certificate.file': certificate, 'http.port': port} = target.status.settings;
+  const words = ['synod', ...command, target.address];
+  if (port !== 'auto') {
+    words.push(`--http-port=${port}`);
+  }
+  if (certificate) {
+    words.push('--identity=cluster/operator');
+  }
+  setText(byId('action-command'), words.map(shellWord).join(' '));
+  setText(byId('action-command-note'), certificate ?
+      'Name your copy of the operator\'s directory from synod init.' :
+      'Without TLS, the node accepts this command only from a loopback address.');
+}
+
 function showState(action, isBusy, error = '') {
-  const needsToken = tokens.admin === null;
+  const isPossible = !lacksAdminToken(action);
+  const needsToken = isPossible && adminToken(action) === null;
+  byId('action-alternative').hidden = isPossible;
+  byId('action-confirm').hidden = !isPossible;
   byId('action-token-field').hidden = !needsToken;
   byId('admin-token').required = needsToken;
   byId('action-confirm').disabled = isBusy;
   setText(byId('action-confirm'), isBusy ? 'Working…' : action.verb);
-  setText(byId('action-cancel'), isBusy ? 'Close' : 'Cancel');
+  setText(byId('action-cancel'), isBusy || !isPossible ? 'Close' : 'Cancel');
   setText(byId('action-error'), error);
 }
 
 async function perform(action) {
   const dialog = byId('action');
   const isShown = () => dialog.open && current === action;
-  const token = tokens.admin ?? byId('admin-token').value.trim();
+  const token = adminToken(action) ?? byId('admin-token').value.trim();
   showState(action, true);
   try {
     const result = await action.run((member, path, body) =>
@@ -72,6 +98,7 @@ function ask(action) {
   current = action;
   setText(byId('action-title'), action.title);
   setText(byId('action-text'), action.text);
+  showCommand(action);
   showState(action, false);
   dialog.onclose = () => (byId('admin-token').value = '');
   byId('action-cancel').onclick = () => dialog.close();
@@ -87,6 +114,8 @@ export function transferLeadership(cluster, member) {
     title: `Make node ${member.id} the leader?`,
     text: 'The leader finishes its in-flight commands and steps down. Clients wait briefly, and no command is lost.',
     verb: 'Transfer leadership',
+    target: cluster.leader ?? cluster.reference,
+    command: ['leader', 'transfer', `--to=${member.id}`],
     async run(post) {
       if (!cluster.leader) {
         throw new ApiError(503, 'no leader answers this browser; try again after the election');
@@ -102,6 +131,8 @@ export function takeSnapshot(cluster, member) {
     title: `Take a snapshot on node ${member.id}?`,
     text: 'The node applies no commands while it saves its state, and catches up afterwards.',
     verb: 'Take snapshot',
+    target: member,
+    command: ['snapshot', 'take'],
     async run(post) {
       let response;
       do {

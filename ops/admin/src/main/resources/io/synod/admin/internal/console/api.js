@@ -57,5 +57,14 @@ export async function request(method, url, token, timeoutMs, json) {
 
 /** Reads a resource of the admin API whose root is `base`. */
 export async function read(base, path) {
-  return (await request('GET', `${base}v1/${path}`, tokens.read, READ_TIMEOUT_MS)).body;
+  const token = tokens.read;
+  try {
+    return (await request('GET', `${base}v1/${path}`, token, READ_TIMEOUT_MS)).body;
+  } catch (error) {
+    // On a slow link, the refusal of a former token must not count against the new one.
+    if (error.status === 401 && token !== tokens.read) {
+      return read(base, path);
+    }
+    throw error;
+  }
 }

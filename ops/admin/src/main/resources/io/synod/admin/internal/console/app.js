@@ -33,8 +33,10 @@ function renderSummary(cluster) {
 function render(cluster) {
   renderSummary(cluster);
   byId('forget').hidden = tokens.read === null && tokens.admin === null;
-  byId('sign-in').hidden = !cluster.needsToken;
-  byId('panels').hidden = cluster.needsToken || cluster.configuration === null;
+  byId('panels').hidden = cluster.needsToken || !cluster.members.some((member) => member.status || member.error);
+  // The form stays while the nodes check a token, so that it keeps the focus.
+  byId('sign-in').hidden = !cluster.needsToken && (byId('sign-in').hidden || !byId('panels').hidden);
+  setText(byId('sign-in-error'), cluster.needsToken && tokens.read !== null ? 'The nodes rejected this token.' : '');
   if (!byId('panels').hidden) {
     const toMs = cluster.samples.at(-1)?.timeMs ?? Date.now();
     const range = [toMs - view.rangeMs, toMs];
@@ -69,24 +71,20 @@ function bindControls(cluster) {
     view.filter = filter;
     render(cluster);
   });
-  byId('forget').addEventListener('click', async () => {
-    setToken('read', null);
+  const useToken = async (token) => {
+    setToken('read', token);
     setToken('admin', null);
+    // Another token may belong to another cluster at the same addresses.
+    cluster.forget();
+    render(cluster);
     await cluster.poll();
     render(cluster);
-  });
-  byId('sign-in').addEventListener('submit', async (event) => {
+  };
+  byId('forget').addEventListener('click', () => useToken(null));
+  byId('sign-in').addEventListener('submit', (event) => {
     event.preventDefault();
-    setText(byId('sign-in-error'), '');
-    setToken('read', byId('read-token').value.trim());
+    useToken(byId('read-token').value.trim());
     byId('read-token').value = '';
-    cluster.onNewToken();
-    await cluster.poll();
-    if (cluster.needsToken) {
-      setToken('read', null);
-      setText(byId('sign-in-error'), 'The nodes rejected this token.');
-    }
-    render(cluster);
   });
 }
 

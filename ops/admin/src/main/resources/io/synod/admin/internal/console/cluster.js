@@ -64,6 +64,8 @@ class Member {
   error = null;
   /** The member's status according to a peer that has probed it, or null. */
   probed = null;
+  /** The highest instance that an earlier process at this address had applied. */
+  formerInstance = 0;
   lastEvent = 0;
   isPolling = false;
 
@@ -122,6 +124,8 @@ export class Cluster {
 
   #seeds;
   #route;
+  /** The number of the newest configuration. A lagging member may still report an older one. */
+  #number = 0;
   #membersDueMs = 0;
   #membersTurn = 0;
   /** The #state at the last probe. */
@@ -184,13 +188,12 @@ export class Cluster {
     return this.answering.length === 0 && errors.some((error) => error?.status === 401);
   }
 
-  /** Forgets the refusals of the former token, which would count against a new one on a slow link. */
-  onNewToken() {
-    for (const each of [this, ...this.members]) {
-      if (each.error?.status === 401) {
-        each.error = null;
-      }
-    }
+  /** Forgets all answers and the history, and keeps only the ways to the members. */
+  forget() {
+    this.members = this.members.map(({id, role, address, bases}) => Object.assign(new Member(id), {role, address, bases}));
+    Object.assign(this, {samples: [], events: [], latencies: [], latency: null, error: null});
+    this.#number = this.#membersDueMs = this.#latencyAfterMs = 0;
+    this.#judged = null;
   }
 
   /** Polls every member once, and adds a sample after all have answered or the time is up. */
@@ -206,7 +209,7 @@ export class Cluster {
   async #readMembers() {
     const state = this.#state;
     const isChanged = this.answering.length > 0 && (state !== this.#judged ||
-        this.answering.some((each) => each.metric('configuration') > this.configuration.number));
+        this.answering.some((each) => each.metric('configuration') > this.#number));
     if (this.#isReadingMembers || (Date.now() < this.#membersDueMs && !isChanged)) {
       return;
     }
@@ -231,10 +234,12 @@ export class Cluster {
   }
 
   #adopt(configuration) {
-    const known = this.configuration;
-    if (known?.clusterId === configuration.clusterId && known.number > configuration.number) {
+    if (this.configuration?.clusterId !== configuration.clusterId) {
+      this.forget();
+    } else if (this.#number > configuration.number) {
       return;
     }
+    this.#number = configuration.number;
     const isAtMember = Object.values(configuration.adminApis).includes(location.host);
     this.members = configuration.members.map(({id, role, address}) => {
       const member = this.members.find((each) => each.id === id) ?? new Member(id);
@@ -297,8 +302,14 @@ export class Cluster {
         {metrics: before.metrics, seconds: (nowMs - member.seenMs) / 1000} : null;
     if (isRestarted) {
       member.lastEvent = 0;
+      member.formerInstance = Math.max(member.formerInstance, member.metric('applied_instance'));
     }
     Object.assign(member, {status, seenMs: nowMs, error: null, probed: null});
+    // A leader has every chosen instance, so this is a new cluster that has the id of the former one.
+    if (status.ready && member.metric('leader_id') === member.id && this.members.includes(member) &&
+        Math.max(member.metric('last_instance'), member.metric('chosen_instance')) < member.formerInstance) {
+      this.forget();
+    }
   }
 
   #onFailure(member, error) {
@@ -323,6 +334,9 @@ export class Cluster {
   }
 
   #addEvents(member, events) {
+    if (!this.members.includes(member)) {
+      return;
+    }
     const added = events.map((event) => ({...event, nodeId: member.id})).reverse();
     // A busy host pauses all the time, and its pauses must not displace the rarer events.
     const counts = {pauses: 0, others: 0};
@@ -351,7 +365,8 @@ export class Cluster {
         return 'unready';
       }
       if (!member.isAnswering && !member.probed) {
-        return member.error ? 'down' : undefined;
+        // A node that refuses the token is running, but its state is unknown.
+        return member.error && member.error.status !== 401 ? 'down' : undefined;
       }
       if (member.isAnswering && !member.status.ready) {
         return 'unready';

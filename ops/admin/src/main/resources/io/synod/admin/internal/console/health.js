@@ -25,6 +25,9 @@ export function healthOf(member) {
         health('warn', 'Not ready', false, problem || 'it is catching up', remark) :
         health('muted', 'Up', true, remark);
   }
+  if (member.error?.status === 401) {
+    return health('warn', 'Refusing the token', false, 'give every node the same tokens');
+  }
   if (member.status === null && member.error === null) {
     return health('muted', 'Connecting', false);
   }
@@ -61,6 +64,10 @@ export function verdictOf(cluster) {
       .map(sentence);
   if (cluster.leaderId < 0 || !cluster.answering.some((member) => member.status.ready)) {
     return {tone: 'bad', title: 'Unavailable', detail: ['No node reports a leader with a quorum.', ...problems].join(' ')};
+  }
+  // The others name a leader that has failed until they have elected its successor.
+  if (broken.some((member) => member.id === cluster.leaderId && healthOf(member).tone === 'bad')) {
+    return {tone: 'warn', title: 'Degraded', detail: [...problems, `Node ${cluster.leaderId} was the leader.`].join(' ')};
   }
   const {health} = cluster;
   const tolerance = health?.tolerance > 0 ? `tolerates ${plural(health.tolerance, 'failure')}` : 'cannot tolerate a failure';

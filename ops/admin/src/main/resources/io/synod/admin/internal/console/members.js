@@ -43,13 +43,14 @@ function createRow(cluster, member) {
 }
 
 function roleOf(cluster, member) {
-  if (member.id === cluster.leaderId) {
+  const isSeen = member.isAnswering || member.probed;
+  if (member.id === cluster.leaderId && isSeen) {
     return 'leader';
   }
   if (member.role !== 'server') {
     return member.role;
   }
-  return member.isAnswering || member.probed ? 'follower' : 'unknown';
+  return isSeen ? 'follower' : 'unknown';
 }
 
 /** The nodes answer at different times, so the difference between two answers is not a lag. */
