@@ -34,9 +34,10 @@ public final class CsvRows implements AutoCloseable {
   private static final Pattern OTHER_SEPARATOR = Pattern.compile("([;\t])(?:.*?\\1){2}");
 
   private static final Pattern PADDING = Pattern.compile("^\\h+|\\h+$");
-  private static final Pattern NUMBER = Pattern.compile("[-+]?[0-9][0-9.,]*");
-  private static final Pattern SECONDS = Pattern.compile("[0-9]+([.,][0-9]+)?");
-  private static final Pattern WHOLE = Pattern.compile("([-+]?[0-9]+)([.,]0+)?");
+  private static final Pattern NUMBER =
+      Pattern.compile("[-+]?[0-9]+([.,][0-9]+)?([eE][-+]?[0-9]{1,2})?");
+  private static final Pattern GROUPED =
+      Pattern.compile("[-+]?[0-9]{1,3}([.,'\\h][0-9]{3}){1,6}([.,][0-9]+)?");
 
   /** Such a number, as 1.000 or 34,200, has either a fraction or a thousands separator. */
   private static final Pattern AMBIGUOUS = Pattern.compile("[-+]?[0-9]{1,3}[.,][0-9]{3}");
@@ -92,7 +93,8 @@ public final class CsvRows implements AutoCloseable {
       if (fields.isEmpty()) {
         continue;
       }
-      if (row > 0 || fields.stream().anyMatch(NUMBER.asMatchPredicate())) {
+      if (row > 0
+          || fields.stream().anyMatch(NUMBER.asMatchPredicate().or(GROUPED.asMatchPredicate()))) {
         row++;
         return true;
       }
@@ -130,14 +132,13 @@ public final class CsvRows implements AutoCloseable {
     if (row == 1 && titles.size() == fields.size()) {
       checkTitle(column, name);
     }
-    final String field = fields.get(column - 1);
-    final Matcher whole = WHOLE.matcher(field);
-    if (!whole.matches() || (whole.group(2) != null && AMBIGUOUS.matcher(field).matches())) {
-      throw notPlain(column, name, "has a fraction or a thousands separator");
+    final BigDecimal number = number(column, name, false);
+    if (number.scale() > 0 && number.stripTrailingZeros().scale() > 0) {
+      throw error(column, name, "is not a whole number" + PLAIN);
     }
     try {
-      return Long.parseLong(whole.group(1));
-    } catch (final NumberFormatException e) {
+      return number.longValueExact();
+    } catch (final ArithmeticException e) {
       throw error(column, name, "is too large");
     }
   }
@@ -150,17 +151,12 @@ public final class CsvRows implements AutoCloseable {
    * @throws UserException if the field is not such a number or is too large.
    */
   public long secondsAsNanos(final int column, final String name) {
-    final String field = fields.get(column - 1);
-    final boolean isAsInLobster = separator.equals(",") && !field.contains(",");
-    if (!SECONDS.matcher(field).matches()
-        || (!isAsInLobster && AMBIGUOUS.matcher(field).matches())) {
-      throw notPlain(column, name, "may have a thousands separator or a sign");
+    final BigDecimal number = number(column, name, separator.equals(","));
+    if (number.signum() < 0) {
+      throw error(column, name, "is less than 0");
     }
     try {
-      return new BigDecimal(field.replace(',', '.'))
-          .movePointRight(9)
-          .setScale(0, RoundingMode.DOWN)
-          .longValueExact();
+      return number.movePointRight(9).setScale(0, RoundingMode.DOWN).longValueExact();
     } catch (final ArithmeticException e) {
       throw error(column, name, "is too large");
     }
@@ -232,13 +228,24 @@ public final class CsvRows implements AutoCloseable {
         });
   }
 
-  private UserException notPlain(final int column, final String name, final String ifFormatted) {
+  /** If {@code hasDecimalPoint} is true, a point is known not to separate thousands. */
+  private BigDecimal number(final int column, final String name, final boolean hasDecimalPoint) {
     final String field = fields.get(column - 1);
-    if (field.matches("[-+]?[0-9][0-9.,]*[eE][-+]?[0-9]+")) {
-      return error(column, name, "has an exponent, so it may have lost digits" + PLAIN);
+    if (!NUMBER.matcher(field).matches()) {
+      final boolean isGrouped = GROUPED.matcher(field).matches();
+      throw error(
+          column, name, isGrouped ? "has a thousands separator" + PLAIN : "is not a number");
     }
-    final boolean isFormatted = field.matches("[-+]?[0-9][0-9.,'\\h]*");
-    return error(column, name, (isFormatted ? ifFormatted : "is not a number") + PLAIN);
+    final BigDecimal number = new BigDecimal(field.replace(',', '.'));
+    if (number.scale() < 0) {
+      throw error(column, name, "has an exponent in place of its last digits" + PLAIN);
+    }
+    if (number.scale() == 3
+        && AMBIGUOUS.matcher(field).matches()
+        && !(hasDecimalPoint && field.contains("."))) {
+      throw error(column, name, "may have a thousands separator" + PLAIN);
+    }
+    return number;
   }
 
   private static String quote(final String field) {

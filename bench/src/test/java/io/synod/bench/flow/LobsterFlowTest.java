@@ -98,8 +98,10 @@ class LobsterFlowTest {
         "column=4 (size): '5' is under the title 'Price'");
     assertFails(
         "1,1,1,5,3,1\nTime,Type,ID,Size,Price,Side", "line=2 column=1 (time): 'Time' is not");
-    assertFails("1,1,1,5,585.33,1", "'585.33' has a fraction or a thousands separator");
-    assertFails("1;1;1;1.000;3;1", "'1.000' has a fraction or a thousands separator");
+    assertFails("1,1,1,5,585.33,1", "'585.33' is not a whole number");
+    assertFails("1;1;1;1.000;3;1", "'1.000' may have a thousands separator");
+    assertFails("1;1;1;5;5.853.300;1", "'5.853.300' has a thousands separator");
+    assertFails("-1,1,1,5,3,1", "'-1' is less than 0");
     assertFails("1,1,1,5,5.85E+06,1", "'5.85E+06' has an exponent");
     assertFails("34.200;1;1;5;3;1", "'34.200' may have a thousands separator");
     assertFails("\"34,200\",1,1,5,3,1", "'34,200' may have a thousands separator");
@@ -158,6 +160,10 @@ class LobsterFlowTest {
             MESSAGES.replaceAll("[^,\n]+", "\"$0\"").replace(",", ", "),
             MESSAGES.replace(",", " ,\u00a0").replace("\n", " ,,\n"),
             MESSAGES.replace(',', '\t'),
+            MESSAGES
+                .replace("34200.", "3.4200")
+                .replaceAll("(?m)^[^,]+", "$0E+04")
+                .replace("5853300", "5.8533000e+06"),
             MESSAGES.replace(',', ';').replace('.', ','),
             MESSAGES.replaceAll(",-?\\d+", "$0.0"))) {
       assertEquals(expected, read(saved), saved);
