@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.load.Await;
 import io.synod.bench.process.LoopbackCluster;
-import io.synod.bench.process.Shell;
 import io.synod.cli.ChildProcess;
 import io.synod.server.internal.storage.datadir.Directories;
 import io.synod.test.TestPorts;
@@ -103,19 +102,18 @@ class InitialisedConsoleTest {
     }
   }
 
-  /** The followers of a leader that has stopped keep naming it for an election timeout. */
+  /**
+   * After a leader fails, its followers name it until the election, and the probe has not answered.
+   * The test prolongs that moment by failing the browser's requests.
+   */
   private void checkHeadline(final Browser browser, final int leader) throws InterruptedException {
     browser.driver.executeScript(
-        "window.headlines = []; const detail = document.getElementById('verdict-detail');"
-            + " new MutationObserver(() => headlines.push(detail.textContent)).observe(detail, {childList: true})");
-    Shell.run("kill -s STOP $1", nodes.get(leader - 1).pid());
-    try {
-      browser.await("#verdict", "Node " + leader + " is unreachable. Node [^" + leader + "] leads");
-    } finally {
-      nodes.get(leader - 1).kill();
-    }
-    final String headlines = (String) browser.driver.executeScript("return headlines.join('\\n')");
-    assertFalse(headlines.contains("unreachable. Node " + leader + " leads"), headlines);
+        "const direct = fetch, lost = new RegExp(arguments[0]); window.fetch = (url, options) =>"
+            + " lost.test(url) ? Promise.reject(new TypeError()) : direct(url, options)",
+        ":" + (port(leader) + 1) + "/v1/|/relay/" + leader + "/|/v1/members");
+    browser.await(
+        "#verdict", "Node " + leader + " is unreachable. Node " + leader + " was the leader");
+    assertEquals("–", browser.text("#member-" + leader + " .badge"));
   }
 
   private String runShownCommand(final Browser browser, final String button, final Path operator)
