@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
@@ -39,7 +40,7 @@ class LatencyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"replicated", "durable"})
-  void shouldCountEachCommitOnceInStagesThatAddUpWithManyInFlight(final String durability) {
+  void shouldCountEachCommandOnceInStagesThatAddUpWithManyInFlight(final String durability) {
     try (TestCluster cluster = cluster("durability", durability)) {
       final int leader = run(cluster, 16);
       cluster.await("all stages of all commits", () -> isComplete(cluster, leader));
@@ -62,9 +63,34 @@ class LatencyTest {
           () -> {
             // The metric may be slightly out of date, and the last vote may not be recorded yet.
             final long tail = cluster.metric(follower, Metric.LAST_INSTANCE);
-            return tail >= commits
+            return tail >= cluster.metric(leader, Metric.BATCHES_PROPOSED)
                 && votes(cluster, follower)
                     == tail - cluster.metric(follower, Metric.CATCH_UP_VALUES);
+          });
+    }
+  }
+
+  @Test
+  void shouldCountTheWaitOfCommandsThatArriveDuringAPause() {
+    try (TestCluster cluster = cluster("durability", "replicated")) {
+      final int leader = cluster.awaitLeader();
+      final SynodClient client =
+          cluster.connect(cluster.clientContext(1, 2, 3).leaderTimeoutMs(60_000));
+      cluster.await("a session", client::isConnected);
+      // No node runs while this thread does not run the cluster.
+      final long startNs = System.nanoTime();
+      for (int i = 0; i < 100; i++) {
+        assertTrue(client.offer(command, 0, Long.BYTES) > 0);
+        client.poll();
+        LockSupport.parkNanos(2_000_000);
+      }
+      final long pauseNs = System.nanoTime() - startNs;
+      cluster.await("all replies", () -> !client.hasInFlightCommands());
+      cluster.await(
+          "the commands of the pause's first half",
+          () -> {
+            final Histogram queued = stages(cluster, leader).get(Stage.QUEUED);
+            return queued != null && queued.getCountBetweenValues(pauseNs / 2, 100 * pauseNs) >= 40;
           });
     }
   }
@@ -144,9 +170,9 @@ class LatencyTest {
 
   /** The leader's own fsync may finish after a quorum of other nodes has voted. */
   private static boolean isComplete(final TestCluster cluster, final int leader) {
-    final long commits = cluster.metric(leader, Metric.BATCHES_PROPOSED);
-    return Stream.of(Stage.COMMIT, Stage.JOURNALED)
-        .allMatch(s -> stages(cluster, leader).get(s).getTotalCount() == commits);
+    final Map<Stage, Histogram> stages = stages(cluster, leader);
+    final long commands = stages.get(Stage.COMMIT).getTotalCount();
+    return commands > COMMANDS && stages.get(Stage.JOURNALED).getTotalCount() == commands;
   }
 
   private static LatencyStats stats(final TestCluster cluster, final int id) {

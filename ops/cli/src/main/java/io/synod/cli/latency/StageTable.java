@@ -66,7 +66,7 @@ final class StageTable {
     final List<TailCauses.Row> rows = run.causes();
     final long total = rows.stream().mapToLong(TailCauses.Row::commits).sum();
     long explained = 0;
-    final Table table = new Table(right("commits", 11), right("max", 9), left("", 24), left("", 0));
+    final Table table = new Table(right("commands", 11), right("max", 9), left("", 24), left("", 0));
     for (final TailCauses.Row row : rows) {
       explained += row.cause().startsWith(TailCauses.UNEXPLAINED) ? 0 : row.commits();
       table.row(
@@ -79,7 +79,7 @@ final class StageTable {
         ? ""
         : String.format(
             Locale.ROOT,
-            "events explain %d%% of the %,d commits beyond the p99 of %s:%n%s",
+            "events explain %d%% of the %,d commands beyond the p99 of %s:%n%s",
             100 * explained / total,
             total,
             percentile(run.cluster().get(Stage.COMMIT), 99),
@@ -108,13 +108,14 @@ final class StageTable {
     final String missed =
         run.missed(node) == 0
             ? ""
-            : String.format(Locale.ROOT, ", %,d not timed", run.missed(node));
+            : String.format(Locale.ROOT, ", %,d instances not timed", run.missed(node));
     return String.format(
         Locale.ROOT,
-        "node %d %s: %,d instances in %.1f s, %,.0f/s%s%n%s%n",
+        "node %d %s: %,d %s in %.1f s, %,.0f/s%s%n%s%n",
         node,
         side == Stage.Side.LEADER ? "leads" : "follows",
         count,
+        side == Stage.Side.LEADER ? "commands or empty instances" : "instances",
         run.seconds(node, side),
         count / Math.max(1e-3, run.seconds(node, side)),
         missed,

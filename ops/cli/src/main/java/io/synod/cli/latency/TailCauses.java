@@ -21,7 +21,7 @@ import org.HdrHistogram.Histogram;
 final class TailCauses {
   static final String UNEXPLAINED = "unexplained";
 
-  /** The commits of one cause beyond a percentile. */
+  /** The committed commands of one cause beyond a percentile. */
   record Row(String cause, long commits, double maxUs) {}
 
   /** The time of an event on this host's clock. */
@@ -87,7 +87,7 @@ final class TailCauses {
         final String cause = causeOf(commit, overlaps(leader, commit, spans), medianNs);
         causes
             .computeIfAbsent(cause, name -> new Histogram(commits))
-            .recordValue(Math.min(commit.durationNs(), commits.getHighestTrackableValue()));
+            .recordValueWithCount(Math.min(commit.durationNs(), commits.getHighestTrackableValue()), commit.commands());
       }
     }
   }

@@ -45,9 +45,9 @@ class LatencyRunTest {
 
     final String text = StageTable.of(run);
 
-    assertTrue(text.contains("events explain 100% of the 1 commits beyond the p99"), text);
+    assertTrue(text.contains("events explain 100% of the 1 commands beyond the p99"), text);
     assertTrue(text.contains("slow callback of node 1: a query (principal=bob)"), text);
-    assertTrue(text.contains("node 1 leads: 201 instances in 1.0 s"), text);
+    assertTrue(text.contains("node 1 leads: 201 commands or empty instances in 1.0 s"), text);
   }
 
   @Test
@@ -94,7 +94,7 @@ class LatencyRunTest {
     commits.recordValue(30_000_000);
     final NodeInterval.Tail tail =
         new NodeInterval.Tail(
-            List.of(new SlowCommit(1, 1_000_000, sentNs, 20_000_000, 30_000_000)), Map.of());
+            List.of(new SlowCommit(1, 1_000_000, sentNs, 20_000_000, 30_000_000, 1)), Map.of());
     final LatencyRun run = new LatencyRun(0);
     final Map<Stage, Histogram> stages = Map.of(Stage.COMMIT, commits);
     run.add(List.of(new NodeInterval(1, 1000, 2000, 0, stages, List.of(events), tail, 0)), 2000);

@@ -64,6 +64,16 @@ public final class CommitTimes implements CommitTracer {
   }
 
   @Override
+  public void onArrived(final long fromNs, final long toNs) {
+    leader.onArrived(fromNs, toNs);
+  }
+
+  @Override
+  public void onBatched(final int commands) {
+    leader.onBatched(commands);
+  }
+
+  @Override
   public void onProposing(final long instance) {
     leader.onProposing(instance);
   }

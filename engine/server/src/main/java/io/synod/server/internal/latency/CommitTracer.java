@@ -13,11 +13,16 @@ public interface CommitTracer extends ReplicaTracer {
   /**
    * Called before the messages of peers and clients are polled.
    *
-   * @param startNs the start of this duty cycle, which is taken as the arrival time of the messages
-   *     that it polls.
+   * @param startNs the start of this duty cycle, which is taken as the time at which it polls its messages.
    * @param isBatchEmpty whether no command is waiting to be proposed.
    */
   default void onPoll(final long startNs, final boolean isBatchEmpty) {}
+
+  /** Called before commands are batched, with the period in which they have reached this host. */
+  default void onArrived(final long fromNs, final long toNs) {}
+
+  /** Called after some of those commands have joined the batch that is proposed next. */
+  default void onBatched(final int commands) {}
 
   /** Called before the chosen value of an instance is applied. */
   default void onApplying(final long instance) {}

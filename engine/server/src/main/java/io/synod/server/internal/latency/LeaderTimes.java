@@ -8,6 +8,9 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Records when each instance that this node proposes passes each stage, in a ring indexed by
  * instance. Re-proposed values and no-ops are left out, because no client is waiting for them.
+ *
+ * <p>The arrival of a command is known only as a period. The commands of an instance are taken to
+ * have arrived at even intervals, so that a pause shows as it does to a client with a steady rate.
  */
 final class LeaderTimes {
   /**
@@ -35,6 +38,12 @@ final class LeaderTimes {
   private static final int CHOSEN = 7;
   private static final int APPLIED = 8;
   private static final int REPLIED = 9;
+  private static final int COMMANDS = 10;
+  private static final int TOTAL_QUEUED = 11;
+  private static final int MAX_QUEUED = 12;
+
+  /** The commands of an instance are recorded in groups that differ by this part of its time. */
+  private static final int RESOLUTION = 16;
 
   private final boolean isSynced;
   private final NanoClock clock;
@@ -45,11 +54,17 @@ final class LeaderTimes {
   private final int capacity;
   private long pollNs;
   private long batchNs;
+  private long arrivedFromNs;
+  private long arrivedToNs;
+  private long batchCommands;
+  private long batchTotalQueuedNs;
+  private long batchMaxQueuedNs;
   private long acceptedNs;
   private long proposedThrough;
   private long firstThrough;
   private long chosenThrough;
   private long durableThrough;
+  private long appliedThrough;
   private int applying = -1;
   private long firstReplied;
   private long lastReplied;
@@ -85,13 +100,27 @@ final class LeaderTimes {
     firstThrough = 0;
     chosenThrough = 0;
     durableThrough = 0;
+    appliedThrough = 0;
   }
 
   void onPoll(final long startNs, final boolean isBatchEmpty) {
     pollNs = startNs;
     if (isBatchEmpty) {
-      batchNs = startNs;
+      startBatch();
     }
+  }
+
+  void onArrived(final long fromNs, final long toNs) {
+    arrivedFromNs = fromNs;
+    arrivedToNs = toNs;
+  }
+
+  void onBatched(final int commands) {
+    final long longestNs = Math.max(0, batchNs - arrivedFromNs);
+    final long shortestNs = Math.max(0, batchNs - arrivedToNs);
+    batchCommands += commands;
+    batchTotalQueuedNs += commands * ((longestNs + shortestNs) / 2);
+    batchMaxQueuedNs = Math.max(batchMaxQueuedNs, longestNs);
   }
 
   void onProposing(final long instance) {
@@ -99,24 +128,31 @@ final class LeaderTimes {
     if (slots[at + REPLIED] != 0) {
       flush();
     }
-    if (slots[at + PENDING] != instance && (slots[at + PENDING] | slots[at + UNJOURNALED]) != 0) {
+    if (proposedThrough != instance && (slots[at + PENDING] | slots[at + UNJOURNALED]) != 0) {
       missed.incrementAndGet();
+    }
+    proposedThrough = instance;
+    if (slots[at + CHOSEN] != 0 && slots[at + PENDING] > appliedThrough) {
+      // If new instances replaced those that wait to be applied, a long backlog would hide all.
+      return;
     }
     Arrays.fill(slots, at, at + SLOT, 0);
     slots[at + PENDING] = instance;
     slots[at + UNJOURNALED] = instance;
     slots[at + POLLED] = batchNs;
-    proposedThrough = instance;
+    slots[at + COMMANDS] = Math.max(1, batchCommands);
+    slots[at + TOTAL_QUEUED] = batchTotalQueuedNs;
+    slots[at + MAX_QUEUED] = batchMaxQueuedNs;
   }
 
   void onWritten(final long instance) {
     final int at = at(instance);
-    if (slots[at + PENDING] == instance) {
-      if (!isSynced) {
-        slots[at + JOURNALED] = clock.nanoTime();
-      }
+    if (slots[at + PENDING] == instance && !isSynced) {
+      slots[at + JOURNALED] = clock.nanoTime();
+    }
+    if (instance == proposedThrough) {
       // Commands that are polled from now on go into the next value.
-      batchNs = pollNs;
+      startBatch();
     }
   }
 
@@ -165,7 +201,7 @@ final class LeaderTimes {
         slots[at + JOURNALED] = nowNs;
       } else if (slots[at + UNJOURNALED] == i) {
         histograms.begin();
-        histograms.record(Stage.JOURNALED, nowNs - slots[at + POLLED]);
+        histograms.record(Stage.JOURNALED, nowNs - slots[at + POLLED], slots[at + COMMANDS]);
         histograms.end();
         slots[at + UNJOURNALED] = 0;
       }
@@ -174,6 +210,7 @@ final class LeaderTimes {
   }
 
   void onApplying(final long instance) {
+    appliedThrough = instance;
     final int at = at(instance);
     if (slots[at + PENDING] == instance && slots[at + CHOSEN] != 0) {
       applying = at;
@@ -214,21 +251,25 @@ final class LeaderTimes {
     firstReplied = 0;
   }
 
+  private void startBatch() {
+    batchNs = pollNs;
+    batchCommands = 0;
+    batchTotalQueuedNs = 0;
+    batchMaxQueuedNs = 0;
+  }
+
   private void record(final int at) {
     final long polledNs = slots[at + POLLED];
     final long repliedNs = slots[at + REPLIED];
-    final long sentNs = part(Stage.SENT, polledNs, slots[at + SENT]);
-    final long firstNs = part(Stage.FIRST_ACCEPTED, sentNs, first(at));
-    final long quorumNs = part(Stage.QUORUM_ACCEPTED, firstNs, slots[at + QUORUM]);
-    final long chosenNs = part(Stage.CHOSEN, quorumNs, slots[at + CHOSEN]);
-    final long lastNs = part(Stage.APPLIED, chosenNs, applied(at));
-    part(Stage.REPLIED, lastNs, repliedNs);
-    histograms.record(Stage.COMMIT, repliedNs - polledNs);
-    if (repliedNs - polledNs > histograms.slowNs()) {
-      slowCommits.add(polledNs, sentNs, quorumNs, repliedNs);
-    }
+    final long sentNs = part(at, Stage.SENT, polledNs, slots[at + SENT]);
+    final long firstNs = part(at, Stage.FIRST_ACCEPTED, sentNs, first(at));
+    final long quorumNs = part(at, Stage.QUORUM_ACCEPTED, firstNs, slots[at + QUORUM]);
+    final long chosenNs = part(at, Stage.CHOSEN, quorumNs, slots[at + CHOSEN]);
+    final long lastNs = part(at, Stage.APPLIED, chosenNs, applied(at));
+    part(at, Stage.REPLIED, lastNs, repliedNs);
+    recordCommands(at, sentNs, quorumNs);
     if (slots[at + JOURNALED] != 0) {
-      histograms.record(Stage.JOURNALED, slots[at + JOURNALED] - polledNs);
+      histograms.record(Stage.JOURNALED, slots[at + JOURNALED] - polledNs, slots[at + COMMANDS]);
       slots[at + UNJOURNALED] = 0;
     }
     sampler.onCommit(
@@ -243,6 +284,28 @@ final class LeaderTimes {
         slots[at + JOURNALED]);
     slots[at + PENDING] = 0;
     slots[at + REPLIED] = 0;
+  }
+
+  /** Spreads the commands' times in the queue evenly around their mean, up to the longest. */
+  private void recordCommands(final int at, final long sentNs, final long quorumNs) {
+    final long commands = slots[at + COMMANDS];
+    final long repliedNs = slots[at + REPLIED];
+    final long meanNs = slots[at + TOTAL_QUEUED] / commands;
+    final long spreadNs = 2 * Math.min(meanNs, slots[at + MAX_QUEUED] - meanNs);
+    final long longestNs = Math.max(1, spreadNs + Math.max(0, repliedNs - slots[at + POLLED]));
+    final long groups = Math.min(commands, 1 + RESOLUTION * spreadNs / longestNs);
+    long first = 0;
+    for (long group = 1; group <= groups; group++) {
+      final long end = commands * group / groups;
+      final long queuedNs = meanNs + spreadNs * (first + end - commands) / (2 * commands);
+      final long arrivedNs = slots[at + POLLED] - queuedNs;
+      histograms.record(Stage.QUEUED, queuedNs, end - first);
+      histograms.record(Stage.COMMIT, repliedNs - arrivedNs, end - first);
+      if (repliedNs - arrivedNs > histograms.slowNs()) {
+        slowCommits.add(arrivedNs, sentNs, quorumNs, repliedNs, end - first);
+      }
+      first = end;
+    }
   }
 
   /**
@@ -266,9 +329,9 @@ final class LeaderTimes {
    * may reach a follower before the Accept to all followers was sent. The stage is then empty, and
    * the next one starts at the end of the previous one.
    */
-  private long part(final Stage stage, final long beganNs, final long endedNs) {
+  private long part(final int at, final Stage stage, final long beganNs, final long endedNs) {
     final long duration = Math.max(0, endedNs - beganNs);
-    histograms.record(stage, duration);
+    histograms.record(stage, duration, slots[at + COMMANDS]);
     return beganNs + duration;
   }
 

@@ -13,19 +13,20 @@ final class SlowCommitRing {
   /** This is the slowest hundredth of a second's commits, for up to 100,000 commits. */
   static final int MAX_RETURNED = 1024;
 
-  private static final int SLOT = 4;
+  private static final int SLOT = 5;
 
   private final long[] slots = new long[CAPACITY * SLOT];
   private final AtomicLong last = new AtomicLong();
 
   /** Adds a commit. All timestamps are from {@link System#nanoTime}. */
-  void add(final long polledNs, final long sentNs, final long quorumNs, final long repliedNs) {
+  void add(final long arrivedNs, final long sentNs, final long quorumNs, final long repliedNs, final long commands) {
     final long number = last.getPlain() + 1;
     final int at = at(number);
-    slots[at] = polledNs;
-    slots[at + 1] = sentNs - polledNs;
-    slots[at + 2] = quorumNs - polledNs;
-    slots[at + 3] = repliedNs - polledNs;
+    slots[at] = arrivedNs;
+    slots[at + 1] = sentNs - arrivedNs;
+    slots[at + 2] = quorumNs - arrivedNs;
+    slots[at + 3] = repliedNs - arrivedNs;
+    slots[at + 4] = commands;
     last.set(number);
   }
 
@@ -37,7 +38,7 @@ final class SlowCommitRing {
     for (long i = Math.max(number, end - CAPACITY) + 1; i <= end; i++) {
       final int at = at(i);
       final long startUs = (epochNs + slots[at]) / 1000;
-      commits.add(new SlowCommit(i, startUs, slots[at + 1], slots[at + 2], slots[at + 3]));
+      commits.add(new SlowCommit(i, startUs, slots[at + 1], slots[at + 2], slots[at + 3], slots[at + 4]));
     }
     VarHandle.acquireFence();
     final long overwritten = last.get() + 1 - CAPACITY;

@@ -6,10 +6,18 @@ import java.util.List;
 /**
  * The timed stages of a commit, which is one log instance with all its commands. The parts of a
  * side are consecutive, so they add up to its whole. "Sent" means passed to Aeron.
+ *
+ * <p>The leader's stages count each command of an instance, and an instance without commands once.
+ * A follower's stages count instances.
  */
 public enum Stage {
-  /** The whole commit on the leader, from polling the first command to sending the replies. */
+  /** The whole commit on the leader, from the arrival of a command to sending the replies. */
   COMMIT("commit", Side.LEADER, Kind.WHOLE),
+  /**
+   * From the estimated arrival of a command to polling the first command of its instance. It covers
+   * the time in the socket while the node was paused, busy or without room.
+   */
+  QUEUED("queued", Side.LEADER, Kind.PART),
   /**
    * From polling the first command to sending the Accept. It covers waiting for the window,
    * batching, writing the leader's vote and encoding.

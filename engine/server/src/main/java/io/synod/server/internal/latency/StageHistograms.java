@@ -49,7 +49,13 @@ public final class StageHistograms {
 
   /** Records a duration. Call this between {@link #begin} and {@link #end}. */
   void record(final Stage stage, final long durationNs) {
-    recording[stage.ordinal()].recordValue(Math.max(0, Math.min(durationNs, HIGHEST_NS)));
+    record(stage, durationNs, 1);
+  }
+
+  /** Records a duration that several commands share. */
+  void record(final Stage stage, final long durationNs, final long count) {
+    recording[stage.ordinal()].recordValueWithCount(
+        Math.max(0, Math.min(durationNs, HIGHEST_NS)), count);
   }
 
   void end() {

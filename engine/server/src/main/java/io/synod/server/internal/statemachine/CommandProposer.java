@@ -3,6 +3,7 @@ package io.synod.server.internal.statemachine;
 import io.synod.codec.log.EntryKind;
 import io.synod.paxos.Replica;
 import io.synod.paxos.StateOrigin;
+import io.synod.server.internal.latency.CommitTracer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochNanoClock;
 
@@ -21,6 +22,7 @@ public final class CommandProposer {
   private final EpochNanoClock clock;
   private final BatchBuilder batch;
   private final BatchLimit limit;
+  private CommitTracer tracer = CommitTracer.UNTIMED;
   private long lastTimestampNs = Long.MIN_VALUE;
   private long batches;
   private long windowFull;
@@ -45,6 +47,11 @@ public final class CommandProposer {
     batch = new BatchBuilder(limit.length(), maxCommandLength);
   }
 
+  /** Sets the tracer that counts the commands of each batch. */
+  public void tracer(final CommitTracer value) {
+    tracer = value;
+  }
+
   /**
    * Adds the commands of a run, which must have no oversized command.
    *
@@ -52,7 +59,10 @@ public final class CommandProposer {
    */
   public boolean offer(final CommandRun run) {
     while (!run.isEmpty()) {
-      if (batch.append(run) == 0 && propose() == 0) {
+      final int count = batch.append(run);
+      if (count > 0) {
+        tracer.onBatched(count);
+      } else if (propose() == 0) {
         return false;
       }
     }
@@ -92,9 +102,10 @@ public final class CommandProposer {
         run.length());
   }
 
-  private static boolean advanceIf(final CommandRun run, final boolean isAppended) {
+  private boolean advanceIf(final CommandRun run, final boolean isAppended) {
     if (isAppended) {
       run.advance();
+      tracer.onBatched(1);
     }
     return isAppended;
   }

@@ -31,6 +31,7 @@ class CommitTimesTest {
     commit(1, 100);
     assertEquals(
         Map.of(
+            Stage.QUEUED, 0L,
             Stage.SENT, 20L,
             Stage.FIRST_ACCEPTED, 180L,
             Stage.QUORUM_ACCEPTED, 0L,
@@ -64,6 +65,44 @@ class CommitTimesTest {
     final Histogram commits = of(Stage.COMMIT);
     assertEquals(200, longest(commits));
     assertEquals(100, shortest(commits));
+  }
+
+  @Test
+  void shouldCountEveryCommandThatHasWaitedForAPause() {
+    lead(false);
+    poll(4_000, true);
+    times.onArrived(0, nowNs);
+    times.onBatched(160);
+    times.onProposing(1);
+    times.onWritten(1);
+    times.onSent(1);
+    times.onQuorum(1);
+    apply(1);
+    for (final Stage stage : Stage.of(Stage.Side.LEADER)) {
+      assertEquals(160, of(stage).getTotalCount(), stage.label());
+    }
+    final Histogram commits = of(Stage.COMMIT);
+    assertEquals(2_000, commits.getMean() / UNIT, 20);
+    assertEquals(120, commits.getCountBetweenValues(1_000 * UNIT, 4_000 * UNIT), 10);
+    assertEquals(4_000, longest(commits), 250);
+    assertEquals(160, times.slowCommits(0).stream().mapToLong(SlowCommit::commands).sum());
+  }
+
+  @Test
+  void shouldTimeSomeCommitsIfMoreWaitToBeAppliedThanTheRingHolds() {
+    lead(false);
+    final int backlog = 3 * WINDOW;
+    for (int i = 1; i <= 4 * backlog; i++) {
+      poll(100L * i, true);
+      times.onProposing(i);
+      times.onWritten(i);
+      times.onSent(i);
+      times.onQuorum(i);
+      if (i > backlog) {
+        apply(i - backlog);
+      }
+    }
+    assertEquals(100 * backlog, shortest(of(Stage.COMMIT)), 10);
   }
 
   @Test

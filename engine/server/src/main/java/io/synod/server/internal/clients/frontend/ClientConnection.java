@@ -93,6 +93,7 @@ public final class ClientConnection {
 
   final RequestVerdict verdict = new RequestVerdict();
   final ReadPause pause;
+  final ArrivalWindow arrival;
 
   /** The notices that the {@link ControlPublisher} has yet to send. */
   final EnumSet<Notice> due = EnumSet.noneOf(Notice.class);
@@ -158,6 +159,7 @@ public final class ClientConnection {
     this.certifiedName = certifiedName;
     this.host = host;
     pause = new ReadPause(nowNs);
+    arrival = new ArrivalWindow(nowNs);
     stateSinceNs = nowNs;
     lastHeardNs = nowNs;
     lastFrameNs = nowNs;

@@ -38,6 +38,7 @@ public final class ClientFrontend implements AutoCloseable {
   private final FrontendCounts counts = new FrontendCounts();
   private final FrontendSettings settings;
   private final ClientTransport transport;
+  private final CommitTracer tracer;
 
   private final ConnectionTable connections;
   private final ControlPublisher control;
@@ -62,6 +63,7 @@ public final class ClientFrontend implements AutoCloseable {
       final Consumer<String> warnings) {
     this.settings = settings;
     this.transport = transport;
+    this.tracer = tracer;
     connections = new ConnectionTable(settings, clock);
     control = new ControlPublisher(settings, connections, counts);
     limiter = new ConnectionLimiter(settings, connections, control, counts, warnings);
@@ -90,6 +92,7 @@ public final class ClientFrontend implements AutoCloseable {
     admission =
         new SessionAdmission(settings, connections, control, batcher, diversion, applier, proposer);
     applier.sessionListener(admission);
+    proposer.tracer(tracer);
     pushes.start(applier.sessions());
     final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
     expiry = new SessionExpiry(applier, proposer, clusterClock, admission::lastHeardNs, timeoutNs);
@@ -105,6 +108,7 @@ public final class ClientFrontend implements AutoCloseable {
             queries,
             clock,
             counts,
+            tracer,
             new RequestChecks(settings, applier.code(), isSnapshotInProgress, clock, counts),
             applier.code().time().checks());
   }
@@ -157,6 +161,18 @@ public final class ClientFrontend implements AutoCloseable {
     limiter.enforceLimits(connection);
     connections.reads.addReadable(connection);
     return connection;
+  }
+
+  /**
+   * Has a connection read once, like {@link #onReadable(ClientConnection)}.
+   *
+   * @param lookedNs when the transport last looked for input, which bounds how long it has waited.
+   */
+  public void onReadable(final ClientConnection connection, final long lookedNs) {
+    if (connection.readState == ClientConnection.ReadState.UNQUEUED) {
+      connection.arrival.onEmpty(lookedNs);
+    }
+    onReadable(connection);
   }
 
   /** Has a connection read once. The transport must repeat this for as long as input remains. */

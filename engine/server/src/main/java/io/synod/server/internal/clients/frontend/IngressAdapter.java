@@ -12,6 +12,7 @@ import io.synod.codec.frame.ClientFrame;
 import io.synod.net.protocol.ClientName;
 import io.synod.net.protocol.FrameChannel;
 import io.synod.server.internal.clients.frontend.ClientConnection.Notice;
+import io.synod.server.internal.latency.CommitTracer;
 import io.synod.server.internal.statemachine.CommandProposer;
 import io.synod.server.internal.statemachine.CommandRun;
 import io.synod.server.internal.statemachine.QueryApplier;
@@ -57,6 +58,7 @@ final class IngressAdapter implements FrameChannel.Handler {
   private final QueryApplier queryApplier;
   private final NanoClock clock;
   private final FrontendCounts counts;
+  private final CommitTracer tracer;
   private final RequestChecks checks;
   private final TimeSlices.Slice slice;
 
@@ -85,6 +87,7 @@ final class IngressAdapter implements FrameChannel.Handler {
       final QueryApplier queryApplier,
       final NanoClock clock,
       final FrontendCounts counts,
+      final CommitTracer tracer,
       final RequestChecks checks,
       final TimeSlices.Slice slice) {
     this.connections = connections;
@@ -96,6 +99,7 @@ final class IngressAdapter implements FrameChannel.Handler {
     this.queryApplier = queryApplier;
     this.clock = clock;
     this.counts = counts;
+    this.tracer = tracer;
     this.checks = checks;
     this.slice = slice;
     commandCapacity = settings.maxCommandLength();
@@ -162,7 +166,9 @@ final class IngressAdapter implements FrameChannel.Handler {
 
   @Override
   public boolean onFrame(final DirectBuffer buffer, final int offset, final int length) {
+    connection.arrival.onReceived(connection.channel.receivedBytes(), clock.nanoTime());
     if (!connection.isLive() || connection.replies.isBlocked()) {
+      connection.arrival.restart(clock.nanoTime());
       return false;
     }
     connection.lastFrameNs = clock.nanoTime();
@@ -191,7 +197,13 @@ final class IngressAdapter implements FrameChannel.Handler {
   private int read() {
     final FrameChannel channel = connection.channel;
     hasConnected = false;
+    final long bytesBefore = channel.receivedBytes();
     final int work = channel.receive(this);
+    final long length = channel.receivedBytes() - bytesBefore;
+    final boolean hasBufferedInput = connection.isLive() && channel.stream().hasBufferedInput();
+    if (!hasBufferedInput && (length > 0 || !channel.isBackPressured())) {
+      connection.arrival.onRead(length, clock.nanoTime());
+    }
     if (!channel.isBackPressured() || connection.pause.isBehind(clock.nanoTime())) {
       connection.isPaced = false;
     }
@@ -207,15 +219,20 @@ final class IngressAdapter implements FrameChannel.Handler {
         counts.backPressuredPolls++;
       }
     }
-    if (channel.isBackPressured() || (connection.isLive() && channel.stream().hasBufferedInput())) {
+    if (channel.isBackPressured() || hasBufferedInput) {
       connections.reads.addReadable(connection);
     }
     return work < 0 ? 1 : work;
   }
 
   private boolean isThrottled() {
-    return connection.quota.isThrottled(clock.nanoTime())
-        || connection.pause.isActive(clock.nanoTime());
+    final long nowNs = clock.nanoTime();
+    final boolean isThrottled =
+        connection.quota.isThrottled(nowNs) || connection.pause.isActive(nowNs);
+    if (isThrottled) {
+      connection.arrival.restart(nowNs);
+    }
+    return isThrottled;
   }
 
   private boolean onAuthenticate(final DirectBuffer buffer, final int offset) {
@@ -275,6 +292,8 @@ final class IngressAdapter implements FrameChannel.Handler {
         commands.confirmedThrough(),
         connection.acceptedThrough);
     final long first = run.sequence();
+    connection.arrival.onCommands(first, commands.confirmedThrough(), clock.nanoTime());
+    tracer.onArrived(connection.arrival.fromNs(), connection.arrival.toNs());
     final long allowance = connection.quota.allowance(clock.nanoTime());
     // A client resends its in-flight commands even if the limit has been lowered meanwhile.
     final boolean mayAllPass =

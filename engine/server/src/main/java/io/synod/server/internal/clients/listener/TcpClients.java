@@ -101,8 +101,8 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
     // While the frontend works through the selected sockets, they would only be selected again.
     final boolean isDraining = unread > 0 && unread < previousUnread;
     if (!isDraining && (nowNs - selectedNs >= selectIntervalNs() || nowNs - selectedNs < 0)) {
-      selectedNs = nowNs;
       select();
+      selectedNs = nowNs;
     }
     previousUnread = unread;
   }
@@ -216,7 +216,7 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
         unread++;
       }
       isUnread = true;
-      frontend.onReadable(connection);
+      frontend.onReadable(connection, selectedNs);
     }
 
     @Override

@@ -53,7 +53,7 @@ class MetricsTest {
 
       | name | kind | description |
       | --- | --- | --- |
-      | `synod_stage_duration_seconds` | histogram | Duration of commits and votes. Label `stage`: a [stage](../operations/monitoring.md#latency-breakdown), or `machine-pause`. |
+      | `synod_stage_duration_seconds` | histogram | Duration of commits, for each command, and of votes. Label `stage`: a [stage](../operations/monitoring.md#latency-breakdown), or `machine-pause`. |
       | `synod_is_ready` | gauge | 1 if `GET /ready` returns 200. |
       | `synod_is_stale` | gauge | 1 if the node's thread has been blocked for 5 seconds. The counters above are then out of date, and name no leader. |
       | `synod_has_failed` | gauge | 1 if the node has failed and stopped voting. It then exports none of the counters above. |
