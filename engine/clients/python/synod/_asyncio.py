@@ -8,7 +8,7 @@ from ._config import Cluster
 from ._errors import SynodError
 from ._feed import Feed
 from ._requests import DEFAULT_TIMEOUT, OutcomeListener, Payload, prepare
-from ._session import Session
+from ._session import RenewalListener, Session
 from ._values import Consistency, Event, MissedPushes, Push, Reply
 
 
@@ -98,6 +98,10 @@ class AsyncClient(BaseClient):
         on_outcome: Is called in order with each command's sequence and its Reply or error, even
             after a timeout. The reply is not confirmed before it returns. If it raises, the client
             stops without ending the session.
+        renew_session: Lets the client open a new session after its session has expired or the state
+            machine has closed it. It is first called with the SessionEndedError. Sent commands
+            without a reply fail with OutcomeUnknownError and are never sent again. If there are
+            any, the unsent ones fail with NotSentError. If it raises, the client stops.
     """
 
     def __init__(
@@ -110,8 +114,11 @@ class AsyncClient(BaseClient):
         resume: str | None = None,
         resume_from: int | None = None,
         on_outcome: OutcomeListener | None = None,
+        renew_session: RenewalListener | None = None,
     ) -> None:
-        self._session = Session(cluster, window, read_only, pushes, resume, resume_from, on_outcome)
+        self._session = Session(
+            cluster, window, read_only, pushes, resume, resume_from, on_outcome, renew_session
+        )
 
     def command(self, payload: Payload, *, timeout: float | None = DEFAULT_TIMEOUT) -> Pending:
         """Sends a command, in the order of the calls, and returns the future of its reply.

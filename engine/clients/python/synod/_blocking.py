@@ -13,7 +13,7 @@ from ._connection import Dialer
 from ._errors import ClosedError
 from ._feed import Feed
 from ._requests import DEFAULT_TIMEOUT, OutcomeListener, Payload, fail, prepare
-from ._session import Session
+from ._session import RenewalListener, Session
 from ._values import Consistency, Event, MissedPushes, Push, Reply
 
 D = TypeVar("D", bound=Dialer)
@@ -116,7 +116,7 @@ class Client(BaseClient):
 
     It takes the arguments of AsyncClient, and returns when it is admitted. It raises ConfigError,
     ConnectError or SessionEndedError otherwise. Its own thread keeps the session alive, and runs
-    `on_outcome` and the futures' callbacks. It does not survive a fork.
+    all callbacks, also those of the futures. It does not survive a fork.
     """
 
     def __init__(
@@ -129,11 +129,16 @@ class Client(BaseClient):
         resume: str | None = None,
         resume_from: int | None = None,
         on_outcome: OutcomeListener | None = None,
+        renew_session: RenewalListener | None = None,
     ) -> None:
         self._submitted: list[_Request] = []
         on_outcome = _without_exit(on_outcome) if on_outcome else None
+        if callable(renew_session):
+            renew_session = _without_exit(renew_session)
         self._worker = _Worker(
-            lambda: Session(cluster, window, read_only, pushes, resume, resume_from, on_outcome)
+            lambda: Session(
+                cluster, window, read_only, pushes, resume, resume_from, on_outcome, renew_session
+            )
         )
         self._session = self._worker.protocol
 

@@ -14,7 +14,7 @@ class ConnectError(SynodError):
 
 
 class SessionEndedError(SynodError):
-    """The session has expired, or another client owns it. The client has stopped."""
+    """The session has expired, or another client owns it. See `renew_session` of AsyncClient."""
 
 
 class ClosedError(SynodError):

@@ -36,6 +36,10 @@ class Link(Connection):
     useful = False
 
 
+def _new_token() -> wire.Token:
+    return wire.Token(-1, secrets.randbits(64), secrets.randbits(64), 0, 0)
+
+
 class Router(Dialer, ABC):
     """The part of a client that finds the leader. Its subclass exchanges the requests."""
 
@@ -43,7 +47,7 @@ class Router(Dialer, ABC):
         self, cluster: Cluster, window: int, read_only: bool, pushes: bool, resume: str | None
     ) -> None:
         super().__init__(cluster, wire.SESSION_SERVICE)
-        token = wire.Token(-1, secrets.randbits(64), secrets.randbits(64), 0, 0)
+        token = _new_token()
         if resume is not None:
             token = wire.Token.parse(resume)
             token = token._replace(generation=min(token.generation + 1, 2**32 - 1))
@@ -78,6 +82,16 @@ class Router(Dialer, ABC):
     @abstractmethod
     def on_node_lost(self, link: Link) -> None:
         """Is called if the admitted node has failed or been replaced, and has not said so."""
+
+    @abstractmethod
+    def on_session_ended(self, error: SessionEndedError) -> None:
+        """Is called if the cluster has ended the session. It calls `renew`, or raises the error."""
+
+    def renew(self) -> None:
+        """Asks for a new session, on new connections, because each serves only one."""
+        self._token = _new_token()
+        self._epoch = max(1, time.time_ns() // 1000)
+        self._abort_all()
 
     def start(self) -> None:
         super().start()
@@ -235,14 +249,11 @@ class Router(Dialer, ABC):
     def _on_rejected(self, link: Link, latest_epoch: int, reason: int, why: str) -> None:
         if reason == _FENCED and not self.admitted.is_set():
             self._epoch = min(max(latest_epoch, 0) + 1 + secrets.randbits(32), 2**63 - 1)
-            for other in self._links:
-                other.abort()
-            self._links.clear()
-            self._aim_at(None)
+            self._abort_all()
         elif reason == _FENCED:
             raise SessionEndedError("another client has resumed the session, so stop using it")
         elif reason in (_TOO_LONG, _SESSION_ENDED):
-            raise SessionEndedError(f"the session has ended: {why}")
+            self.on_session_ended(SessionEndedError(f"the session has ended: {why}"))
         elif reason == _MALFORMED:
             raise SynodError(f"{link.route.address} reports a defect in this client: {why}")
         elif reason == _NOT_AUTHENTICATED:
@@ -272,6 +283,12 @@ class Router(Dialer, ABC):
         for link in self._links:
             if link.route.forward_to and link is not best and (link.ballot or link.leader_id):
                 link.abort()
+
+    def _abort_all(self) -> None:
+        for link in self._links:
+            link.abort()
+        self._links.clear()
+        self._aim_at(None)
 
     def _aim_at(self, link: Link | None) -> None:
         self._target, self.link = link, None

@@ -1,6 +1,7 @@
 """Exchanges commands, queries and pushes on the admitted connection."""
 
 import asyncio
+from collections.abc import Callable
 from math import inf
 from time import monotonic
 
@@ -13,6 +14,8 @@ from ._requests import Lane, OutcomeListener, Request, fail
 from ._router import TICK, Link, Router
 from ._slice import FUTURES_PER_TURN, CompletionQueue, TimeSlice
 from ._values import MissedPushes, Push, Reply
+
+RenewalListener = Callable[[SessionEndedError], object]
 
 _APPLIED, _ANSWERED, _QUERY_REJECTED, _REJECTED, _EVICTED, _TOO_LONG, _FAILED = range(7)
 _CLOSE_TIMEOUT = 2.0
@@ -34,6 +37,7 @@ class Session(Router):
         resume: str | None,
         resume_from: int | None,
         on_outcome: OutcomeListener | None,
+        renew_session: RenewalListener | None,
     ) -> None:
         if not 1 <= window <= 65536:
             raise ConfigError(f"the window must be from 1 to 65,536, not {window}")
@@ -41,6 +45,8 @@ class Session(Router):
             raise ConfigError("a read-only client has no session; omit pushes and resume")
         if resume_from is not None and (resume is None or resume_from < 1):
             raise ConfigError("resume_from must be at least 1, and needs the token in resume")
+        if renew_session is not None and not callable(renew_session):
+            raise ConfigError("renew_session must be a function that takes a SessionEndedError")
         super().__init__(cluster, window, read_only, pushes, resume)
         self.loop = asyncio.get_running_loop()
         self.first_sequence = resume_from or 0
@@ -50,6 +56,7 @@ class Session(Router):
             self.pushes.end(ConfigError("the client accepts no pushes; pass pushes=True"))
         self._accepts_pushes = pushes
         self._on_outcome = on_outcome
+        self._on_renewal = renew_session
         self._resumed = resume is not None
         self._highest_ballot = 0
         self._failures = CompletionQueue()
@@ -69,6 +76,7 @@ class Session(Router):
         self._rtt = self._rtt_variation = self._probe_timeout = 0.0
         self._probe_at, self._expire_at = inf, 0.0
         self._ticked_at = self._wake_at = monotonic()
+        self._held_until = 0.0
         self._timer = self.loop.call_later(0, self._on_timer)
         self.start()
 
@@ -171,6 +179,22 @@ class Session(Router):
     def on_node_lost(self, link: Link) -> None:
         self._queries.on_node_lost(link.replied_at, link.heard_at)
 
+    def on_session_ended(self, error: SessionEndedError) -> None:
+        old = self._commands
+        # The application may yet replay commands that the previous client has sent.
+        is_replaying = old.next <= self._replay_through
+        if not self._on_renewal or not self.admitted.is_set() or is_replaying or self.error:
+            raise error
+        self.renew()
+        self._commands = Lane(wire.COMMANDS, self._failures)
+        self._replied = self._confirmed = self._replay_through = self._highest_ballot = 0
+        self.first_sequence, self._push_offset = 1, self._pushed
+        if old.in_flight:  # No command may overtake one whose outcome is unknown.
+            old.expire(inf, str(error), error)
+        self._commands.waiting = old.waiting
+        self._failures.flush()
+        self._on_renewal(error)
+
     async def _on_replies(
         self, link: Link, instance: int, kind: int, replies: list[tuple[int, bytes]]
     ) -> None:
@@ -188,7 +212,7 @@ class Session(Router):
                 progress = True
         if progress:
             link.useful, link.replied_at = True, monotonic()
-            self.loop.call_soon(self._settle, self._replied)
+            self.loop.call_soon(self._settle, self._commands, self._replied)
 
     def _on_reply(self, instance: int, kind: int, sequence: int, payload: bytes) -> bool:
         if sequence != self._replied + 1 or sequence not in self._commands.in_flight:
@@ -228,8 +252,10 @@ class Session(Router):
             self.pushes.put(MissedPushes(self._pushes_reported + 1, missed))
             self._pushes_reported = self._pushed
 
-    def _settle(self, replied: int) -> None:
+    def _settle(self, commands: Lane, replied: int) -> None:
         """Runs after the callbacks of the futures up to `replied`, so they precede confirmation."""
+        if commands is not self._commands:
+            return
         self._confirmed = replied
         if replied < self._replied:
             return
@@ -251,6 +277,10 @@ class Session(Router):
         now = monotonic()
         if now >= self._expire_at:
             self._expire(now)
+        if self._is_held(now):
+            self._flushing = True
+            self.loop.call_later(TICK, self._flush)
+            return
         while link.writable:
             data = commands.encode(
                 self._confirmed + self._window, self._max_length, self._confirmed
@@ -269,6 +299,12 @@ class Session(Router):
             self._probe_at = now + self._probe_timeout
             self._wake_by(self._probe_at)
 
+    def _is_held(self, now: float) -> bool:
+        """After a long pause, a command sent before the connection is read could become unknown."""
+        if self.link and now > self._ticked_at + self.link.session_timeout / 2:
+            self._held_until = now + TICK
+        return now < self._held_until
+
     def _wake_by(self, time: float) -> None:
         if time < self._wake_at:
             self._timer.cancel()
@@ -278,6 +314,7 @@ class Session(Router):
     def _on_timer(self) -> None:
         now, link = monotonic(), self.link
         if now >= self._ticked_at + TICK:
+            self._is_held(now)
             self.keep_alive(now, min(now - self._ticked_at, 2 * TICK))
             self._on_pushed(0)
             self._ticked_at = now

@@ -8,7 +8,7 @@ import threading
 import time
 
 import pytest
-from conftest import PATIENCE
+from conftest import PATIENCE, Peer, ScriptedNode
 
 import synod
 from synod import _wire as wire
@@ -147,6 +147,59 @@ def test_continues_if_only_a_late_admission_lacks_a_command(node, ballot):
         future = client.submit(b"b")
         peer.reply(peer.command()[0])
         assert future.result().sequence == 2
+
+
+def end_session(peer: Peer, reason: int = 3) -> None:
+    peer.send(wire.REJECTED.encode(0, reason, data=b"it is over"))
+
+
+def test_a_new_session_neither_repeats_nor_overtakes_an_unknown_command(node: ScriptedNode) -> None:
+    ends: list[synod.SessionEndedError] = []
+    with synod.Client(node.config, window=1, renew_session=ends.append) as client:
+        peer, token = node.peer(), client.token
+        answered, sent, unsent = [client.submit(payload) for payload in (b"a", b"b", b"c")]
+        peer.reply(peer.command()[0])
+        assert peer.command() == (2, 1, b"b")
+        end_session(peer)
+        assert isinstance(sent.exception(PATIENCE), synod.OutcomeUnknownError)
+        assert isinstance(unsent.exception(PATIENCE), synod.NotSentError)
+        peer = node.peer()
+        later = client.submit(b"d")
+        assert peer.command() == (1, 0, b"d")
+        peer.reply(1)
+        assert (answered.result().sequence, later.result().sequence) == (1, 1)
+        assert len(ends) == 1 and client.token != token
+        client.detach()
+
+
+def test_a_command_after_a_pause_is_sent_only_in_the_new_session(node: ScriptedNode) -> None:
+    async def main() -> None:
+        client = await synod.AsyncClient(node.config, renew_session=lambda error: None)
+        end_session(node.peer())
+        client._session._ticked_at -= 15
+        future = client.command(b"a")
+        peer = await asyncio.to_thread(node.peer)
+        assert await asyncio.to_thread(peer.command) == (1, 0, b"a")
+        peer.reply(1)
+        await future
+        await client.detach()
+
+    asyncio.run(main())
+
+
+@pytest.mark.parametrize("reason, applied", [(5, 0), (3, 2)], ids=["fenced", "replaying"])
+def test_a_session_is_not_always_renewed(node: ScriptedNode, reason: int, applied: int) -> None:
+    async def main() -> None:
+        client = await synod.AsyncClient(
+            node.config, resume=TOKEN, resume_from=1, renew_session=lambda error: None
+        )
+        end_session(node.peer(), reason)
+        error = await asyncio.wait_for(client.wait_stopped(), PATIENCE)
+        assert isinstance(error, synod.SessionEndedError)
+        await client.close()
+
+    node.applied = applied
+    asyncio.run(main())
 
 
 def test_a_callback_cannot_block_on_its_client(node):

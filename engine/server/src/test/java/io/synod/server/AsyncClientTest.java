@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.CommandContext;
 import io.synod.api.ReadConsistency;
+import io.synod.api.StateMachine;
 import io.synod.client.AsyncClient;
 import io.synod.client.ClientContext;
 import io.synod.client.ConnectionListener;
@@ -18,6 +20,8 @@ import io.synod.client.QueryTimeoutException;
 import io.synod.client.RejectedException;
 import io.synod.client.SessionEndedException;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.Await;
+import io.synod.test.StatelessMachine;
 import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -37,6 +41,7 @@ import java.util.stream.LongStream;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -333,6 +338,97 @@ class AsyncClientTest {
       assertInstanceOf(NotSentException.class, failure(client.send(command, 0, 8, TIMEOUT)));
       assertEquals(2, cluster.machine(1).commands());
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldSendAnUnsentCommandInANewSessionAfterAPause() {
+    final List<SessionEndedException> ends = new CopyOnWriteArrayList<>();
+    try (TestCluster cluster = shortSessions();
+        AsyncClient client = AsyncClient.launch(cluster.clientContext(1).renewSession(ends::add))) {
+      final CountDownLatch stop = new CountDownLatch(1);
+      final CompletableFuture<Void> blocked =
+          client.send(command, 0, 8, TIMEOUT).thenAccept(reply -> awaitQuietly(stop));
+      cluster.await("the expiry", () -> cluster.metric(1, Metric.SESSIONS_EXPIRED) == 1);
+      final CompletableFuture<DirectBuffer> later = client.send(command, 0, 8, TIMEOUT);
+      stop.countDown();
+
+      cluster.awaitResult("a reply in a new session", later);
+      blocked.join();
+      assertEquals(1, ends.size());
+      assertEquals(2, cluster.machine(1).commands());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNeitherResendNorOvertakeAnUnknownCommandInANewSession() {
+    final List<Long> applied = new CopyOnWriteArrayList<>();
+    final StateMachine closing =
+        new StatelessMachine() {
+          @Override
+          public void onCommand(
+              final CommandContext context,
+              final DirectBuffer buffer,
+              final int at,
+              final int length) {
+            applied.add(buffer.getLong(at));
+            if (buffer.getLong(at) == 1) {
+              context.closeSession(context.sessionId());
+            }
+          }
+        };
+    final CompletableFuture<SessionEndedException> end = new CompletableFuture<>();
+    try (TestCluster cluster = new TestCluster(directory, BASE_PORT, "server")) {
+      cluster.start(1, true, closing);
+      final ClientContext context = cluster.clientContext(1).leaderTimeoutMs(60_000);
+      try (AsyncClient client =
+          AsyncClient.launch(context.maxInFlightCommands(2).renewSession(end::complete))) {
+        cluster.await("the session", client::isConnected);
+        final List<CompletableFuture<DirectBuffer>> sent = new ArrayList<>();
+        for (int i = 1; i <= 4; i++) {
+          command.putLong(0, i);
+          sent.add(client.send(command, 0, 8, TIMEOUT));
+          final long next = Math.min(i + 1, 3);
+          Await.await("the window", () -> client.nextSequence() == next);
+        }
+        cluster.awaitResult("the renewal", end);
+        assertInstanceOf(OutcomeUnknownException.class, failure(sent.get(1)));
+        assertInstanceOf(NotSentException.class, failure(sent.get(3)));
+        assertEquals(end.join(), failure(sent.get(3)).getCause());
+
+        command.putLong(0, 5);
+        cluster.awaitResult("a reply in a new session", client.send(command, 0, 8, TIMEOUT));
+        assertEquals(List.of(1L, 5L), applied);
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNotRenewASessionThatAnotherClientHasResumedOrThatItCannotResume() {
+    final List<SessionEndedException> ends = new CopyOnWriteArrayList<>();
+    try (TestCluster cluster = TestCluster.ofServers(directory, BASE_PORT, 1);
+        AsyncClient first = AsyncClient.launch(cluster.clientContext(1).renewSession(ends::add))) {
+      cluster.await("the session", first::isConnected);
+      final ClientContext resuming =
+          cluster.clientContext(1).resume(first.sessionToken()).renewSession(ends::add);
+      try (AsyncClient second = AsyncClient.launch(resuming)) {
+        cluster.await("the takeover", () -> second.isConnected() && first.isPermanentlyRejected());
+      }
+      cluster.await("the end", () -> cluster.metric(1, Metric.SESSIONS) == 0);
+      try (AsyncClient replaying = AsyncClient.launch(resuming.resumeFrom(1))) {
+        cluster.await("the refusal", replaying::isPermanentlyRejected);
+      }
+      assertEquals(List.of(), ends);
+    }
+  }
+
+  private TestCluster shortSessions() {
+    final TestCluster cluster =
+        new TestCluster(directory, BASE_PORT, context -> context.sessionTimeoutMs(2_000), "server");
+    cluster.startAll(1);
+    return cluster;
   }
 
   @Test

@@ -13,7 +13,8 @@ import org.agrona.DirectBuffer;
  * A thread-safe client that runs on its own thread. Any number of threads can send commands and
  * queries, and either get futures or block. The commands of one thread are applied exactly once, in
  * the order in which it sent them. The client finds the leader, and resends in-flight requests
- * after a failover.
+ * after a failover. It stops when its session ends, unless {@link ClientContext#renewSession} is
+ * set.
  *
  * <p>The client's thread completes the futures, and so runs their dependent stages. Move slow or
  * blocking stages to another thread, for example with {@link CompletableFuture#thenApplyAsync}. The
@@ -48,6 +49,7 @@ public final class AsyncClient implements AutoCloseable {
         new RequestLoop(
             context.connector(),
             context.listeners(),
+            context.onRenewal(),
             context.maxInFlightCommands(),
             context.idleStrategy());
     loop.start();
@@ -205,7 +207,7 @@ public final class AsyncClient implements AutoCloseable {
    * Returns the token with which another process can {@linkplain ClientContext#resume resume} this
    * session. Keep it secret.
    *
-   * @throws IllegalStateException if the client has never been connected.
+   * @throws IllegalStateException if the session is not open yet.
    */
   public String sessionToken() {
     return openSession().toString();
@@ -215,7 +217,7 @@ public final class AsyncClient implements AutoCloseable {
    * Returns the sequence that the next command will get, from 1. After a session has been resumed,
    * all of the previous client's commands below this sequence have been applied.
    *
-   * @throws IllegalStateException if the client has never been connected.
+   * @throws IllegalStateException if the session is not open yet.
    */
   public long nextSequence() {
     openSession();

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -65,6 +66,7 @@ public final class ClientContext {
   private QueryListener queryListener = (number, instance, buffer, offset, length) -> {};
   private PushListener pushListener;
   private ConnectionListener connectionListener = ConnectionListener.NONE;
+  private Consumer<SessionEndedException> onRenewal;
 
   /**
    * Creates a context with the default settings.
@@ -296,6 +298,26 @@ public final class ClientContext {
   }
 
   /**
+   * Lets an {@link AsyncClient} open a new session after its session has expired or the state
+   * machine has closed it. By default the client stops. Other clients ignore this setting.
+   *
+   * <p>A command that was sent and has no reply fails with {@link OutcomeUnknownException}, and is
+   * never sent again. If there is such a command, the unsent ones fail with {@link
+   * NotSentException}, so that none overtakes it. Otherwise they are sent in the new session, which
+   * has its own token and starts at sequence 1. Pushes to the old session are lost.
+   *
+   * <p>The client still stops if another client has resumed the session, if the cluster has lost
+   * its commands, or if the session ends before it has been resumed and its commands replayed.
+   *
+   * @param callback runs on the client's thread after those failures, and before the new session is
+   *     opened. It must not block. It may close the client.
+   */
+  public ClientContext renewSession(final Consumer<SessionEndedException> callback) {
+    onRenewal = Objects.requireNonNull(callback, "callback");
+    return this;
+  }
+
+  /**
    * Sets whether the client sends only queries. A read-only client has no session, and stays with
    * the first of the {@link #ingressEndpoints} that responds, which may be a follower or observer.
    * If that node fails, the client moves to any other member that has a state machine.
@@ -423,6 +445,11 @@ public final class ClientContext {
 
   ClientListeners listeners() {
     return new ClientListeners(replyListener, queryListener, pushListener, connectionListener);
+  }
+
+  /** Returns null unless sessions are renewed. */
+  Consumer<SessionEndedException> onRenewal() {
+    return onRenewal;
   }
 
   IdleStrategy idleStrategy() {

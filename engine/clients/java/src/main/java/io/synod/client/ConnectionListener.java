@@ -51,7 +51,8 @@ public interface ConnectionListener {
   default void onBackPressureCleared() {}
 
   /**
-   * Called when the session has ended. Close the client and create another.
+   * Called when the session has ended. Close the client and create another, unless it {@linkplain
+   * ClientContext#renewSession renews its session}.
    *
    * @param end the exception that the client's methods throw from now on.
    */

@@ -3,7 +3,7 @@ package io.synod.client;
 /**
  * Indicates that the client's session has ended. It was closed by a client or by the state machine,
  * expired after the cluster's {@code session.timeout.ms}, was resumed by another client, or cannot
- * be continued. Close the client and create another.
+ * be continued. Close the client and create another, or see {@link ClientContext#renewSession}.
  *
  * <p>The outcomes of all commands below {@link #firstUnknown} have been delivered. Each command
  * from there to just below {@link #firstUnsent} was applied either once or not at all, and the

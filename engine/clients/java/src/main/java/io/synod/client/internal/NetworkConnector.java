@@ -11,6 +11,7 @@ import io.synod.net.socket.ClusterConnector;
 import io.synod.net.socket.SocketStream;
 import io.synod.net.tls.TlsContext;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.function.Function;
 import org.agrona.concurrent.SystemEpochNanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -40,8 +41,17 @@ public final class NetworkConnector implements Connector {
 
   /** Creates a client with the system's clocks and randomness. */
   public ClientCore newClient(final ClientListeners listeners) {
+    return newClient(config, listeners);
+  }
+
+  /** Creates a client that resumes no session, and starts at these endpoints. */
+  ClientCore newSession(final List<String> endpoints, final ClientListeners listeners) {
+    return newClient(config.forNewSession(endpoints), listeners);
+  }
+
+  private ClientCore newClient(final ClientConfig settings, final ClientListeners listeners) {
     return new ClientCore(
-        config,
+        settings,
         listeners,
         this,
         SystemNanoClock.INSTANCE,

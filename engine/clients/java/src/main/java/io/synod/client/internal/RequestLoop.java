@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.IdleStrategy;
@@ -67,10 +68,22 @@ public final class RequestLoop {
 
   private static final long DEADLINE_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final long AWAIT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** A service may close every session at once. */
+  private static final long MIN_RENEWAL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /** This is the shortest session timeout. */
+  private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private static final String ENDED = "the client has ended";
+  private static final String RENEWED = "the client is opening a new session";
+  private static final Comparator<Request<?>> NEWEST_FIRST =
+      Comparator.comparingLong((Request<?> request) -> request.number).reversed();
 
   private final Thread thread = new Thread(this::run, "synod-client");
-  private final ClientCore core;
+  private final NetworkConnector connector;
+  private final ClientListeners coreListeners;
+  private final Consumer<SessionEndedException> onRenewal;
   private final ReplyListener lateReplies;
   private final IdleStrategy idle;
   private final int maxInFlight;
@@ -79,6 +92,12 @@ public final class RequestLoop {
   private final Long2ObjectHashMap<Request<?>> commands = new Long2ObjectHashMap<>();
   private final Long2ObjectHashMap<Request<?>> queries = new Long2ObjectHashMap<>();
   private final List<Request<?>> overdue = new ArrayList<>();
+  private ClientCore core;
+
+  /** The time from which the core is polled. */
+  private long openingNs = System.nanoTime() - MIN_RENEWAL_INTERVAL_NS;
+
+  private long cycleNs = System.nanoTime();
   private long lastOfferResult = OfferResult.NOT_CONNECTED;
   private long deadlinesCheckedNs = System.nanoTime();
   private volatile long nextSequence;
@@ -91,17 +110,25 @@ public final class RequestLoop {
   /** Why the loop has ended, or null while it runs. */
   private volatile RuntimeException end;
 
-  /** Creates the core. The reply listener gets the outcomes that arrive after their deadline. */
+  /**
+   * Creates the core. The reply listener gets the outcomes that arrive after their deadline.
+   *
+   * @param onRenewal is told before a new session is opened. With null, the loop ends instead.
+   */
   public RequestLoop(
       final NetworkConnector connector,
       final ClientListeners listeners,
+      final Consumer<SessionEndedException> onRenewal,
       final int maxInFlight,
       final IdleStrategy idle) {
+    this.connector = connector;
+    this.onRenewal = onRenewal;
     this.maxInFlight = maxInFlight;
     this.idle = idle;
     lateReplies = listeners.replies();
     submitted = new ManyToOneConcurrentArrayQueue<>(Math.max(2, maxInFlight));
-    core = connector.newClient(listeners.with(new Replies(), new Results()));
+    coreListeners = listeners.with(new Replies(), new Results());
+    core = connector.newClient(coreListeners);
     status = Status.of(core);
     isReplaying = core.isReplaying();
   }
@@ -198,7 +225,7 @@ public final class RequestLoop {
     RuntimeException reason = new IllegalStateException("the client's thread has failed");
     try {
       while (!isStopping) {
-        final int work = offerRequests() + core.poll();
+        final int work = onRenewal == null ? offerRequests() + core.poll() : pollOrRenew();
         nextSequence = core.nextSequence();
         isReplaying = core.isReplaying();
         if (status.isStale(core)) {
@@ -225,8 +252,64 @@ public final class RequestLoop {
     }
   }
 
-  private int offerRequests() {
-    // Drain the queue even if many requests wait, because deadlines are checked only after that.
+  private int pollOrRenew() {
+    final long nowNs = System.nanoTime();
+    final boolean wasPaused = nowNs - cycleNs > PAUSE_NS;
+    cycleNs = nowNs;
+    try {
+      // After a pause, a command that is written to a closed connection would become unknown.
+      if (wasPaused && core.isConnected() && commands.isEmpty()) {
+        core.poll();
+        core.poll();
+      }
+      return offerRequests() + (nowNs - openingNs < 0 ? 0 : core.poll());
+    } catch (final SessionEndedException ended) {
+      if (isStopping || !core.isRenewable()) {
+        throw ended;
+      }
+      openingNs = nowNs + Math.max(0, openingNs - nowNs + MIN_RENEWAL_INTERVAL_NS);
+      renew(ended);
+      return 1;
+    }
+  }
+
+  /** Replaces the core, and gives it the requests that are safe to send in another session. */
+  private void renew(final SessionEndedException ended) {
+    core.close();
+    core = connector.newSession(core.endpoints(), coreListeners);
+    status = Status.of(core);
+    nextSequence = core.nextSequence();
+    lastOfferResult = OfferResult.NOT_CONNECTED;
+    final List<Request<?>> unknown = new ArrayList<>();
+    for (final Request<?> request : takeNewestFirst()) {
+      if (request.isCommand() && request.number < ended.firstUnsent()) {
+        unknown.add(0, request);
+      } else {
+        request.number = 0;
+        waiting.addFirst(request);
+      }
+    }
+    drainSubmitted();
+    final boolean hasGap = ended.firstUnknown() < ended.firstUnsent();
+    final List<Request<?>> unsent =
+        waiting.stream().filter(request -> hasGap && request.isCommand()).toList();
+    waiting.removeIf(request -> hasGap && request.isCommand());
+    unknown.forEach(each -> each.fail(new OutcomeUnknownException(each.number, RENEWED, ended)));
+    unsent.forEach(request -> reject(request, RENEWED, ended));
+    onRenewal.accept(ended);
+  }
+
+  private List<Request<?>> takeNewestFirst() {
+    final List<Request<?>> requests = new ArrayList<>();
+    commands.values().forEach(requests::add);
+    queries.values().forEach(requests::add);
+    commands.clear();
+    queries.clear();
+    requests.sort(NEWEST_FIRST);
+    return requests;
+  }
+
+  private void drainSubmitted() {
     for (int i = 0; i < submitted.capacity(); i++) {
       final Request<?> request = submitted.poll();
       if (request == null) {
@@ -234,6 +317,11 @@ public final class RequestLoop {
       }
       waiting.add(request);
     }
+  }
+
+  private int offerRequests() {
+    // Drain the queue even if many requests wait, because deadlines are checked only after that.
+    drainSubmitted();
     int offered = 0;
     while (!isStopping && !waiting.isEmpty() && offer(waiting.peek())) {
       waiting.remove();
@@ -294,7 +382,7 @@ public final class RequestLoop {
     collectOverdue(queries.values(), nowNs);
     final int count = overdue.size();
     // Start with the newest, because only the last command can be withdrawn.
-    overdue.sort(Comparator.comparingLong((Request<?> request) -> request.number).reversed());
+    overdue.sort(NEWEST_FIRST);
     final long startNs = System.nanoTime();
     for (int i = 0; i < count && System.nanoTime() - startNs < ClientConfig.SLICE_NS; i++) {
       expire(overdue.get(i));
@@ -395,7 +483,7 @@ public final class RequestLoop {
    * Publishes the instance of a command's outcome first, because its caller may read it at once.
    */
   private Request<?> takeCommand(final long sequence) {
-    lastReplyInstance = core.lastReplyInstance();
+    lastReplyInstance = Math.max(lastReplyInstance, core.lastReplyInstance());
     return commands.remove(sequence);
   }
 

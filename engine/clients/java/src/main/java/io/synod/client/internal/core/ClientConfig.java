@@ -31,6 +31,25 @@ public record ClientConfig(
 
   private static final long MAX_PACE_NS = TimeUnit.MILLISECONDS.toNanos(400);
 
+  /** Returns the settings of a client that opens a new session at these endpoints. */
+  public ClientConfig forNewSession(final List<String> currentEndpoints) {
+    return new ClientConfig(
+        clusterId,
+        currentEndpoints,
+        maxCommandLength,
+        maxInFlightCommands,
+        maxInFlightBytes,
+        keepAliveIntervalNs,
+        idleKeepAliveIntervalNs,
+        leaderTimeoutNs,
+        queryTimeoutNs,
+        name,
+        null,
+        0,
+        readOnly,
+        relay);
+  }
+
   /**
    * Returns the unit of the delays between connection attempts. A long timeout does not slow them.
    */

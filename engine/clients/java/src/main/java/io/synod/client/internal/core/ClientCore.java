@@ -56,6 +56,7 @@ public final class ClientCore {
   private boolean isClosed;
   private boolean isDetached;
   private boolean isPolling;
+  private boolean isSessionGone;
 
   private boolean isBackPressured;
 
@@ -212,6 +213,14 @@ public final class ClientCore {
   /** Returns true if the session's previous owner may already have sent the next command. */
   public boolean isReplaying() {
     return session.isReplaying();
+  }
+
+  /**
+   * Returns true if a new session may take this one's place: the cluster has ended it after it had
+   * admitted this client, and the application has no commands left to replay.
+   */
+  public boolean isRenewable() {
+    return isSessionGone && connectionCount() > 0 && !isReplaying();
   }
 
   /** Returns true if the command was accepted by {@link #offer} and has no outcome yet. */
@@ -373,7 +382,7 @@ public final class ClientCore {
     public void onAdmitted(final int nodeId, final ConnectResponse response) {
       final String problem = session.onAdmitted(response);
       if (!problem.isEmpty()) {
-        onSessionEnded(problem);
+        endSession(problem);
         return;
       }
       commands.onConnected(response);
@@ -398,7 +407,7 @@ public final class ClientCore {
     @Override
     public void onFenced(final long latestEpoch) {
       if (connection.connectionCount() > 0) {
-        onSessionEnded("another client has resumed the session");
+        endSession("another client has resumed the session");
       } else {
         epoch = Math.max(epoch, latestEpoch) + 1 + random.nextLong(EPOCH_SPREAD);
         connection.reset();
@@ -419,6 +428,11 @@ public final class ClientCore {
 
     @Override
     public void onSessionEnded(final String reason) {
+      isSessionGone = true;
+      endSession(reason);
+    }
+
+    private void endSession(final String reason) {
       final SessionEndedException end = session.end(reason);
       connection.end(reason);
       if (!isClosed) {
