@@ -428,8 +428,8 @@ public final class NodeSettings {
   public static final Setting<Long> SESSION_TIMEOUT_MS =
       add(
           number("session.timeout.ms", "milliseconds", 10_000L, 100, HOUR_MS),
-          "The time without a message from a client after which its session expires. A client"
-              + " that does not read its replies for a quarter of this time is evicted.");
+          "The time without a message from a client after which its session expires, to within"
+              + " 0.3 s. A client that does not read its replies for a quarter of this time is evicted.");
 
   public static final Setting<Long> REPLY_CACHE_BYTES =
       add(

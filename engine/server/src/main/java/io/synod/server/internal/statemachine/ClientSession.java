@@ -20,6 +20,9 @@ public final class ClientSession {
   /** This field is not replicated state: it is read only while the entry that set it is applied. */
   private long pushOffset;
 
+  /** Nor is this: it is the monotonic time at which this node, as leader, last heard the client. */
+  private long heardNs = Long.MIN_VALUE;
+
   ClientSession(
       final long id,
       final long clientId,
@@ -126,6 +129,14 @@ public final class ClientSession {
 
   void onPush() {
     pushOffset++;
+  }
+
+  long heardNs() {
+    return heardNs;
+  }
+
+  void heardNs(final long nowNs) {
+    heardNs = nowNs;
   }
 
   void onActive(final long clusterTimeNs) {

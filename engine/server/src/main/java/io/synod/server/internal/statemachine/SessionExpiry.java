@@ -1,5 +1,6 @@
 package io.synod.server.internal.statemachine;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.collections.LongArrayQueue;
 import org.agrona.concurrent.EpochNanoClock;
@@ -13,6 +14,9 @@ import org.agrona.concurrent.EpochNanoClock;
  * <p>A client counts as silent only if this leader has not heard from it for the whole timeout, so
  * a long outage does not expire every session at once. The timeout also restarts while many clients
  * are still reconnecting, because a thousand clients may need longer than one timeout for that.
+ *
+ * <p>A keep-alive entry restarts the timeout in the log, so it is proposed only right after a
+ * message. A session therefore outlasts its timeout by at most three intervals between scans.
  */
 public final class SessionExpiry {
   /** Tells when this node last heard from a client. */
@@ -28,7 +32,9 @@ public final class SessionExpiry {
   /** A session is considered only after it has been inactive for this fraction of its timeout. */
   private static final int INTERVAL_DIVISOR = 4;
 
-  private static final int SCANS_PER_TIMEOUT = 2 * INTERVAL_DIVISOR;
+  private static final int STALLS_PER_TIMEOUT = 2 * INTERVAL_DIVISOR;
+
+  private static final long MAX_SCAN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Whenever this many further clients have reconnected, more are assumed to be waiting. */
   private static final int RECONNECT_BURST = 8;
@@ -40,6 +46,7 @@ public final class SessionExpiry {
   private final Consumer<ClientSession> scanner = this::scan;
   private final Consumer<ClientSession> counter = this::count;
   private final long intervalNs;
+  private final long scanIntervalNs;
 
   /**
    * The ids of the sessions whose entries did not fit the window. They precede the next scan, which
@@ -48,8 +55,8 @@ public final class SessionExpiry {
   private final LongArrayQueue deferred = new LongArrayQueue();
 
   // A ring of the latest stalls. A whole timeout has passed since any earlier one.
-  private final long[] stallEndsNs = new long[SCANS_PER_TIMEOUT];
-  private final long[] stallLengthsNs = new long[SCANS_PER_TIMEOUT];
+  private final long[] stallEndsNs = new long[STALLS_PER_TIMEOUT];
+  private final long[] stallLengthsNs = new long[STALLS_PER_TIMEOUT];
   private int lastStall;
 
   private boolean isLeading;
@@ -78,7 +85,8 @@ public final class SessionExpiry {
     this.proposer = proposer;
     this.clock = clock;
     this.presence = presence;
-    intervalNs = timeoutNs / SCANS_PER_TIMEOUT;
+    intervalNs = timeoutNs / STALLS_PER_TIMEOUT;
+    scanIntervalNs = Math.min(intervalNs, MAX_SCAN_INTERVAL_NS);
   }
 
   /** Starts the timeout of every session, because this node has become the leader. */
@@ -88,7 +96,7 @@ public final class SessionExpiry {
     presentAtRestart = 0;
     inheritedThrough = proposer.lastInstance();
     timeoutStartNs = nowNs;
-    dueNs = nowNs + intervalNs;
+    dueNs = nowNs + scanIntervalNs;
   }
 
   /** Stops scanning, because this node does not lead. */
@@ -101,7 +109,7 @@ public final class SessionExpiry {
     return isLeading && !deferred.isEmpty();
   }
 
-  /** Returns the time between two scans, which is an eighth of the timeout. */
+  /** Returns the part of a pause that counts against the sessions: an eighth of the timeout. */
   public long intervalNs() {
     return intervalNs;
   }
@@ -115,7 +123,7 @@ public final class SessionExpiry {
    */
   public void onStall(final long nowNs, final long lengthNs) {
     if (lengthNs > 0) {
-      lastStall = (lastStall + 1) % SCANS_PER_TIMEOUT;
+      lastStall = (lastStall + 1) % STALLS_PER_TIMEOUT;
       stallEndsNs[lastStall] = nowNs;
       stallLengthsNs[lastStall] = lengthNs;
       timeoutStartNs = Math.min(nowNs, timeoutStartNs + lengthNs);
@@ -136,7 +144,7 @@ public final class SessionExpiry {
     clusterNowNs = Math.max(applier.clusterTimeNs(), clock.nanoTime());
     work = 0;
     if (isDue) {
-      dueNs = nowNs + intervalNs;
+      dueNs = nowNs + scanIntervalNs;
       extendForReconnects();
     }
     if (isDue && deferred.isEmpty()) {
@@ -156,8 +164,12 @@ public final class SessionExpiry {
     }
   }
 
-  /** Counts a session if it was opened before this leadership and its client has reconnected. */
+  /**
+   * Remembers a client's last message beyond the end of its connection. Counts the session if it
+   * was opened before this leadership and its client has reconnected.
+   */
   private void count(final ClientSession session) {
+    session.heardNs(presence.lastHeardNs(session, session.heardNs()));
     if (SessionTable.instanceOf(session.id()) <= inheritedThrough && isPresent(session)) {
       present++;
     }
@@ -184,7 +196,7 @@ public final class SessionExpiry {
   }
 
   private long silentNs(final ClientSession session) {
-    return nowNs - Math.max(timeoutStartNs, presence.lastHeardNs(session, timeoutStartNs));
+    return nowNs - Math.max(timeoutStartNs, presence.lastHeardNs(session, session.heardNs()));
   }
 
   private boolean isDead(final ClientSession session) {
@@ -195,7 +207,7 @@ public final class SessionExpiry {
 
   private long stalledNsWithin(final long periodNs) {
     long totalNs = 0;
-    for (int i = 0; i < SCANS_PER_TIMEOUT; i++) {
+    for (int i = 0; i < STALLS_PER_TIMEOUT; i++) {
       totalNs += Math.max(0, Math.min(stallLengthsNs[i], periodNs - (nowNs - stallEndsNs[i])));
     }
     return totalNs;
@@ -210,7 +222,8 @@ public final class SessionExpiry {
     final boolean isAppended;
     if (isDead(session)) {
       isAppended = proposer.expireSession(session.id());
-    } else if (isPresent(session) && silentNs(session) < session.timeoutNs() / 2) {
+    } else if (isPresent(session)
+        && silentNs(session) < Math.min(session.timeoutNs() / 2, 2 * MAX_SCAN_INTERVAL_NS)) {
       isAppended = proposer.keepAlive(session.id(), 0);
     } else {
       return true;

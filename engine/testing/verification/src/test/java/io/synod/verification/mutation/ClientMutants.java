@@ -30,7 +30,7 @@ final class ClientMutants {
                   "if (false) {")
               .failsTest(ADMISSION, "shouldFenceEveryConnectionWithALowerEpoch"),
           mutant("second session on one connection", "a connection serves only one session")
-              .edit("SessionAdmission", "|| !verifySameSession(connection, session)", ""),
+              .edit("SessionAdmission", "connection.sessionId == sessionId", "true"),
           mutant("throttle ignored", "a throttled command stays out of the log")
               .edit("RequestChecks", "return throttle == null ? 0", "return true ? 0")
               .failsTest(THROTTLE, "shouldProposeOnlyTheCommandsThatPassAndServeOthersMeanwhile"));

@@ -71,7 +71,8 @@ final class SessionAdmission implements SessionListener {
     connection.request = request;
     if (request.window() == 0) {
       admitReadOnly(connection);
-    } else if (isLeading) {
+    } else if (isLeading && verifySameSession(connection, requestedSession(connection))) {
+      // A session that is opened first and refused afterwards would hold a place until it expires.
       startAdmission(connection);
     }
   }
@@ -271,7 +272,7 @@ final class SessionAdmission implements SessionListener {
   }
 
   private void admit(final ClientConnection connection, final ClientSession session) {
-    if (!verifyPrincipal(connection, session) || !verifySameSession(connection, session)) {
+    if (!verifyPrincipal(connection, session) || !verifySameSession(connection, session.id())) {
       return;
     }
     if (connection.request.epoch() < session.epoch()) {
@@ -320,9 +321,8 @@ final class SessionAdmission implements SessionListener {
    * Rejects a connection that was admitted to another session before. Commands do not name their
    * session, so one that is still on its way would be applied again in the new session.
    */
-  private boolean verifySameSession(
-      final ClientConnection connection, final ClientSession session) {
-    if (connection.sessionId == 0 || connection.sessionId == session.id()) {
+  private boolean verifySameSession(final ClientConnection connection, final long sessionId) {
+    if (connection.sessionId == 0 || connection.sessionId == sessionId) {
       return true;
     }
     control.reject(
@@ -330,6 +330,15 @@ final class SessionAdmission implements SessionListener {
         RejectCode.UNAVAILABLE,
         "this connection has served another session; open a new connection");
     return false;
+  }
+
+  /** A client may repeat its request for a new session before it has read the answer. */
+  private long requestedSession(final ClientConnection connection) {
+    final Request request = connection.request;
+    final ClientSession served = sessions.find(connection.sessionId);
+    final boolean isRepeated =
+        request.sessionId() == 0 && served != null && ClientId.of(served).equals(request.client());
+    return isRepeated ? served.id() : request.sessionId();
   }
 
   /** The absence of a session is a read like any other, so a deposed leader must not report it. */

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SessionAdmissionTest {
   private static final long FAR_SESSION = 1L << 40;
@@ -67,6 +69,36 @@ class SessionAdmissionTest {
     delayed.commit(1, 1);
     assertEquals(1, node.applier.commands());
     assertEquals(List.of("UNAVAILABLE"), delayed.take());
+  }
+
+  @Test
+  void shouldOpenNoSessionForAConnectionThatHasServedAnother() {
+    final Client client = node.admitted(null, CLIENT).connect(CLIENT + 1, 0, 1);
+    node.choose();
+    assertEquals(List.of("UNAVAILABLE"), client.take());
+    assertEquals(1, node.applier.sessions().size());
+  }
+
+  /** The client's last message may come at any point between two keep-alive entries. */
+  @ParameterizedTest
+  @CsvSource({"3,false", "4,false", "5,false", "3,true", "4,true", "5,true"})
+  void shouldExpireASessionSoonAfterItsTimeout(final int seconds, final boolean isClosed) {
+    final Client client = node.admitted(null, CLIENT);
+    for (int i = 0; i < seconds; i++) {
+      node.pass(1_000, node::choose);
+      client.wire.keepAlive();
+      node.run();
+    }
+    node.pass(100, node::choose);
+    if (isClosed) {
+      client.stream.close();
+    }
+    node.pass(9_800, node::choose);
+    node.choose();
+    assertEquals(1, node.applier.sessions().size());
+    node.pass(400, node::choose);
+    node.choose();
+    assertEquals(0, node.applier.sessions().size());
   }
 
   /** The client would take the old entry's sequence number as proof that commands were lost. */
