@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import org.agrona.collections.Int2IntHashMap;
 
 /**
  * Notices that a node has lost TCP although its datagrams get through. The node itself sees only
@@ -19,7 +20,8 @@ import java.util.function.IntPredicate;
  * <p>The fault may also be that member's, so it reports nothing if it receives no datagrams from
  * the node either. Only a leader begins to believe a report, and it needs those of two members if
  * it still hears a client on another host. A paused process accepts no connections either, so a
- * node ignores the reports that follow a stall of its own.
+ * node ignores the reports that follow a stall of its own. A member reports only a failure that has
+ * outlasted one of its probes, because it may stem from a restart or from its own pause.
  */
 final class PortCheck {
 
@@ -29,12 +31,16 @@ final class PortCheck {
   /** The reports that a stall of this node causes arrive within this many intervals after it. */
   private static final int INTERVALS_AFTER_STALL = 8;
 
+  /** This is longer than the probe that was under way when the member came back. */
+  private static final int FAILING_INTERVALS = 6;
+
   private final ReplicaStatus replica;
   private final ClientTransport clients;
   private final ClientFrontend frontend;
   private final IntPredicate isDown;
   private final IntConsumer report;
   private final int[] intervalsLeft = new int[Configuration.MAX_MEMBERS];
+  private final Int2IntHashMap failingIntervals = new Int2IntHashMap(0);
   private long checkedNs;
   private boolean hasChecked;
   private int excusedIntervals;
@@ -89,7 +95,11 @@ final class PortCheck {
     final List<Member> members = replica.configuration().members();
     for (int i = 0; i < members.size(); i++) {
       final int id = members.get(i).id();
-      if (clients.cannotForwardTo(id) && !isDown.test(id)) {
+      if (!clients.cannotForwardTo(id) || isDown.test(id)) {
+        failingIntervals.remove(id);
+      } else if (failingIntervals.get(id) < FAILING_INTERVALS) {
+        failingIntervals.put(id, failingIntervals.get(id) + 1);
+      } else {
         report.accept(id);
       }
     }

@@ -8,9 +8,9 @@ import io.synod.server.internal.clients.frontend.ClientFrontend;
 import io.synod.server.internal.clients.frontend.ClientTransport;
 import io.synod.server.internal.clients.frontend.ScriptedNode;
 import io.synod.server.internal.clients.frontend.ScriptedNode.Client;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The leader has one client, and a session timeout of ten minutes. */
@@ -61,6 +61,17 @@ class PortCheckTest {
 
   @Test
   void shouldNotBlameAMemberFromWhichItIsCutOff() {
+    assertEquals(Set.of(3), blamed(3_000));
+  }
+
+  /** The probe that a restarting member has refused counts as failing for a second. */
+  @Test
+  void shouldNotBlameAMemberForOneFailedProbe() {
+    assertEquals(Set.of(), blamed(1_200));
+  }
+
+  /** Returns the members that are blamed while node 2 is down and no member's port answers. */
+  private Set<Integer> blamed(final long ms) {
     final ClientTransport failing =
         new ClientTransport() {
           @Override
@@ -71,12 +82,11 @@ class PortCheckTest {
             return nodeId != 1;
           }
         };
-    final List<Integer> blamed = new ArrayList<>();
-
-    new PortCheck(node.replica.status(), failing, node.frontend, id -> id == 2, blamed::add)
-        .doSlowWork(1_000_000_000);
-
-    assertEquals(List.of(3), blamed);
+    final Set<Integer> blamed = new HashSet<>();
+    final PortCheck reporter =
+        new PortCheck(node.replica.status(), failing, node.frontend, id -> id == 2, blamed::add);
+    node.pass(ms, () -> reporter.doSlowWork(node.nowNs));
+    return blamed;
   }
 
   private void pass(final long ms, final boolean isHeard, final int... reporters) {
