@@ -7,6 +7,8 @@ import io.synod.server.internal.node.admin.AdminSource;
 import io.synod.server.internal.runtime.NodeLogger;
 import io.synod.server.internal.runtime.SideFunction;
 import io.synod.server.internal.runtime.ThreadWorker;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.agrona.CloseHelper;
 
 /** A node's HTTP server, which starts as soon as its port and address are usable. */
@@ -30,9 +32,20 @@ final class NodeHttp implements AdminService {
     final AdminProvider provider = AdminProvider.find().orElseThrow();
     final Runnable start = () -> onStarted(provider.start(config, logger));
     if (isRequired) {
-      start.run();
+      startAndWait(start);
     } else {
       starter.start(() -> opening = new SideFunction("its HTTP server", start, logger::onWarning));
+    }
+  }
+
+  /** Jetty would consume an interrupt of the launching thread, and fail as if for its port. */
+  private void startAndWait(final Runnable start) {
+    final CompletableFuture<Void> started = CompletableFuture.runAsync(start, starter::start);
+    starter.join();
+    try {
+      started.join();
+    } catch (final CompletionException e) {
+      throw OwnThreadLoop.rethrown(e.getCause());
     }
   }
 

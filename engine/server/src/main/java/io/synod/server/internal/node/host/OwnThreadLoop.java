@@ -118,7 +118,7 @@ final class OwnThreadLoop extends NodeLoop {
     }
   }
 
-  private static RuntimeException rethrown(final Throwable cause) {
+  static RuntimeException rethrown(final Throwable cause) {
     if (cause instanceof Error e) {
       throw e;
     }
