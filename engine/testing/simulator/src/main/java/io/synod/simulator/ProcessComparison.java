@@ -1,7 +1,6 @@
 package io.synod.simulator;
 
 import io.synod.server.internal.runtime.ComparedJvm;
-import io.synod.simulator.internal.plan.SimulationPlan;
 import io.synod.simulator.internal.run.SimulationRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,7 +144,7 @@ public final class ProcessComparison {
       final long first = Long.parseLong(args[3]);
       final List<String> lines = new ArrayList<>();
       for (long seed = first; seed < first + Long.parseLong(args[4]); seed++) {
-        final SimulationRun run = simulation.prepare(SimulationPlan.draw(seed));
+        final SimulationRun run = simulation.prepare(simulation.draw(seed));
         String end = "";
         try {
           run.run();

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -34,8 +35,9 @@ import java.util.stream.Collectors;
 /**
  * Runs a state machine in simulated clusters with injected faults, such as crashes, partitions,
  * lost messages and corrupt disks. The nodes and clients run the production code on a simulated
- * network, disk and clock, so a seed always reproduces the same run. Some runs change the members,
- * and some of those start at {@link Declaration#minVersion()} and activate the later versions.
+ * network, disk and clock, so a seed always reproduces the same run. Some runs change the members.
+ * If the state machine has several versions, every odd seed starts at {@link
+ * Declaration#minVersion()} and activates the later ones.
  *
  * <p>A run fails if the state machine is not deterministic, if a snapshot does not restore the
  * state that was saved, if a callback throws an exception that is not {@linkplain #allowException
@@ -64,6 +66,7 @@ public final class Simulation<M extends StateMachine> {
   private record Invariant<M>(String name, Predicate<M> holds) {}
 
   private final Class<M> type;
+  private final boolean hasSeveralVersions;
   private final Supplier<M> machines;
   private final List<Invariant<M>> invariants = new ArrayList<>();
   private final Map<String, Supplier<? extends OutputInvariant>> outputInvariants =
@@ -78,9 +81,11 @@ public final class Simulation<M extends StateMachine> {
   /** Maps each shrunk plan to the seed of its original run. */
   private final Map<SimulationPlan, Long> shrunk = new ConcurrentHashMap<>();
 
-  private Simulation(final Supplier<M> machines, final Class<M> type) {
+  private Simulation(
+      final Supplier<M> machines, final Class<M> type, final Declaration declaration) {
     this.machines = machines;
     this.type = type;
+    hasSeveralVersions = declaration.minVersion() < declaration.maxVersion();
   }
 
   /**
@@ -98,7 +103,7 @@ public final class Simulation<M extends StateMachine> {
           "a simulation compares the nodes' replies, but hasEqualOutput is false: supply a state"
               + " machine that answers alike in every role, such as ClusteredServiceMachine.forSimulation");
     }
-    return new Simulation<>(machines, (Class<M>) first.getClass());
+    return new Simulation<>(machines, (Class<M>) first.getClass(), first.declaration());
   }
 
   /**
@@ -226,7 +231,7 @@ public final class Simulation<M extends StateMachine> {
    * @throws IllegalStateException if no commands are set.
    */
   public SimulationResult run(final long seed) {
-    return run(SimulationPlan.draw(seed));
+    return run(draw(seed));
   }
 
   /**
@@ -239,10 +244,15 @@ public final class Simulation<M extends StateMachine> {
    * @throws IllegalStateException if no commands are set.
    */
   public SimulationResult run(final long seed, final String changes) {
-    final SimulationPlan drawn = SimulationPlan.draw(seed);
+    final SimulationPlan drawn = draw(seed);
     final SimulationPlan plan = changes.isEmpty() ? drawn : PlanChanges.apply(drawn, changes);
     shrunk.put(plan, seed);
     return run(plan);
+  }
+
+  SimulationPlan draw(final long seed) {
+    final boolean isUpgraded = hasSeveralVersions && seed % 2 != 0;
+    return SimulationPlan.draw(seed, isUpgraded ? Set.of(Fault.UPGRADE) : Set.of());
   }
 
   SimulationResult run(final SimulationPlan plan) {
@@ -280,7 +290,7 @@ public final class Simulation<M extends StateMachine> {
    * @throws IllegalStateException if no commands are set.
    */
   public String shrink(final long seed, final Duration budget) {
-    final SimulationPlan drawn = SimulationPlan.draw(seed);
+    final SimulationPlan drawn = draw(seed);
     final SimulationPlan smaller =
         new Shrinker(this::prepare, false, budget, step -> {})
             .shrink(drawn)
@@ -322,10 +332,10 @@ public final class Simulation<M extends StateMachine> {
       return "\nto repeat this run: simulation.run("
           + seed
           + "L, \""
-          + PlanChanges.between(SimulationPlan.draw(seed), plan)
+          + PlanChanges.between(draw(seed), plan)
           + "\")";
     }
-    return plan.equals(SimulationPlan.draw(plan.seed()))
+    return plan.equals(draw(plan.seed()))
         ? "\nfor a smaller run: simulation.run("
             + plan.seed()
             + "L, simulation.shrink("

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.synod.api.CommandContext;
 import io.synod.api.Declaration;
 import io.synod.api.EventContext;
+import io.synod.api.SnapshotInput;
+import io.synod.api.SnapshotOutput;
 import io.synod.examples.upgrade.AccountV2;
 import io.synod.simulator.internal.plan.Fault;
 import io.synod.simulator.internal.plan.PlanChanges;
@@ -324,6 +326,49 @@ class SimulationTest {
       simulation.run(SimulationPlan.draw(seed, Set.of(Fault.UPGRADE)));
     }
     assertEquals(Set.of(5, 6), activated);
+  }
+
+  @Test
+  void shouldFindAFieldThatIsUsedBeforeItsVersionWithEveryOddSeed() {
+    final CommandSource deposits =
+        (random, client, sequence) -> new byte[] {1, 0, 0, 0, 0, 0, 0, 0};
+    for (long odd = 1; odd <= 9; odd += 2) {
+      final long seed = odd;
+      Simulation.of(AccountV2::new).commands(deposits).run(seed);
+      final Simulation<?> early = Simulation.of(EarlyField::new).commands(deposits);
+      final String report =
+          assertThrows(SimulationFailure.class, () -> early.run(seed)).getMessage();
+      assertTrue(report.contains("do not update a new field before its version"), report);
+    }
+  }
+
+  /** Counts its commands in every version, but saves the count only from version 2. */
+  private static final class EarlyField extends AccountV2 {
+    private long count;
+
+    @Override
+    public void onCommand(
+        final CommandContext context,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      count++;
+      super.onCommand(context, buffer, offset, length);
+    }
+
+    @Override
+    public void saveSnapshot(final SnapshotOutput output) {
+      super.saveSnapshot(output);
+      if (output.applicationVersion() >= 2) {
+        output.writeLong(count);
+      }
+    }
+
+    @Override
+    public void loadSnapshot(final SnapshotInput input) {
+      super.loadSnapshot(input);
+      count = input.applicationVersion() >= 2 ? input.readLong() : 0;
+    }
   }
 
   /** Its replies depend on the version, so the check of the history must follow the activations. */

@@ -46,6 +46,7 @@ public final class Operator {
   private final SimulationPlan plan;
   private final SimulatedCluster cluster;
   private final SimulatedClients clients;
+  private final SafetyChecker checker;
   private final FaultBudget budget;
   private final Supervisor supervisor;
   private final ChangeRequests requests;
@@ -63,6 +64,7 @@ public final class Operator {
     this.plan = plan;
     this.cluster = cluster;
     this.clients = clients;
+    this.checker = checker;
     this.budget = budget;
     random = plan.random("operator");
     supervisor = new Supervisor(plan, cluster, clients, checker, budget);
@@ -381,11 +383,17 @@ public final class Operator {
     return (durationNs + SimulationPlan.MILLISECOND - 1) / SimulationPlan.MILLISECOND;
   }
 
-  /** A user's state machine has only one release, so installing code merely restarts a node. */
+  /**
+   * A user's state machine has only one release, so installing code merely restarts a node. Its
+   * first version must apply a command, or the run could not show what the upgrade loses.
+   */
   private int highestVersion() {
-    return plan.hasCustomWorkload()
-        ? cluster.members().get(0).newestRelease()
-        : VersionedMachine.MAX_VERSION;
+    if (!plan.hasCustomWorkload()) {
+      return VersionedMachine.MAX_VERSION;
+    }
+    return checker.executions().log().isEmpty()
+        ? cluster.configuration().agreed().applicationVersion()
+        : cluster.members().get(0).newestRelease();
   }
 
   /** Upgrades all nodes in turn and asks for the activation, or changes the code of one node. */

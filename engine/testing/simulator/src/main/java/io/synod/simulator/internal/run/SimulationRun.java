@@ -353,6 +353,7 @@ public final class SimulationRun {
       faults.admin().checkAnswers();
       faults.operator().requests().checkAnswers();
       checkHistory();
+      checkActivations();
       cluster.nodes().stream()
           .filter(SimulatedNode::isUp)
           .forEach(node -> GroupProcess.of(node).addMetricsTo(endedMetrics));
@@ -569,6 +570,17 @@ public final class SimulationRun {
       }
     }
     return true;
+  }
+
+  private void checkActivations() {
+    final ExecutionCheck executions = checker.executions();
+    final SimulationFailure failure =
+        plan.hasCustomWorkload()
+            ? diagnosis.findAtActivation(executions.log(), executions.events())
+            : null;
+    if (failure != null) {
+      throw failure;
+    }
   }
 
   private void checkHistory() {

@@ -48,6 +48,9 @@ final class SnapshotDiagnosis {
   private final int firstVersion;
   private final NavigableMap<Long, List<BiConsumer<Replay, StateMachine>>> calls = new TreeMap<>();
 
+  /** The version that an instance activates. */
+  private final NavigableMap<Long, Integer> activations = new TreeMap<>();
+
   /** The exception of the load that has last ended a replay. */
   private RuntimeException loadFailure;
 
@@ -65,7 +68,7 @@ final class SnapshotDiagnosis {
     this.firstVersion = firstVersion;
   }
 
-  /** Returns the fault of the snapshots, or null if the log shows none. Call it only once. */
+  /** Returns the fault of the snapshots, or null if the log shows none. */
   SimulationFailure find(
       final History history, final List<AppliedCommand> log, final List<AppliedEvent> events) {
     addCalls(log, events);
@@ -83,7 +86,33 @@ final class SnapshotDiagnosis {
     }
   }
 
+  /**
+   * Returns the fault that would show if the remaining versions were activated after the log, or
+   * null. A field that the old snapshot format loses has no effect before that.
+   */
+  SimulationFailure findAtActivation(
+      final List<AppliedCommand> log, final List<AppliedEvent> events) {
+    final int maxVersion = machines.get().declaration().maxVersion();
+    if (firstVersion == maxVersion || log.isEmpty()) {
+      return null;
+    }
+    addCalls(log, events);
+    final long timeNs =
+        Math.max(
+            log.get(log.size() - 1).clusterTimeNs(),
+            events.stream().mapToLong(AppliedEvent::clusterTimeNs).max().orElse(0));
+    final int active = activations.isEmpty() ? firstVersion : activations.lastEntry().getValue();
+    for (int next = active + 1; next <= maxVersion; next++) {
+      addEvent(
+          new AppliedEvent(
+              calls.lastKey() + 1, 0, timeNs, AppliedEvent.Kind.ACTIVATED, next, "", ""));
+    }
+    return compare(Target.NEW);
+  }
+
   private void addCalls(final List<AppliedCommand> log, final List<AppliedEvent> events) {
+    calls.clear();
+    activations.clear();
     final Queue<AppliedEvent> waiting = new ArrayDeque<>(events);
     for (final AppliedCommand command : log) {
       while (!waiting.isEmpty() && waiting.peek().isBefore(command)) {
@@ -95,6 +124,9 @@ final class SnapshotDiagnosis {
   }
 
   private void addEvent(final AppliedEvent event) {
+    if (event.kind() == AppliedEvent.Kind.ACTIVATED) {
+      activations.put(event.instance(), (int) event.id());
+    }
     callsOf(event.instance()).add((replay, machine) -> replay.hear(machine, event));
   }
 
@@ -119,9 +151,11 @@ final class SnapshotDiagnosis {
       return null;
     }
     final RuntimeException thrown = at == restored.size() ? loadFailure : null;
+    // Each instance is observed twice, and the first time precedes its load.
+    final Integer activated = at % 2 == 0 ? activations.get(plain.get(at).instance) : null;
     return new SimulationFailure(
         "the state machine's snapshot is faulty: "
-            + describe(target, thrown)
+            + describe(target, thrown, activated)
             + ": instance="
             + plain.get(at).instance
             + "\n  Replays of the log agree with each other unless they load snapshots.",
@@ -132,9 +166,16 @@ final class SnapshotDiagnosis {
     return IntStream.range(0, REPEATS).allMatch(i -> replay(target).equals(first));
   }
 
-  private static String describe(final Target target, final RuntimeException thrown) {
+  private static String describe(
+      final Target target, final RuntimeException thrown, final Integer activated) {
     if (target == Target.USED) {
       return "loadSnapshot does not replace the state that it finds; reset every field first";
+    }
+    if (activated != null) {
+      return "the activation of version "
+          + activated
+          + " reveals state that the earlier snapshots lack; do not update a new field before its"
+          + " version is active";
     }
     return thrown != null
         ? "loadSnapshot cannot load what saveSnapshot wrote: " + thrown
