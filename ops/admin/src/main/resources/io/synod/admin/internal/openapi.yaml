@@ -155,7 +155,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      description: All but `startUs`, which is since the Unix epoch, are times since the start.
+                      description: "`startUs` is since the Unix epoch, and the other times are since that start. `commands` counts the commands that share them."
                       required: [number, startUs, sentNs, quorumNs, durationNs]
                       additionalProperties: {type: integer, format: int64}
                   threadCpuNs:

@@ -66,7 +66,8 @@ final class StageTable {
     final List<TailCauses.Row> rows = run.causes();
     final long total = rows.stream().mapToLong(TailCauses.Row::commits).sum();
     long explained = 0;
-    final Table table = new Table(right("commands", 11), right("max", 9), left("", 24), left("", 0));
+    final Table table =
+        new Table(right("commands", 11), right("max", 9), left("", 24), left("", 0));
     for (final TailCauses.Row row : rows) {
       explained += row.cause().startsWith(TailCauses.UNEXPLAINED) ? 0 : row.commits();
       table.row(

@@ -87,7 +87,9 @@ final class TailCauses {
         final String cause = causeOf(commit, overlaps(leader, commit, spans), medianNs);
         causes
             .computeIfAbsent(cause, name -> new Histogram(commits))
-            .recordValueWithCount(Math.min(commit.durationNs(), commits.getHighestTrackableValue()), commit.commands());
+            .recordValueWithCount(
+                Math.min(commit.durationNs(), commits.getHighestTrackableValue()),
+                commit.commands());
       }
     }
   }

@@ -13,7 +13,8 @@ public interface CommitTracer extends ReplicaTracer {
   /**
    * Called before the messages of peers and clients are polled.
    *
-   * @param startNs the start of this duty cycle, which is taken as the time at which it polls its messages.
+   * @param startNs the start of this duty cycle, which is taken as the time at which it polls its
+   *     messages.
    * @param isBatchEmpty whether no command is waiting to be proposed.
    */
   default void onPoll(final long startNs, final boolean isBatchEmpty) {}

@@ -10,7 +10,8 @@ package io.synod.server.internal.latency;
  * @param durationNs the time from the start until the replies were sent.
  * @param commands the number of commands, at least 1.
  */
-public record SlowCommit(long number, long startUs, long sentNs, long quorumNs, long durationNs, long commands) {
+public record SlowCommit(
+    long number, long startUs, long sentNs, long quorumNs, long durationNs, long commands) {
   /** A node of an earlier release reports no number of commands. */
   public SlowCommit {
     commands = Math.max(1, commands);

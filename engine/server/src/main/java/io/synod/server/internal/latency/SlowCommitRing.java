@@ -19,7 +19,12 @@ final class SlowCommitRing {
   private final AtomicLong last = new AtomicLong();
 
   /** Adds a commit. All timestamps are from {@link System#nanoTime}. */
-  void add(final long arrivedNs, final long sentNs, final long quorumNs, final long repliedNs, final long commands) {
+  void add(
+      final long arrivedNs,
+      final long sentNs,
+      final long quorumNs,
+      final long repliedNs,
+      final long commands) {
     final long number = last.getPlain() + 1;
     final int at = at(number);
     slots[at] = arrivedNs;
@@ -38,7 +43,8 @@ final class SlowCommitRing {
     for (long i = Math.max(number, end - CAPACITY) + 1; i <= end; i++) {
       final int at = at(i);
       final long startUs = (epochNs + slots[at]) / 1000;
-      commits.add(new SlowCommit(i, startUs, slots[at + 1], slots[at + 2], slots[at + 3], slots[at + 4]));
+      commits.add(
+          new SlowCommit(i, startUs, slots[at + 1], slots[at + 2], slots[at + 3], slots[at + 4]));
     }
     VarHandle.acquireFence();
     final long overwritten = last.get() + 1 - CAPACITY;
