@@ -61,7 +61,8 @@ public final class NodeMetrics {
 
   private static final MetricMetadata STAGES =
       new MetricMetadata(
-          "synod_stage_duration_seconds", "Duration of commits, for each command, and of votes, and of their stages.");
+          "synod_stage_duration_seconds",
+          "Duration of commits, for each command, and of votes, and of their stages.");
   private static final MetricMetadata READY =
       new MetricMetadata("synod_is_ready", "1 if the node is ready; /ready says why it is not.");
   private static final MetricMetadata FAILED =

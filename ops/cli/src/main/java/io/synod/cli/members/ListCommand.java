@@ -30,6 +30,10 @@ abstract class ListCommand implements Callable<Integer> {
 
   abstract void print(Membership membership, PrintWriter out);
 
+  /** Prints what only the members themselves can tell. */
+  void printDetails(final ClusterFinder finder, final Membership membership, final PrintWriter out)
+      throws InterruptedException {}
+
   @Override
   public Integer call() throws InterruptedException {
     final ClusterFinder finder = ClusterFinder.of(cluster, admin);
@@ -41,6 +45,7 @@ abstract class ListCommand implements Callable<Integer> {
         out.print(Json.text(view.json()));
       } else {
         print(view.membership(), out);
+        printDetails(finder, view.membership(), out);
       }
       return 0;
     } catch (final IOException e) {

@@ -241,6 +241,9 @@ public enum Metric {
   // Snapshots
   SNAPSHOT_INSTANCE(GAUGE, "Instance of the newest snapshot, or 0."),
   SNAPSHOTS_RETAINED(GAUGE, "Snapshots in the data directory, without those of the history."),
+  OLDEST_APPLICATION_VERSION(
+      GAUGE,
+      "Oldest application version that a replay from this node's snapshots or journal needs."),
   SNAPSHOTS_TAKEN(COUNTER, "Snapshots that this node has written."),
   SNAPSHOTS_FETCHED(COUNTER, "Snapshots that this node has fetched from other nodes."),
   SNAPSHOTS_INSTALLED(COUNTER, "Snapshots that replaced a part of the log which this node lacked."),

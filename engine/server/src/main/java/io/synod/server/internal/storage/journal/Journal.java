@@ -509,6 +509,7 @@ public final class Journal implements LogStore, AutoCloseable {
   }
 
   /** Returns the highest instance in any released segment, also before a restart, or 0 if none. */
+  @Override
   public long truncatedThrough() {
     return retained.truncatedThrough();
   }

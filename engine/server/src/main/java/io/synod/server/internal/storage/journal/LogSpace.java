@@ -24,6 +24,11 @@ public interface LogSpace {
     return Optional.empty();
   }
 
+  /** Returns the highest instance that has been released for good, or 0. */
+  default long truncatedThrough() {
+    return 0;
+  }
+
   /** Returns the last chosen instance whose value the store never held or has lost, or 0. */
   default long gapThrough() {
     return 0;

@@ -186,6 +186,21 @@ public final class SnapshotDirectory {
     return count;
   }
 
+  /** Returns the application version of the oldest snapshot that a start may fall back on. */
+  int oldestApplicationVersion() {
+    try {
+      if (count > verified.size()) {
+        final List<Path> files = list(disk, directory);
+        if (!files.isEmpty()) {
+          return SnapshotReader.head(disk, files.get(files.size() - 1)).applicationVersion();
+        }
+      }
+    } catch (final IOException | SnapshotException ignored) {
+      // A start could not load that snapshot either.
+    }
+    return verified.get(0).applicationVersion();
+  }
+
   /** Returns the path of the snapshot at an instance. The file need not exist. */
   public Path file(final long instance) {
     return file(directory, instance);

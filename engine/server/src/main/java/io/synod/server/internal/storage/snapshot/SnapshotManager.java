@@ -299,6 +299,7 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     compactor.registerMetrics(metrics);
     metrics.register(Metric.SNAPSHOT_INSTANCE, () -> stored.newest);
     metrics.register(Metric.SNAPSHOTS_RETAINED, () -> stored.count);
+    metrics.register(Metric.OLDEST_APPLICATION_VERSION, this::oldestApplicationVersion);
     metrics.register(Metric.SNAPSHOTS_FETCHED, () -> fetches.count);
     metrics.register(Metric.SNAPSHOTS_INSTALLED, loader::installed);
     metrics.register(Metric.SNAPSHOTS_FAILED, () -> saver.failures() + fetches.failures);
@@ -350,6 +351,14 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
     Stream.of(requests.get(), fullHash)
         .filter(Objects::nonNull)
         .forEach(request -> request.completeExceptionally(closed));
+  }
+
+  /** A new member replays the log from its beginning if a journal still has that. */
+  private long oldestApplicationVersion() {
+    final boolean hasBeginning = store.truncatedThrough() == 0 && store.gapThrough() == 0;
+    return hasBeginning || stored.newest == 0
+        ? settings.configuration().agreed().applicationVersion()
+        : stored.oldestVersion;
   }
 
   /**
@@ -459,10 +468,16 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
    * @param newest the instance of the newest snapshot, or 0.
    * @param head its header, or null.
    * @param length its length in bytes.
+   * @param oldestVersion the application version of the oldest snapshot, or 0.
    */
   private record Stored(
-      long newest, SnapshotMetadata head, long length, int count, long coveredThrough) {
-    static final Stored NOTHING = new Stored(0, null, 0, 0, 0);
+      long newest,
+      SnapshotMetadata head,
+      long length,
+      int count,
+      long coveredThrough,
+      int oldestVersion) {
+    static final Stored NOTHING = new Stored(0, null, 0, 0, 0, 0);
 
     /** Only the thread that currently owns the directory may call this. */
     static Stored of(final SnapshotDirectory directory) {
@@ -471,7 +486,8 @@ public final class SnapshotManager implements SnapshotHandler, AutoCloseable {
           directory.newest(),
           directory.newestLength(),
           directory.count(),
-          directory.coveredThrough());
+          directory.coveredThrough(),
+          directory.oldestApplicationVersion());
     }
   }
 

@@ -185,7 +185,11 @@ public final class SnapshotReader implements SnapshotInput, AutoCloseable {
    * @throws SnapshotException if the header is corrupt.
    */
   public static SnapshotMetadata head(final Path file) {
-    try (SnapshotReader reader = open(SnapshotDisk.SYSTEM, file)) {
+    return head(SnapshotDisk.SYSTEM, file);
+  }
+
+  static SnapshotMetadata head(final SnapshotDisk disk, final Path file) {
+    try (SnapshotReader reader = open(disk, file)) {
       return reader.head;
     }
   }
