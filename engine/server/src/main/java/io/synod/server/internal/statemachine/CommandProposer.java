@@ -3,7 +3,7 @@ package io.synod.server.internal.statemachine;
 import io.synod.codec.log.EntryKind;
 import io.synod.paxos.Replica;
 import io.synod.paxos.StateOrigin;
-import io.synod.server.internal.latency.CommitTracer;
+import java.util.function.IntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochNanoClock;
 
@@ -22,7 +22,7 @@ public final class CommandProposer {
   private final EpochNanoClock clock;
   private final BatchBuilder batch;
   private final BatchLimit limit;
-  private CommitTracer tracer = CommitTracer.UNTIMED;
+  private IntConsumer onBatched = commands -> {};
   private long lastTimestampNs = Long.MIN_VALUE;
   private long batches;
   private long windowFull;
@@ -47,9 +47,9 @@ public final class CommandProposer {
     batch = new BatchBuilder(limit.length(), maxCommandLength);
   }
 
-  /** Sets the tracer that counts the commands of each batch. */
-  public void tracer(final CommitTracer value) {
-    tracer = value;
+  /** Sets the listener that is told how many commands have just joined the current batch. */
+  public void onBatched(final IntConsumer listener) {
+    onBatched = listener;
   }
 
   /**
@@ -61,7 +61,7 @@ public final class CommandProposer {
     while (!run.isEmpty()) {
       final int count = batch.append(run);
       if (count > 0) {
-        tracer.onBatched(count);
+        onBatched.accept(count);
       } else if (propose() == 0) {
         return false;
       }
@@ -105,7 +105,7 @@ public final class CommandProposer {
   private boolean advanceIf(final CommandRun run, final boolean isAppended) {
     if (isAppended) {
       run.advance();
-      tracer.onBatched(1);
+      onBatched.accept(1);
     }
     return isAppended;
   }

@@ -92,7 +92,7 @@ public final class ClientFrontend implements AutoCloseable {
     admission =
         new SessionAdmission(settings, connections, control, batcher, diversion, applier, proposer);
     applier.sessionListener(admission);
-    proposer.tracer(tracer);
+    proposer.onBatched(tracer::onBatched);
     pushes.start(applier.sessions());
     final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.sessionTimeoutMs());
     expiry = new SessionExpiry(applier, proposer, clusterClock, admission::lastHeardNs, timeoutNs);
