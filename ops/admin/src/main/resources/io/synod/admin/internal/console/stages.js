@@ -3,6 +3,7 @@ import {byId, element, setText} from './dom.js';
 import {ago, nanos, plural} from './format.js';
 
 const PARTS = [
+  ['queued', 'Queue', 'From the arrival of a command until the leader polls it'],
   ['sent', 'Batch and send', 'From polling the first command to sending the Accept'],
   ['first-accepted', 'First vote', 'The network and the fastest follower'],
   ['quorum-accepted', 'Quorum', 'From the first vote to the vote that completes the quorum'],
@@ -10,7 +11,7 @@ const PARTS = [
   ['applied', 'Apply', 'Earlier instances and the state machine'],
   ['replied', 'Reply', 'Encoding and sending the replies'],
 ];
-const WHOLE = ['commit', 'Whole commit', 'From polling the first command to sending the replies'];
+const WHOLE = ['commit', 'Whole commit', 'From the arrival of a command to sending its reply'];
 const JOURNAL = ['journaled', 'Journal, in parallel', 'Until the leader\'s own vote is durable'];
 
 let rows;
@@ -31,7 +32,7 @@ function noteOf(cluster, isStale) {
     return cluster.leader ? 'No commits yet' : 'No leader answers';
   }
   const {nodeId, timeMs, stages} = cluster.latency;
-  return `Node ${nodeId} · ${isStale ? `measured ${ago(timeMs)}` : `last ${plural(stages.commit.count, 'commit')}`}`;
+  return `Node ${nodeId} · ${isStale ? `measured ${ago(timeMs)}` : `last ${plural(stages.commit.count, 'command')}`}`;
 }
 
 export function renderStages(cluster) {
