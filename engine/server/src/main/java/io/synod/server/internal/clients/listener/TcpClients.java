@@ -55,6 +55,10 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
   private int unread;
 
   private int previousUnread;
+
+  /** Whether so many sockets had input at the last selection that direct reads would save nothing. */
+  private boolean isCrowded;
+
   private long nowNs;
   private long selectedNs;
   private volatile boolean isClosed;
@@ -92,7 +96,9 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
     }
     for (int i = busy.size() - 1; i >= 0; i--) {
       final Socket socket = busy.get(i);
-      frontend.onBusy(socket.connection);
+      if (!isCrowded) {
+        frontend.onBusy(socket.connection);
+      }
       if (nowNs - socket.inputNs > BUSY_NS) {
         socket.isBusy = false;
         ArrayListUtil.fastUnorderedRemove(busy, i);
@@ -137,7 +143,7 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
 
   private void select() {
     try {
-      selector.selectNow(onSelected);
+      isCrowded = selector.selectNow(onSelected) > MAX_BUSY;
     } catch (final IOException e) {
       throw new UncheckedIOException("the selector for clients has failed", e);
     }
