@@ -233,6 +233,11 @@
         <version>${agrona.version}</version>
       </dependency>
       <dependency>
+        <groupId>uk.co.real-logic</groupId>
+        <artifactId>sbe-tool</artifactId>
+        <version>${sbe.version}</version>
+      </dependency>
+      <dependency>
         <groupId>net.openhft</groupId>
         <artifactId>chronicle-queue</artifactId>
         <version>${chronicle-queue.version}</version>

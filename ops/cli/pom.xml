@@ -84,6 +84,16 @@
       <artifactId>aeron-all</artifactId>
     </dependency>
     <dependency>
+      <groupId>uk.co.real-logic</groupId>
+      <artifactId>sbe-tool</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.agrona</groupId>
+          <artifactId>agrona</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

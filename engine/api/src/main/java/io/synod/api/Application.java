@@ -24,7 +24,10 @@ public interface Application {
   /** Creates a state machine in its initial state. Each call must return a new instance. */
   StateMachine createStateMachine();
 
-  /** Returns a formatter for one thread. The default recognises nothing, so tools print hex. */
+  /**
+   * Returns a formatter for one thread. The default recognises nothing, so tools print messages by
+   * the SBE schemas on the class path, or else in hex.
+   */
   default ApplicationFormatter formatter() {
     return new ApplicationFormatter() {};
   }

@@ -9,7 +9,8 @@ import org.agrona.DirectBuffer;
  *
  * <p>A message is formatted as one line. If the line has the form {@code Name key=value key=value},
  * JSON output shows an event's keys as fields. If a method returns null or throws, the tools print
- * the message in hex. A buffer holds exactly one message, and is valid only during the call.
+ * the message by an SBE schema on the class path, or else in hex. A buffer holds exactly one
+ * message, and is valid only during the call.
  */
 public interface ApplicationFormatter {
   /** Formats a command or a query, or returns null if the bytes are not recognised. */

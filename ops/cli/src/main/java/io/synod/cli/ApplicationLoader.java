@@ -10,8 +10,10 @@ import io.synod.server.NodeApplication;
 import io.synod.server.internal.config.NodeConfig;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.DirectoryStream;
@@ -37,6 +39,7 @@ public final class ApplicationLoader implements AutoCloseable {
 
   private final ClassLoader previousContextLoader = Thread.currentThread().getContextClassLoader();
   private final URLClassLoader loader;
+  private final List<Path> classPath;
   private final String selector;
 
   /** An application of which the user has given only the class of the state machine or service. */
@@ -72,7 +75,8 @@ public final class ApplicationLoader implements AutoCloseable {
    */
   ApplicationLoader(final String classPath, final String selector) {
     this.selector = selector;
-    loader = new URLClassLoader(urls(classPath), Application.class.getClassLoader());
+    this.classPath = entries(classPath);
+    loader = new URLClassLoader(urls(this.classPath), Application.class.getClassLoader());
     Thread.currentThread().setContextClassLoader(loader);
   }
 
@@ -81,6 +85,19 @@ public final class ApplicationLoader implements AutoCloseable {
     final Application original =
         application instanceof Renamed renamed ? renamed.original() : application;
     return original instanceof NodeApplication part ? Optional.of(part) : Optional.empty();
+  }
+
+  /** Returns the user's jars and directories, including those that the launcher has added. */
+  public List<Path> classPath() {
+    final List<Path> all = new ArrayList<>(classPath);
+    for (final String entry : SettingsSources.launchedClassPath().split(File.pathSeparator, -1)) {
+      try {
+        all.addAll(entries(entry));
+      } catch (final UserException ignored) {
+        // The JVM also skips an entry that it cannot read.
+      }
+    }
+    return all;
   }
 
   /** Whether the user has given {@code --application}. */
@@ -306,19 +323,31 @@ public final class ApplicationLoader implements AutoCloseable {
     }
   }
 
-  private static URL[] urls(final String classPath) {
-    final List<URL> urls = new ArrayList<>();
+  private static URL[] urls(final List<Path> entries) {
+    final URL[] urls = new URL[entries.size()];
+    for (int i = 0; i < urls.length; i++) {
+      try {
+        urls[i] = entries.get(i).toUri().toURL();
+      } catch (final MalformedURLException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return urls;
+  }
+
+  private static List<Path> entries(final String classPath) {
+    final List<Path> entries = new ArrayList<>();
     for (final String entry : classPath.split(File.pathSeparator, -1)) {
       try {
         for (final Path path : expand(entry)) {
-          urls.add(path.toRealPath().toUri().toURL());
+          entries.add(path.toRealPath());
         }
       } catch (final IOException e) {
         throw new UserException(
             "--class-path: " + entry + " cannot be read: " + FileProblem.describe(e), e);
       }
     }
-    return urls.toArray(URL[]::new);
+    return entries;
   }
 
   /** As with {@code java -cp}, a final star stands for all jars in the directory. */

@@ -1,36 +1,13 @@
 package io.synod.cli;
 
-import io.synod.codec.frame.Bytes;
-import io.synod.server.internal.statemachine.InputView;
 import java.util.HexFormat;
 import org.agrona.DirectBuffer;
 
 /** Prints the bytes of an application's commands, replies and events. */
 public final class MessageText {
-  /** One method of an {@link io.synod.api.ApplicationFormatter}. */
-  @FunctionalInterface
-  public interface Format {
-    String apply(DirectBuffer buffer, int offset, int length);
-  }
-
-  private static final ThreadLocal<InputView> VIEW = ThreadLocal.withInitial(InputView::new);
+  private static final HexFormat HEX = HexFormat.of();
 
   private MessageText() {}
-
-  /** Returns the formatter's text on one line, or null if it does not recognise the message. */
-  public static String format(
-      final Format format, final DirectBuffer buffer, final int offset, final int length) {
-    final InputView view = VIEW.get();
-    try {
-      final String text = format.apply(view.wrap(buffer, offset, length), 0, length);
-      return text == null ? null : oneLine(text);
-    } catch (final Exception | OutOfMemoryError | StackOverflowError e) {
-      // Clients can send any bytes, and one bad message must not end a dump or a feed.
-      return null;
-    } finally {
-      view.clear();
-    }
-  }
 
   /** Replaces control characters, because the text may quote a client's bytes. */
   public static String oneLine(final String text) {
@@ -44,7 +21,17 @@ public final class MessageText {
   }
 
   public static String hex(final DirectBuffer buffer, final int offset, final int length) {
-    return HexFormat.of().formatHex(Bytes.copy(buffer, offset, length));
+    return appendHex(new StringBuilder(2 * length), buffer, offset, length).toString();
+  }
+
+  /** Appends two digits for each byte, and returns the line. */
+  public static StringBuilder appendHex(
+      final StringBuilder line, final DirectBuffer buffer, final int offset, final int length) {
+    for (int i = 0; i < length; i++) {
+      final byte each = buffer.getByte(offset + i);
+      line.append(HEX.toHighHexDigit(each)).append(HEX.toLowHexDigit(each));
+    }
+    return line;
   }
 
   /** Returns the bytes as text, with a dot for each byte that is not printable. */

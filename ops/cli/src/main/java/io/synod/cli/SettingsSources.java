@@ -121,9 +121,12 @@ public final class SettingsSources {
 
   /** Returns the installed node's class path, or an empty string if the JVM already has one. */
   static String installedClassPath() {
-    return System.getenv().getOrDefault(CLASS_PATH, "").isEmpty()
-        ? unitVariables().getOrDefault(CLASS_PATH, "")
-        : "";
+    return launchedClassPath().isEmpty() ? unitVariables().getOrDefault(CLASS_PATH, "") : "";
+  }
+
+  /** Returns what the launcher has added to the JVM's class path, or an empty string. */
+  static String launchedClassPath() {
+    return System.getenv().getOrDefault(CLASS_PATH, "");
   }
 
   /**

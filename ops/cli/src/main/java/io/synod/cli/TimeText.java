@@ -17,6 +17,11 @@ public final class TimeText {
 
   /** Formats nanoseconds since the epoch. */
   public static String of(final long timeNs) {
+    return append(new StringBuilder(32), timeNs).toString();
+  }
+
+  /** Like {@link #of}, but appends to a line and returns that line. */
+  public static StringBuilder append(final StringBuilder line, final long timeNs) {
     final long epochSecond = Math.floorDiv(timeNs, SECOND_NS);
     Second second = latest;
     if (second.epochSecond() != epochSecond) {
@@ -28,9 +33,12 @@ public final class TimeText {
     while (fraction % 1000 == 0) {
       fraction /= 1000;
     }
-    return fraction == 1
-        ? second.text() + 'Z'
-        : second.text() + '.' + Integer.toString(fraction).substring(1) + 'Z';
+    line.append(second.text());
+    if (fraction != 1) {
+      final int point = line.length();
+      line.append(fraction).setCharAt(point, '.');
+    }
+    return line.append('Z');
   }
 
   private static Second second(final long epochSecond) {

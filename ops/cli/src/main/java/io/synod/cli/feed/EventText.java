@@ -1,20 +1,20 @@
 package io.synod.cli.feed;
 
-import io.synod.api.ApplicationFormatter;
 import io.synod.cli.Json;
 import io.synod.cli.MessageText;
 import io.synod.cli.TimeText;
-import java.math.BigInteger;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.regex.Pattern;
+import io.synod.cli.message.MessagePrinter;
+import java.util.List;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 
-/** Prints an event on one line, in hex if the application's formatter does not recognise it. */
-record EventText(ApplicationFormatter formatter, boolean isJson) {
-  private static final Pattern FIELD = Pattern.compile("(?!(number|clusterTimeNs|event)=)\\w+=.*");
-  private static final Pattern INTEGER = Pattern.compile("0|-?[1-9]\\d*");
+/**
+ * Prints an event on one line, in hex if the printer does not recognise it. This runs for every
+ * event, so it appends to the output without building strings or maps.
+ */
+record EventText(MessagePrinter printer, boolean isJson) {
+  private static final List<String> KEYS = List.of("number", "clusterTimeNs", "event");
+  private static final Set<String> TAKEN_KEYS = Set.copyOf(KEYS);
 
   void append(
       final StringBuilder lines,
@@ -23,34 +23,94 @@ record EventText(ApplicationFormatter formatter, boolean isJson) {
       final DirectBuffer buffer,
       final int offset,
       final int length) {
-    final String text = MessageText.format(formatter::formatEvent, buffer, offset, length);
-    final String body = text == null ? MessageText.hex(buffer, offset, length) : text;
     if (!isJson) {
-      lines.append(number).append(' ').append(TimeText.of(clusterTimeNs));
-      lines.append(' ').append(body).append('\n');
+      TimeText.append(lines.append(number).append(' '), clusterTimeNs).append(' ');
+      if (!printer.appendText(lines, MessagePrinter.Use.EVENT, buffer, offset, length)) {
+        MessageText.appendHex(lines, buffer, offset, length);
+      }
+      lines.append('\n');
       return;
     }
-    final Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("number", number);
-    fields.put("clusterTimeNs", clusterTimeNs);
-    if (text == null) {
-      fields.put("payload", body);
-    } else {
-      addFields(text, fields);
+    lines.append("{\"number\":").append(number);
+    lines.append(",\"clusterTimeNs\":").append(clusterTimeNs).append(',');
+    final String text = printer.format(MessagePrinter.Use.EVENT, buffer, offset, length);
+    if (text != null) {
+      appendFields(lines.append("\"event\":"), text);
+    } else if (!printer
+        .schemas()
+        .appendJsonMembers(lines, "event", TAKEN_KEYS, buffer, offset, length)) {
+      MessageText.appendHex(lines.append("\"payload\":\""), buffer, offset, length).append('"');
     }
-    Json.appendLine(lines, fields);
+    lines.append("}\n");
   }
 
   /** Splits {@code Name key=value ...} into fields. Any other text is kept as it is. */
-  private static void addFields(final String text, final Map<String, Object> fields) {
-    final String[] words = text.split(" ", -1);
-    final boolean hasFields =
-        Arrays.stream(words).skip(1).allMatch(each -> FIELD.matcher(each).matches());
-    fields.put("event", hasFields ? words[0] : text);
-    for (int i = 1; hasFields && i < words.length; i++) {
-      final String[] field = words[i].split("=", 2);
-      fields.put(
-          field[0], INTEGER.matcher(field[1]).matches() ? new BigInteger(field[1]) : field[1]);
+  private static void appendFields(final StringBuilder lines, final String text) {
+    final int start = lines.length();
+    int end = endOfWord(text, 0);
+    Json.appendString(lines, text, 0, end);
+    while (end < text.length()) {
+      final int key = end + 1;
+      final int equals = endOfKey(text, key);
+      if (equals < 0) {
+        lines.setLength(start);
+        Json.appendString(lines, text, 0, text.length());
+        return;
+      }
+      end = endOfWord(text, equals);
+      if (!isRepeated(text, key, equals, end)) {
+        lines.append(",\"").append(text, key, equals).append("\":");
+        if (isInteger(text, equals + 1, end)) {
+          lines.append(text, equals + 1, end);
+        } else {
+          Json.appendString(lines, text, equals + 1, end);
+        }
+      }
     }
+  }
+
+  private static int endOfWord(final String text, final int start) {
+    final int space = text.indexOf(' ', start);
+    return space < 0 ? text.length() : space;
+  }
+
+  /** Returns the index of the equals sign after a key, or -1 if there is no key that is free. */
+  private static int endOfKey(final String text, final int start) {
+    int end = start;
+    while (end < text.length() && isOfKey(text.charAt(end))) {
+      end++;
+    }
+    for (int i = 0; i < KEYS.size(); i++) {
+      if (KEYS.get(i).length() == end - start && text.startsWith(KEYS.get(i), start)) {
+        return -1;
+      }
+    }
+    return end > start && text.startsWith("=", end) ? end : -1;
+  }
+
+  private static boolean isOfKey(final char each) {
+    return each == '_' || (each < 128 && Character.isLetterOrDigit(each));
+  }
+
+  /** A JSON object has each key once, so only the last value of a key is printed. */
+  private static boolean isRepeated(
+      final String text, final int key, final int equals, final int end) {
+    for (int space = end; space < text.length(); space = endOfWord(text, space + 1)) {
+      if (text.regionMatches(space + 1, text, key, equals + 1 - key)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A number with a leading zero is not valid JSON, and is probably an identifier. */
+  private static boolean isInteger(final String text, final int start, final int end) {
+    final int first = text.startsWith("-", start) ? start + 1 : start;
+    for (int i = first; i < end; i++) {
+      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return first < end && (text.charAt(first) != '0' || end - start == 1);
   }
 }

@@ -1,5 +1,6 @@
 package io.synod.cli.feed;
 
+import io.synod.api.ApplicationFormatter;
 import io.synod.cli.AdminClient;
 import io.synod.cli.AdminOptions;
 import io.synod.cli.ApplicationLoader;
@@ -11,6 +12,8 @@ import io.synod.cli.LineBuffer;
 import io.synod.cli.SettingsSources;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
+import io.synod.cli.message.MessagePrinter;
+import io.synod.cli.message.SchemaOptions;
 import io.synod.cli.status.NodeStatus;
 import io.synod.client.ClientContext;
 import io.synod.client.FeedListener;
@@ -22,6 +25,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +38,7 @@ import picocli.CommandLine.Spec;
     name = "feed",
     description = {
       "Prints a cluster's events, one per line, in order and exactly once, even if"
-          + " nodes fail. Events are printed in hex unless the application has a formatter.",
+          + " nodes fail. Events are printed by the application's formatter or SBE schema, or else in hex.",
       "A client must be among the nodes' feed.readers. Ctrl-C prints a summary and exits."
     })
 public final class FeedCommand implements Callable<Integer> {
@@ -46,6 +50,8 @@ public final class FeedCommand implements Callable<Integer> {
   @Mixin private AdminOptions admin;
 
   @Mixin private ApplicationOptions applications;
+
+  @Mixin private SchemaOptions schemas;
 
   @Option(
       names = "--cluster",
@@ -166,6 +172,7 @@ public final class FeedCommand implements Callable<Integer> {
 
   private final class Printer implements FeedListener {
     private final ApplicationLoader loader;
+    private final Function<ApplicationFormatter, MessagePrinter> printers;
     private final LineBuffer out;
     private final PrintWriter err;
     private EventText text;
@@ -181,6 +188,7 @@ public final class FeedCommand implements Callable<Integer> {
       this.loader = loader;
       this.out = out;
       this.err = err;
+      printers = schemas.open(loader);
     }
 
     @Override
@@ -192,7 +200,9 @@ public final class FeedCommand implements Callable<Integer> {
         final int length) {
       if (text == null) {
         // The nodes may have been down when the command started.
-        text = new EventText(loader.formatterFor(applicationName(), "the cluster"), json);
+        final ApplicationFormatter formatter =
+            loader.formatterFor(applicationName(), "the cluster");
+        text = new EventText(printers.apply(formatter), json);
       }
       if (printed < limit) {
         text.append(out.text(), number, clusterTimeNs, buffer, offset, length);

@@ -2,7 +2,6 @@ package io.synod.cli.journal;
 
 import static io.synod.cli.Table.left;
 
-import io.synod.api.ApplicationFormatter;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Arguments;
@@ -13,6 +12,8 @@ import io.synod.cli.MessageText;
 import io.synod.cli.Table;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.TimeText;
+import io.synod.cli.message.MessagePrinter;
+import io.synod.cli.message.SchemaOptions;
 import io.synod.codec.log.EntryKind;
 import io.synod.codec.log.RecordedHashDecoder;
 import io.synod.paxos.Ballot;
@@ -73,12 +74,14 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
       defaultValue = "auto",
       description =
           "How to print the bytes of commands. The default, auto, prints hex unless the"
-              + " application's formatter recognises the command.")
+              + " application's formatter or SBE schema recognises the command.")
   private Payload payload;
 
   @Mixin private ApplicationOptions applications;
 
-  private ApplicationFormatter formatter;
+  @Mixin private SchemaOptions schemas;
+
+  private MessagePrinter printer;
   private final List<Map<String, Object>> commands = new ArrayList<>();
   private final Commands reader = new Commands(new Entries(), this::onChange);
   private LineBuffer out;
@@ -100,7 +103,8 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
         ApplicationLoader loader = applications.open();
         LineBuffer lines = new LineBuffer(spec.commandLine().getOut())) {
       out = lines;
-      formatter = loader.formatterFor(journal.application(), files.directory());
+      printer =
+          schemas.open(loader).apply(loader.formatterFor(journal.application(), files.directory()));
       try (TaskProgress bar = TaskProgress.onTerminal("dump", journal.totalBytes())) {
         progress = bar;
         journal.read(this);
@@ -254,16 +258,31 @@ final class DumpCommand implements Callable<Integer>, JournalVisitor {
       command.put("session", sessionId);
       command.put("sequence", sequence);
       command.put("bytes", length);
-      final String decoded = MessageText.format(formatter::formatCommand, buffer, offset, length);
-      if (decoded != null) {
-        command.put("command", decoded);
-      }
+      final boolean isDecoded = decode(command, buffer, offset, length);
       if (payload == Payload.ASCII) {
         command.put("payload", MessageText.ascii(buffer, offset, length));
-      } else if (payload == Payload.HEX || (payload == Payload.AUTO && decoded == null)) {
+      } else if (payload == Payload.HEX || (payload == Payload.AUTO && !isDecoded)) {
         command.put("payload", MessageText.hex(buffer, offset, length));
       }
       commands.add(command);
+    }
+
+    private boolean decode(
+        final Map<String, Object> command,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length) {
+      if (json) {
+        return printer.putJson(
+            command, "command", MessagePrinter.Use.COMMAND, buffer, offset, length);
+      }
+      final StringBuilder text = new StringBuilder();
+      final boolean isDecoded =
+          printer.appendText(text, MessagePrinter.Use.COMMAND, buffer, offset, length);
+      if (isDecoded) {
+        command.put("command", text);
+      }
+      return isDecoded;
     }
 
     @Override

@@ -36,7 +36,12 @@ public record Moment(long instance, long timeNs) {
 
   /** Formats a cluster time, which is 0 before the first batch. */
   public static String time(final long timeNs) {
-    return timeNs == 0 ? "-" : TimeText.of(timeNs);
+    return appendTime(new StringBuilder(), timeNs).toString();
+  }
+
+  /** Like {@link #time}, but appends to a line and returns that line. */
+  static StringBuilder appendTime(final StringBuilder line, final long timeNs) {
+    return timeNs == 0 ? line.append('-') : TimeText.append(line, timeNs);
   }
 
   @Override

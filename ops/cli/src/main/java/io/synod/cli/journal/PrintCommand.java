@@ -1,11 +1,12 @@
 package io.synod.cli.journal;
 
 import io.synod.api.Application;
-import io.synod.api.ApplicationFormatter;
 import io.synod.cli.ApplicationLoader;
 import io.synod.cli.ApplicationOptions;
 import io.synod.cli.Json;
 import io.synod.cli.LineBuffer;
+import io.synod.cli.message.MessagePrinter;
+import io.synod.cli.message.SchemaOptions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -34,6 +35,8 @@ final class PrintCommand implements Callable<Integer> {
 
   @Mixin private ApplicationOptions applications;
 
+  @Mixin private SchemaOptions schemas;
+
   @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
@@ -43,7 +46,7 @@ final class PrintCommand implements Callable<Integer> {
         ApplicationLoader loader = applications.open();
         LineBuffer out = new LineBuffer(spec.commandLine().getOut())) {
       final Application application = period.application(loader, history);
-      final ApplicationFormatter formatter = application.formatter();
+      final MessagePrinter printer = schemas.open(loader).apply(application.formatter());
       final ReplayStart start = period.start(history, true);
       final Transcript transcript = new Transcript(history, start, application);
       start.play(
@@ -52,7 +55,7 @@ final class PrintCommand implements Callable<Integer> {
           (instance, buffer, offset, length) -> {
             for (final Transcript.Step step : transcript.apply(instance, buffer, offset, length)) {
               if (!period.isBefore(step.instance, step.timeNs)) {
-                append(out.text(), step, formatter);
+                append(out.text(), step, printer);
               }
             }
             return out.flushIfFull();
@@ -65,22 +68,22 @@ final class PrintCommand implements Callable<Integer> {
   }
 
   private void append(
-      final StringBuilder lines, final Transcript.Step step, final ApplicationFormatter formatter) {
+      final StringBuilder lines, final Transcript.Step step, final MessagePrinter printer) {
     if (json) {
-      Json.appendLine(lines, fields(step, formatter));
+      Json.appendLine(lines, fields(step, printer));
     } else {
-      step.appendHeading(lines, formatter);
-      step.appendOutcome(lines, "  ", formatter);
+      step.appendHeading(lines, printer);
+      step.appendOutcome(lines, "  ", printer);
     }
   }
 
   private static Map<String, Object> fields(
-      final Transcript.Step step, final ApplicationFormatter formatter) {
+      final Transcript.Step step, final MessagePrinter printer) {
     final Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("instance", step.instance);
     fields.put("clusterTimeNs", step.timeNs);
-    fields.putAll(step.input.fields(formatter));
-    fields.put("outputs", step.outputs.stream().map(each -> each.fields(formatter)).toList());
+    fields.putAll(step.input.fields(printer));
+    fields.put("outputs", step.outputs.stream().map(each -> each.fields(printer)).toList());
     if (step.failure != null) {
       fields.put("failure", step.failure);
     }

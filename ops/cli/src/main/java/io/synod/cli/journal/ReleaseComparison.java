@@ -1,6 +1,7 @@
 package io.synod.cli.journal;
 
 import io.synod.api.Application;
+import io.synod.cli.message.MessagePrinter;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.statemachine.SnapshotDigest;
 import io.synod.server.internal.statemachine.SnapshotHash;
@@ -17,14 +18,17 @@ import java.util.Objects;
  * found.
  */
 final class ReleaseComparison {
+  /** One release of the application, with the printer of its messages. */
+  record Release(Application application, MessagePrinter printer) {}
+
   private static final int FIRST_STRIDE = 1 << 18;
   private static final int NARROWING = 64;
 
   private final ClusterHistory history;
   private final ReplayStart start;
   private final Moment to;
-  private final Application first;
-  private final Application second;
+  private final Release first;
+  private final Release second;
   private long equalThrough;
   private long calls;
   private long failures;
@@ -35,8 +39,8 @@ final class ReleaseComparison {
       final ClusterHistory history,
       final ReplayStart start,
       final Moment to,
-      final Application first,
-      final Application second) {
+      final Release first,
+      final Release second) {
     this.history = history;
     this.start = start;
     this.to = to;
@@ -71,8 +75,8 @@ final class ReleaseComparison {
   }
 
   private void pass(final int stride) {
-    final Transcript one = new Transcript(history, start, first);
-    final Transcript other = new Transcript(history, start, second);
+    final Transcript one = new Transcript(history, start, first.application());
+    final Transcript other = new Transcript(history, start, second.application());
     final boolean isSameHash =
         one.replay().machine().declaration().maxVersion()
             == other.replay().machine().declaration().maxVersion();
@@ -118,9 +122,9 @@ final class ReleaseComparison {
       if (!isSameOutput || !Objects.equals(one.state, other.state)) {
         final StringBuilder lines = new StringBuilder();
         lines.append(isSameOutput ? "the states" : "the messages").append(" first differ at\n");
-        one.appendHeading(lines, first.formatter());
-        one.appendOutcome(lines, "- ", first.formatter());
-        other.appendOutcome(lines, "+ ", second.formatter());
+        one.appendHeading(lines, first.printer());
+        one.appendOutcome(lines, "- ", first.printer());
+        other.appendOutcome(lines, "+ ", second.printer());
         difference = lines.toString();
         return false;
       }

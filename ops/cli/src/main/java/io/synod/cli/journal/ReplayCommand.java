@@ -10,6 +10,8 @@ import io.synod.cli.Json;
 import io.synod.cli.Table;
 import io.synod.cli.TaskProgress;
 import io.synod.cli.UserException;
+import io.synod.cli.journal.ReleaseComparison.Release;
+import io.synod.cli.message.MessagePrinter;
 import io.synod.server.internal.statemachine.CommandApplier;
 import io.synod.server.internal.storage.snapshot.SnapshotMetadata;
 import java.io.PrintWriter;
@@ -69,7 +71,7 @@ final class ReplayCommand implements Callable<Integer> {
       final Application application = period.application(loader, history);
       final ReplayStart start = period.start(history, compares);
       if (compares) {
-        return compare(history, start, application);
+        return compare(history, start, release(application, loader));
       }
       final LogReplay replay = new LogReplay(history, start, application);
       // Finds invalid options before a long replay.
@@ -86,11 +88,16 @@ final class ReplayCommand implements Callable<Integer> {
     return 0;
   }
 
-  private int compare(
-      final ClusterHistory history, final ReplayStart start, final Application first) {
+  private Release release(final Application application, final ApplicationLoader loader) {
+    return new Release(
+        application,
+        MessagePrinter.of(application.formatter(), loader, spec.commandLine().getErr()));
+  }
+
+  private int compare(final ClusterHistory history, final ReplayStart start, final Release first) {
     try (ApplicationLoader loader = applications.open(otherClassPath)) {
       final Application second = period.application(loader, history);
-      final StateMachine machine = first.createStateMachine();
+      final StateMachine machine = first.application().createStateMachine();
       if (machine.declaration().snapshotPolicy() == SnapshotPolicy.ON_REQUEST) {
         throw new UserException(
             "--compare-with needs several instances in one process, which an Aeron Cluster service does not allow:"
@@ -103,7 +110,7 @@ final class ReplayCommand implements Callable<Integer> {
                 + " is on Synod's own class path, which hides the one of --compare-with: remove it there, and pass it with --class-path");
       }
       final ReleaseComparison comparison =
-          new ReleaseComparison(history, start, period.to(), first, second);
+          new ReleaseComparison(history, start, period.to(), first, release(second, loader));
       final String difference = comparison.run();
       spec.commandLine()
           .getOut()

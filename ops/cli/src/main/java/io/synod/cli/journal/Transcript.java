@@ -3,11 +3,12 @@ package io.synod.cli.journal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.synod.api.Application;
-import io.synod.api.ApplicationFormatter;
 import io.synod.api.CommandContext;
 import io.synod.api.EventContext;
 import io.synod.api.StateMachine;
 import io.synod.cli.MessageText;
+import io.synod.cli.message.MessagePrinter;
+import io.synod.cli.message.MessagePrinter.Use;
 import io.synod.codec.frame.Bytes;
 import io.synod.server.internal.statemachine.ClientSession;
 import io.synod.server.internal.statemachine.EventSink;
@@ -31,71 +32,73 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class Transcript implements ReplySink, PushSink, EventSink {
   /** A command, reply, push or event, or the occasion of another call. */
   record Message(Kind kind, long id, long sequence, DirectBuffer payload) {
-    Map<String, Object> fields(final ApplicationFormatter formatter) {
+    Map<String, Object> fields(final MessagePrinter printer) {
       final Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("entry", kind.word);
       fields.put(kind.idName, id);
       if (sequence > 0) {
         fields.put("sequence", sequence);
       }
-      final String text = text(formatter);
-      if (text == null) {
-        fields.put("payload", hex());
-      } else if (!text.isEmpty()) {
-        fields.put("text", text);
+      final int length = payload.capacity();
+      if (kind.hasDetail()) {
+        if (length > 0) {
+          fields.put("text", detail());
+        }
+      } else if (kind.use == null
+          || !printer.putJson(fields, "text", kind.use, payload, 0, length)) {
+        fields.put("payload", MessageText.hex(payload, 0, length));
       }
       return fields;
     }
 
-    void appendLine(final StringBuilder lines, final ApplicationFormatter formatter) {
-      final String text = text(formatter);
+    void appendLine(final StringBuilder lines, final MessagePrinter printer) {
       lines.append(kind.word).append(' ').append(kind.idName).append('=').append(id);
       if (sequence > 0) {
         lines.append(" sequence=").append(sequence);
       }
-      if (text == null) {
-        lines.append(" payload=").append(hex());
-      } else if (!text.isEmpty()) {
-        lines.append(' ').append(text);
+      final int length = payload.capacity();
+      final int start = lines.append(' ').length();
+      if (kind.hasDetail()) {
+        lines.append(detail());
+      } else if (kind.use == null || !printer.appendText(lines, kind.use, payload, 0, length)) {
+        MessageText.appendHex(lines.append("payload="), payload, 0, length);
+      }
+      if (lines.length() == start) {
+        lines.setLength(start - 1);
       }
       lines.append('\n');
     }
 
-    /** Returns null if the formatter does not recognise the payload. */
-    private String text(final ApplicationFormatter formatter) {
-      final MessageText.Format format =
-          switch (kind) {
-            case COMMAND -> formatter::formatCommand;
-            case REPLY, PUSH -> formatter::formatReply;
-            case EVENT -> formatter::formatEvent;
-            case LEADER_MESSAGE -> (buffer, offset, length) -> null;
-            default ->
-                (buffer, offset, length) -> buffer.getStringWithoutLengthUtf8(offset, length);
-          };
-      return MessageText.format(format, payload, 0, payload.capacity());
-    }
-
-    private String hex() {
-      return MessageText.hex(payload, 0, payload.capacity());
+    private String detail() {
+      return MessageText.oneLine(payload.getStringWithoutLengthUtf8(0, payload.capacity()));
     }
   }
 
   enum Kind {
-    COMMAND("session"),
-    LEADER_MESSAGE("bytes"),
-    TIMER("id"),
-    SESSION_OPEN("session"),
-    SESSION_CLOSE("session"),
-    VERSION("number"),
-    REPLY("session"),
-    PUSH("session"),
-    EVENT("number");
+    COMMAND("session", Use.COMMAND),
+    LEADER_MESSAGE("bytes", null),
+    TIMER("id", null),
+    SESSION_OPEN("session", null),
+    SESSION_CLOSE("session", null),
+    VERSION("number", null),
+    REPLY("session", Use.REPLY),
+    PUSH("session", Use.REPLY),
+    EVENT("number", Use.EVENT);
 
     private final String word = name().toLowerCase(Locale.ROOT);
     private final String idName;
 
-    Kind(final String idName) {
+    /** Null if the payload is not a message that the application can describe. */
+    private final Use use;
+
+    Kind(final String idName, final Use use) {
       this.idName = idName;
+      this.use = use;
+    }
+
+    /** Whether the payload is text about the call, such as a session's principal. */
+    private boolean hasDetail() {
+      return use == null && this != LEADER_MESSAGE;
     }
   }
 
@@ -121,16 +124,17 @@ final class Transcript implements ReplySink, PushSink, EventSink {
     }
 
     /** Appends the line that describes the call. */
-    void appendHeading(final StringBuilder lines, final ApplicationFormatter formatter) {
-      lines.append("instance=").append(instance).append(" time=").append(Moment.time(timeNs));
-      input.appendLine(lines.append(' '), formatter);
+    void appendHeading(final StringBuilder lines, final MessagePrinter printer) {
+      lines.append("instance=").append(instance).append(" time=");
+      Moment.appendTime(lines, timeNs);
+      input.appendLine(lines.append(' '), printer);
     }
 
     /** Appends a line for each message and for the failure. */
     void appendOutcome(
-        final StringBuilder lines, final String prefix, final ApplicationFormatter formatter) {
+        final StringBuilder lines, final String prefix, final MessagePrinter printer) {
       for (final Message output : outputs) {
-        output.appendLine(lines.append(prefix), formatter);
+        output.appendLine(lines.append(prefix), printer);
       }
       if (failure != null) {
         lines.append(prefix).append("failure ").append(failure).append('\n');
@@ -289,7 +293,12 @@ final class Transcript implements ReplySink, PushSink, EventSink {
   }
 
   private boolean hasReply() {
-    return current.outputs.stream().anyMatch(each -> each.kind() == Kind.REPLY);
+    for (int i = 0; i < current.outputs.size(); i++) {
+      if (current.outputs.get(i).kind() == Kind.REPLY) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static DirectBuffer copy(final DirectBuffer buffer, final int offset, final int length) {

@@ -1,6 +1,5 @@
 package io.synod.cli.restore;
 
-import io.synod.api.ApplicationFormatter;
 import io.synod.api.SnapshotPolicy;
 import io.synod.archive.Archive;
 import io.synod.archive.ArchiveException;
@@ -22,6 +21,7 @@ import io.synod.cli.journal.Moment;
 import io.synod.cli.journal.ReplayStart;
 import io.synod.cli.journal.SourceOptions;
 import io.synod.cli.journal.StartOptions;
+import io.synod.cli.message.MessagePrinter;
 import io.synod.cli.node.SettingsOptions;
 import io.synod.cli.node.SupervisedSettings;
 import io.synod.paxos.AgreedSettings;
@@ -362,20 +362,23 @@ public final class RestoreCommand implements Callable<Integer> {
               "%s may have held more than instance %d: %s, or accept the loss with --to-instance %2$d",
               source, reached, doubt));
     }
-    final ApplicationFormatter formatter = loader.formatterFor(directory.application(), source);
+    final MessagePrinter printer =
+        MessagePrinter.of(
+            loader.formatterFor(directory.application(), source),
+            loader,
+            spec.commandLine().getErr());
     final PrintWriter out = spec.commandLine().getOut();
     final MutableLong count = new MutableLong();
     directory.forEachUnchosen(
         (instance, timeNs, sessionId, sequence, buffer, offset, length) -> {
-          final String text = MessageText.format(formatter::formatCommand, buffer, offset, length);
+          final StringBuilder text = new StringBuilder();
+          if (!printer.appendText(text, MessagePrinter.Use.COMMAND, buffer, offset, length)) {
+            MessageText.appendHex(text.append("payload="), buffer, offset, length);
+          }
           count.increment();
           out.printf(
               "not known to be chosen: instance=%d time=%s session=%d sequence=%d %s%n",
-              instance,
-              Moment.time(timeNs),
-              sessionId,
-              sequence,
-              text == null ? "payload=" + MessageText.hex(buffer, offset, length) : text);
+              instance, Moment.time(timeNs), sessionId, sequence, text);
         });
     if (count.get() > 0 && !discardsUnchosen) {
       throw new UserException(
