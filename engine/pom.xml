@@ -22,6 +22,7 @@
     <module>warmup</module>
     <module>testing/testkit</module>
     <module>testing/simulator</module>
+    <module>parent</module>
     <module>aeron-cluster</module>
     <module>examples/exchange</module>
     <module>examples/counter</module>

@@ -15,6 +15,7 @@
     <module>admin</module>
     <module>archive</module>
     <module>cli</module>
+    <module>repository</module>
     <module>dist</module>
     <module>kafka</module>
     <module>acceptance</module>

@@ -55,6 +55,20 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Its output goes to maven/, so it must be built first. -->
+      <groupId>io.synod</groupId>
+      <artifactId>synod-repository</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.synod</groupId>
       <artifactId>synod-net</artifactId>
       <version>${project.version}</version>

@@ -84,7 +84,7 @@ find_kind() {
   kind=tool in_file='' in_arguments='' previous=''
   [ "${1:-}" != --debug ] || shift
   case ${1:-help} in
-    -V | --version | -h | --help | help | flags | init | cert | status | members | leader | settings | version)
+    -V | --version | -h | --help | help | flags | new | dev | init | cert | status | members | leader | settings | version)
       kind=light
       ;;
   esac

@@ -1,10 +1,8 @@
 package io.synod.bench.process;
 
+import io.synod.cli.FreePorts;
 import io.synod.cli.UserException;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,24 +19,8 @@ public final class Preflight {
    *
    * @throws UserException if a port is in use.
    */
-  @SuppressWarnings("AddressSelection") // The host is a numeric address.
   public static void checkPorts(final String host, final int first, final int count) {
-    for (int port = first; port < first + count; port++) {
-      final InetSocketAddress address = new InetSocketAddress(host, port);
-      try (DatagramSocket udp = new DatagramSocket(null);
-          ServerSocket tcp = new ServerSocket()) {
-        udp.setReuseAddress(false);
-        udp.bind(address);
-        tcp.setReuseAddress(true);
-        tcp.bind(address);
-      } catch (final IOException e) {
-        throw new UserException(
-            "port "
-                + port
-                + " is taken: choose other ports with --port, or stop the process that uses it",
-            e);
-      }
-    }
+    FreePorts.check(host, first, count);
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.synod.cli;
 
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options that select a user's application. */
@@ -34,7 +36,24 @@ public final class ApplicationOptions {
 
   /** Returns true if the user has given either option. */
   public boolean isGiven() {
-    return isSelected() || !classPath.isEmpty();
+    return isSelected() || hasClassPath();
+  }
+
+  /** Returns true if the user has given {@code --class-path}. */
+  public boolean hasClassPath() {
+    return !classPath.isEmpty();
+  }
+
+  /** Returns the options that the user has given, for another {@code synod} command. */
+  public List<String> arguments() {
+    final List<String> arguments = new ArrayList<>();
+    if (hasClassPath()) {
+      arguments.add("--class-path=" + classPath);
+    }
+    if (isSelected()) {
+      arguments.add("--application=" + application);
+    }
+    return arguments;
   }
 
   /** Like {@link #open()}, without a default. */

@@ -17,6 +17,9 @@ import java.util.concurrent.TimeUnit;
  * closes, so it cannot outlive its parent.
  */
 public final class ChildProcess implements AutoCloseable {
+  /** A class literal would make every command that starts a child depend on all others. */
+  private static final String MAIN_CLASS = "io.synod.cli.Synod";
+
   private static final int EXIT_CODE_OF_SIGKILL = 128 + 9;
 
   private static final long GRACE_S = 10;
@@ -110,7 +113,7 @@ public final class ChildProcess implements AutoCloseable {
   public static List<String> command(
       final List<String> launcher, final List<String> jvmArguments, final List<String> arguments) {
     final List<String> command = new ArrayList<>(launcher);
-    command.addAll(javaCommand(jvmArguments, Synod.class.getName()));
+    command.addAll(javaCommand(jvmArguments, MAIN_CLASS));
     command.addAll(arguments);
     command.add(Synod.EXIT_WITH_PARENT);
     return command;

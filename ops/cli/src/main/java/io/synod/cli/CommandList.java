@@ -15,6 +15,7 @@ final class CommandList {
   private static final List<Task> TASKS =
       List.of(
           new Task("Try Synod", "demo", "trace", "exchange"),
+          new Task("Write a service", "new", "dev"),
           new Task("Set up a cluster", "init", "cert", "doctor", "node", "bootstrap"),
           new Task("Move from Aeron Cluster", "trial", "import"),
           new Task("Observe a cluster", "status", "latency", "feed", "journal"),

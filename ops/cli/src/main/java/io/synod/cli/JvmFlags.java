@@ -51,6 +51,12 @@ public final class JvmFlags {
     return List.copyOf(flags);
   }
 
+  /** Returns the heap and collector flags that the launchers add with {@code profile=small}. */
+  public static List<String> ofSmallNode() {
+    final Properties properties = load();
+    return split(properties.getProperty("small") + " " + properties.getProperty("small.SerialGC"));
+  }
+
   /** A JVM that was built without ZGC lacks its options. */
   private static boolean hasZgc() {
     return JvmCheck.option("ZUncommit").isPresent();

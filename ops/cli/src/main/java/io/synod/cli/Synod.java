@@ -18,6 +18,8 @@ import io.synod.cli.migration.ImportCommand;
 import io.synod.cli.migration.ServiceTrialCommand;
 import io.synod.cli.node.BootstrapCommand;
 import io.synod.cli.node.NodeCommand;
+import io.synod.cli.project.DevCommand;
+import io.synod.cli.project.NewCommand;
 import io.synod.cli.recover.UnsafeRecoverCommand;
 import io.synod.cli.restore.RestoreCommand;
 import io.synod.cli.snapshot.SnapshotCommand;
@@ -66,6 +68,8 @@ public final class Synod implements Runnable {
 
   private static final List<Class<?>> COMMANDS =
       List.of(
+          NewCommand.class,
+          DevCommand.class,
           InitCommand.class,
           CertCommand.class,
           NodeCommand.class,

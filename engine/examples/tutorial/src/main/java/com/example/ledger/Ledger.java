@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One account for each authenticated client, with limits on its balance and its withdrawals. */
+/** One account for each client, with limits on its balance and its withdrawals. */
 public final class Ledger implements StateMachine {
   static final long DAILY_LIMIT = 1_000;
   static final long BALANCE_LIMIT = 1_000_000;

@@ -9,7 +9,10 @@ import com.example.ledger.codec.ResultDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Encodes requests and describes responses, for the clients and the tests. */
+/**
+ * Encodes requests and describes responses, for the client and the tests. These methods allocate
+ * for brevity. A latency-sensitive client reuses one buffer and one set of codecs.
+ */
 final class Messages {
   static UnsafeBuffer payment(long amount) {
     UnsafeBuffer buffer = allocate(PaymentEncoder.BLOCK_LENGTH);

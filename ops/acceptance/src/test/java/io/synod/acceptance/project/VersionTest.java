@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the files outside the Maven reactor state the version of the root POM. */
 class VersionTest {
@@ -17,12 +18,23 @@ class VersionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "engine/examples/tutorial/pom.xml, synod-bom</artifactId>\\s*<version>(.*)<",
+    "engine/examples/tutorial/pom.xml, synod-parent</artifactId>\\s*<version>(.*)<",
+    "engine/parent/pom.xml, synod-[a-z]+</artifactId>\\s*<version>(.*)<",
     "ops/dist/src/compose/compose.yaml, IMAGE:-synod:(.*)}",
     "ops/dist/src/helm/synod/Chart.yaml, appVersion: (.*)"
   })
   void shouldUseTheSameVersion(final String file, final String regex) throws IOException {
     assertEquals(List.of(version()), find(PROJECT.resolve(file), regex), file);
+  }
+
+  /** The parent POM of users' projects cannot inherit these from the root POM. */
+  @ParameterizedTest
+  @ValueSource(strings = {"junit.version", "sbe.version", "slf4j.version", "jvm.flags.base"})
+  void shouldGiveUsersTheSameLibrariesAndFlags(final String property) throws IOException {
+    final String regex = "<" + property + ">(.*)<";
+    assertEquals(
+        find(PROJECT.resolve("pom.xml"), regex),
+        find(PROJECT.resolve("engine/parent/pom.xml"), regex));
   }
 
   /** These formats do not know Maven's suffix for a build between releases. */
