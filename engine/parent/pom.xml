@@ -151,7 +151,7 @@
                 <configuration>
                   <target>
                     <delete dir="${sbe.output}"/>
-                    <apply executable="${java.home}/bin/java" taskname="sbe" parallel="true" skipemptyfilesets="true" failonerror="true" logError="true">
+                    <apply executable="${java.home}/bin/java" parallel="true" skipemptyfilesets="true" outputproperty="sbe.log" resultproperty="sbe.result">
                       <arg value="--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED"/>
                       <arg value="-Dsbe.output.dir=${sbe.output}"/>
                       <arg value="-Dsbe.xinclude.aware=true"/>
@@ -163,6 +163,15 @@
                         <contains text="messageSchema"/>
                       </fileset>
                     </apply>
+                    <!-- These defaults apply without a schema. The failure quotes the log, which a quiet Maven would hide. -->
+                    <property name="sbe.result" value="0"/>
+                    <property name="sbe.log" value=""/>
+                    <fail message="Correct the SBE schema in src/main/resources: ${sbe.log}">
+                      <condition>
+                        <isfailure code="${sbe.result}"/>
+                      </condition>
+                    </fail>
+                    <echo level="info" message="${sbe.log}"/>
                   </target>
                 </configuration>
               </execution>

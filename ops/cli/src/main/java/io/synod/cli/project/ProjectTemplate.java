@@ -55,8 +55,8 @@ record ProjectTemplate(Path source, Path repository) {
         Pattern.compile(
             String.join("|", replacements.keySet().stream().map(Pattern::quote).toList()));
     final Map<Path, String> files = new TreeMap<>(Map.of(Path.of(".gitignore"), "target/\n"));
-    try (Stream<Path> all =
-        Stream.concat(Stream.of(source.resolve("pom.xml")), Files.walk(source.resolve("src")))) {
+    try (Stream<Path> sources = Files.walk(source.resolve("src"))) {
+      final Stream<Path> all = Stream.concat(Stream.of(source.resolve("pom.xml")), sources);
       for (final Path file : all.filter(Files::isRegularFile).toList()) {
         final String path = source.relativize(file).toString();
         files.put(
