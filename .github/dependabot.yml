@@ -1,8 +1,8 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    # The tutorial and Kafka's runtime are not modules of the default build.
-    directories: [/, /engine/examples/tutorial, /ops/kafka/runtime]
+    # Kafka's runtime is not a module of the default build.
+    directories: [/, /ops/kafka/runtime]
     schedule:
       interval: monthly
     groups:

@@ -1,5 +1,6 @@
 package io.synod.bench.compare;
 
+import io.synod.cli.FreePorts;
 import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.aeroncluster.EchoService;
@@ -144,7 +145,7 @@ final class LocalNodes implements Nodes {
   }
 
   private ProcessCluster prepareReferences(final List<Integer> ids) throws IOException {
-    Preflight.checkPorts(
+    FreePorts.check(
         deployment.hosts().node(ids.get(0) - 1),
         deployment.port(),
         deployment.system() == SystemUnderTest.AERON_CLUSTER

@@ -1,5 +1,6 @@
 package io.synod.bench.process;
 
+import io.synod.cli.FreePorts;
 import io.synod.cli.AdminClient;
 import io.synod.cli.ChildProcess;
 import io.synod.cli.ClusterOptions;
@@ -89,7 +90,7 @@ public final class LoopbackCluster extends ProcessCluster {
     Preflight.checkSpace(
         directory, ids.size() * DISK_BYTES_PER_NODE, ids.size() * SHARED_MEMORY_BYTES_PER_NODE);
     ids.forEach(
-        id -> Preflight.checkPorts(endpoint(id).host(), endpoint(id).port(), ClusterMember.PORTS));
+        id -> FreePorts.check(endpoint(id).host(), endpoint(id).port(), ClusterMember.PORTS));
     isRestarted = hasData();
     buffers = OwnedDirectory.unique(OwnedDirectory.memory(), "nodes");
   }

@@ -1,10 +1,8 @@
 package io.synod.bench.process;
 
+import io.synod.cli.FreePorts;
 import io.synod.cli.UserException;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,30 +14,6 @@ public final class Preflight {
 
   private Preflight() {}
 
-  /**
-   * Checks that a range of ports of a local address is free for both UDP and TCP.
-   *
-   * @throws UserException if a port is in use.
-   */
-  @SuppressWarnings("AddressSelection") // The host is a numeric address.
-  public static void checkPorts(final String host, final int first, final int count) {
-    for (int port = first; port < first + count; port++) {
-      final InetSocketAddress address = new InetSocketAddress(host, port);
-      try (DatagramSocket udp = new DatagramSocket(null);
-          ServerSocket tcp = new ServerSocket()) {
-        udp.setReuseAddress(false);
-        udp.bind(address);
-        tcp.setReuseAddress(true);
-        tcp.bind(address);
-      } catch (final IOException e) {
-        throw new UserException(
-            "port "
-                + port
-                + " is taken: choose other ports with --port, or stop the process that uses it",
-            e);
-      }
-    }
-  }
 
   /**
    * Checks the free space in an existing directory, and in shared memory for Aeron's buffers.

@@ -51,6 +51,11 @@ public final class JvmFlags {
     return List.copyOf(flags);
   }
 
+  /** Returns the heap and collector flags that the launchers add with {@code profile=small}. */
+  public static List<String> ofSmallNode() {
+    return ofKind("small", "SerialGC");
+  }
+
   /** Returns the heap and collector flags that the launchers add for a tool that reads a log. */
   public static List<String> ofTool() {
     return ofKind("tool", "ParallelGC");
