@@ -1,15 +1,14 @@
 package io.synod.bench.compare;
 
-import io.synod.cli.FreePorts;
 import io.synod.bench.aeroncluster.AeronClusterNode;
 import io.synod.bench.aeroncluster.AeronClusterSettings;
 import io.synod.bench.aeroncluster.EchoService;
 import io.synod.bench.baseline.BaselineSettings;
 import io.synod.bench.orders.OrderMap;
 import io.synod.bench.process.LoopbackCluster;
-import io.synod.bench.process.Preflight;
 import io.synod.bench.process.ProcessCluster;
 import io.synod.cli.ChildProcess;
+import io.synod.cli.FreePorts;
 import io.synod.cli.Json;
 import io.synod.examples.echo.EchoApplication;
 import io.synod.examples.exchange.ExchangeApplication;

@@ -1,9 +1,9 @@
 package io.synod.bench.process;
 
-import io.synod.cli.FreePorts;
 import io.synod.cli.AdminClient;
 import io.synod.cli.ChildProcess;
 import io.synod.cli.ClusterOptions;
+import io.synod.cli.FreePorts;
 import io.synod.cli.IdentityOption;
 import io.synod.cli.JvmFlags;
 import io.synod.cli.UserException;

@@ -1,6 +1,5 @@
 package io.synod.bench.process;
 
-import io.synod.cli.FreePorts;
 import io.synod.cli.UserException;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -13,7 +12,6 @@ public final class Preflight {
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
   private Preflight() {}
-
 
   /**
    * Checks the free space in an existing directory, and in shared memory for Aeron's buffers.

@@ -1,20 +1,16 @@
 package io.synod.kafka;
 
-import java.util.concurrent.Callable;
-import java.util.function.Supplier;
-import io.synod.test.Await;
-import io.synod.bench.process.KafkaProcesses;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.synod.bench.process.Hosts;
+import io.synod.bench.process.KafkaProcesses;
 import io.synod.bench.process.LoopbackCluster;
 import io.synod.client.AsyncClient;
 import io.synod.net.tls.Identity;
 import io.synod.server.internal.runtime.metrics.Metric;
+import io.synod.test.Await;
 import io.synod.test.PublishingMachine;
 import io.synod.test.TestPorts;
 import java.nio.file.Files;
@@ -24,15 +20,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -85,7 +85,8 @@ class ExactlyOnceTest {
     final String classPath = Files.readString(Path.of(System.getProperty("synod.kafka.classpath")));
     final int port = TestPorts.cluster();
     try (LoopbackCluster cluster = cluster(port);
-        KafkaProcesses processes = new KafkaProcesses(directory, PluginTest.java(classPath), port + 300)) {
+        KafkaProcesses processes =
+            new KafkaProcesses(directory, PluginTest.java(classPath), port + 300)) {
       kafka = processes;
       kafka.startBroker();
       kafka.startWorker(plugins);
@@ -103,7 +104,8 @@ class ExactlyOnceTest {
 
       try (AsyncClient client = AsyncClient.launch(cluster.client("load"));
           KafkaConsumer<String, String> first = consumer(port + 300, "events", "read_committed");
-          KafkaConsumer<String, String> second = consumer(port + 300, "events", "read_uncommitted")) {
+          KafkaConsumer<String, String> second =
+              consumer(port + 300, "events", "read_uncommitted")) {
         committed = first;
         written = second;
         final CompletableFuture<Void> load = CompletableFuture.runAsync(() -> load(client));
@@ -227,7 +229,8 @@ class ExactlyOnceTest {
         });
   }
 
-  private static KafkaConsumer<String, String> consumer(final int port, final String topic, final String isolationLevel) {
+  private static KafkaConsumer<String, String> consumer(
+      final int port, final String topic, final String isolationLevel) {
     final KafkaConsumer<String, String> consumer =
         new KafkaConsumer<>(
             Map.of(

@@ -1,22 +1,18 @@
 package io.synod.kafka;
 
-import io.synod.test.ChildJvm;
-import io.synod.bench.process.KafkaProcesses;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.bench.process.KafkaProcesses;
 import io.synod.kafka.worker.Validate;
+import io.synod.test.ChildJvm;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.connect.source.SourceConnector;
 import org.junit.jupiter.api.Test;
@@ -59,7 +55,9 @@ class PluginTest {
           Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
     }
     final Process process =
-        new ProcessBuilder(java(String.join(File.pathSeparator, classPath), Validate.class.getName())).redirectErrorStream(true)
+        new ProcessBuilder(
+                java(String.join(File.pathSeparator, classPath), Validate.class.getName()))
+            .redirectErrorStream(true)
             .start();
     final String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertEquals(0, process.waitFor(), output);

@@ -1,7 +1,7 @@
 package io.synod.client.internal.core;
 
-import org.agrona.collections.Hashing;
 import io.synod.net.protocol.FrameChannel;
+import org.agrona.collections.Hashing;
 
 /**
  * An address at which the client may reach a node, with the current connection to it if there is

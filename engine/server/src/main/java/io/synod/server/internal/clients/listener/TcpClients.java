@@ -56,7 +56,9 @@ public final class TcpClients implements ClientTransport, AutoCloseable {
 
   private int previousUnread;
 
-  /** Whether so many sockets had input at the last selection that direct reads would save nothing. */
+  /**
+   * Whether so many sockets had input at the last selection that direct reads would save nothing.
+   */
   private boolean isCrowded;
 
   private long nowNs;
