@@ -13,6 +13,7 @@ import io.synod.pki.TemporaryAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,8 +21,8 @@ import java.util.stream.Stream;
 
 /** Measures the other clients, and pushes, against the replies of a {@link SynodClient}. */
 final class ClientsStage extends Stage {
-  /** Six kinds of client, under three loads each. */
-  static final int LOADS = 18;
+  /** Five kinds of client between two baselines, under three loads each. */
+  static final int LOADS = 21;
 
   private static final int SHORT_COMMAND = 64;
   private static final int LONG_COMMAND = 3000;
@@ -40,8 +41,7 @@ final class ClientsStage extends Stage {
   @Override
   void measure() throws IOException, InterruptedException {
     system.pollForLeader();
-    // The first load also warms the nodes up, which would count against it.
-    rate(system.connection(), SHORT_COMMAND, WINDOW);
+    warmUpNodes();
     system.connection().close();
     final Map<String, List<String>> programs = CheckoutPrograms.clients();
     measureClients(SHORT_COMMAND, WINDOW, programs);
@@ -49,23 +49,28 @@ final class ClientsStage extends Stage {
     measureClients(SHORT_COMMAND, 1, programs);
   }
 
+  /** The baseline is the faster of two loads, one before the others and one after them. */
   private void measureClients(
       final int length, final int window, final Map<String, List<String>> programs)
       throws IOException, InterruptedException {
-    final String load = ", %,d bytes, %d in flight".formatted(length, window);
-    final double baseline;
-    try (Connection connection = new SynodConnection(context())) {
-      baseline = rate(connection, length, window);
-    }
+    final double first = baselineRate(length, window);
+    final Map<String, Double> rates = new LinkedHashMap<>();
     try (Connection connection = new AsyncConnection(context())) {
-      addRates("`AsyncClient` / `SynodClient`" + load, rate(connection, length, window), baseline);
+      rates.put("`AsyncClient` / `SynodClient`", rate(connection, length, window));
     }
-    addRates("pushes / replies" + load, pushRate(length, window), baseline);
+    rates.put("pushes / replies", pushRate(length, window));
     for (final Map.Entry<String, List<String>> program : programs.entrySet()) {
-      addRates(
-          program.getKey() + " / `SynodClient`" + load,
-          programRate(program.getValue(), length, window),
-          baseline);
+      rates.put(
+          program.getKey() + " / `SynodClient`", programRate(program.getValue(), length, window));
+    }
+    final double baseline = Math.max(first, baselineRate(length, window));
+    final String load = ", %,d bytes, %d in flight".formatted(length, window);
+    rates.forEach((row, rate) -> addRates(row + load, rate, baseline));
+  }
+
+  private double baselineRate(final int length, final int window) throws InterruptedException {
+    try (Connection connection = new SynodConnection(context())) {
+      return rate(connection, length, window);
     }
   }
 

@@ -11,8 +11,8 @@ import java.util.List;
  * different clusters, so the trial runs {@link Stage}s in sequence.
  */
 final class InterfacesTrial implements TrialProgram {
-  /** The number of loads that have a warm-up and a duration. */
-  static final int LOADS = ClientsStage.LOADS + 2;
+  /** The number of loads with a warm-up and a duration that would take as long as all of them. */
+  static final int LOADS = ClientsStage.LOADS + 2 + 3 * Stage.NODE_WARM_UPS / 2;
 
   /** The time for the starts of the clusters and for the tools. */
   static final long TYPICAL_JOBS_MS = 420_000;

@@ -26,6 +26,7 @@ final class ServiceStage extends Stage {
   void measure() throws InterruptedException {
     timeLoad(system.connection(), trial.source(), 1);
     startUs = usSince(startNs);
+    warmUpNodes();
     perSecond = rate(system.connection(), trial.setup().length(), WINDOW);
     if (baseline != null) {
       addRates(

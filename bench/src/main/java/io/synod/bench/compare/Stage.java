@@ -19,6 +19,9 @@ abstract class Stage extends SituationTrial {
   /** No tool and no load of a fixed length takes longer. */
   static final long JOB_TIMEOUT_S = 900;
 
+  /** New nodes compile their code for as long as this many warm-ups of a client take. */
+  static final int NODE_WARM_UPS = 6;
+
   private static final String TABLE = "Each interface beside its baseline";
 
   Stage(final Trial trial) {
@@ -45,6 +48,17 @@ abstract class Stage extends SituationTrial {
   private Sample add(final String row, final double speed) {
     progress("%s: %.2f".formatted(row, speed));
     return outcome.sample(TABLE, row).ratio("speed", speed, 1);
+  }
+
+  /** Loads new nodes until their compilers have caught up, which would favour later loads. */
+  final void warmUpNodes() throws InterruptedException {
+    measure(
+        system.connection(),
+        trial.source(),
+        Pacing.closed(WINDOW),
+        NODE_WARM_UPS * workload.warmUpMs(),
+        1,
+        () -> null);
   }
 
   /** Returns the commands per second of a closed loop of echoes, after its warm-up. */
