@@ -72,6 +72,7 @@ record KafkaCopy(Path classPathFile, Path pluginDirectory) {
             "exactly.once.support", "required",
             "key.converter", "org.apache.kafka.connect.storage.StringConverter",
             "value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter",
+            "producer.override.batch.size", "524288",
             "topic", "events",
             "synod.cluster.id", Long.toString(LoopbackCluster.CLUSTER_ID),
             "synod.nodes", cluster.addresses(),
