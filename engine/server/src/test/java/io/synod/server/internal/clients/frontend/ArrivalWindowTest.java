@@ -44,7 +44,7 @@ class ArrivalWindowTest {
       read(FULL, i);
       window.onCommands(i, Math.max(0, i - 10), i);
     }
-    assertEquals(15, window.toNs() - window.fromNs(), 5);
+    assertEquals(15, (double) (window.toNs() - window.fromNs()), 5);
   }
 
   private void read(final int length, final long nowNs) {
