@@ -7,6 +7,7 @@ import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Set;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.IntArrayList;
 import uk.co.real_logic.sbe.PrimitiveType;
 import uk.co.real_logic.sbe.PrimitiveValue;
 import uk.co.real_logic.sbe.ir.Encoding;
@@ -26,13 +27,20 @@ final class FieldWriter extends AbstractTokenListener {
 
   private final boolean isJson;
   private final StringBuilder string = new StringBuilder();
+
+  /** The block length of an entry in each of the open groups, outermost first. */
+  private final IntArrayList entryLengths = new IntArrayList();
+
   private StringBuilder line;
+  private List<Token> messageTokens;
   private DirectBuffer message;
   private String messageName;
   private Set<String> takenKeys;
   private int version;
+
+  /** The end of the latest block, group header or data field, where the next one begins. */
   private int blockEnd;
-  private int groupDepth;
+
   private int compositeDepth;
   private int entries;
 
@@ -46,16 +54,18 @@ final class FieldWriter extends AbstractTokenListener {
   /** Prepares for a message, whose name or opening brace the line already has. */
   void begin(
       final StringBuilder line,
+      final List<Token> tokens,
       final DirectBuffer message,
       final int version,
       final int blockEnd,
       final Set<String> takenKeys) {
     this.line = line;
+    messageTokens = tokens;
     this.message = message;
     this.version = version;
     this.blockEnd = blockEnd;
     this.takenKeys = takenKeys;
-    groupDepth = 0;
+    entryLengths.clear();
     compositeDepth = 0;
     absentDepth = 0;
     entries = 0;
@@ -195,22 +205,36 @@ final class FieldWriter extends AbstractTokenListener {
     // Entries that claim to have no bytes could otherwise make a short message fill the memory.
     check(count >= 0 && count <= message.capacity() - entries);
     entries += count;
-    if (beginField(token)) {
-      line.append(count == 0 ? "[]" : "[");
+    if (!beginField(token)) {
+      return;
     }
+    line.append(count == 0 ? "[]" : "[");
+    // The decoder does not report the block length, which is the header's first member.
+    final int header = messageTokens.indexOf(token) + 1;
+    if (count > 0) {
+      final Token length = messageTokens.get(header + 1);
+      entryLengths.addInt(
+          (int) Types.getLong(message, blockEnd + length.offset(), length.encoding()));
+    }
+    blockEnd += messageTokens.get(header).encodedLength();
   }
 
   @Override
   public void onBeginGroup(final Token token, final int entry, final int count) {
     separate();
     line.append('{');
-    groupDepth++;
+    final int length = entryLengths.getInt(entryLengths.size() - 1);
+    message.boundsCheck(blockEnd, length);
+    blockEnd += length;
   }
 
   @Override
   public void onEndGroup(final Token token, final int entry, final int count) {
-    groupDepth--;
-    line.append(entry == count - 1 ? "}]" : "}");
+    line.append('}');
+    if (entry == count - 1) {
+      line.append(']');
+      entryLengths.popInt();
+    }
   }
 
   @Override
@@ -224,6 +248,7 @@ final class FieldWriter extends AbstractTokenListener {
       return;
     }
     check(length >= 0 && length <= message.capacity() - index);
+    blockEnd = index + length;
     if (type.encoding().characterEncoding() == null) {
       hex(index, length);
     } else {
@@ -255,7 +280,8 @@ final class FieldWriter extends AbstractTokenListener {
     if (absentDepth > 0 || token.version() > version) {
       return false;
     }
-    final boolean isTaken = groupDepth + compositeDepth == 0 && takenKeys.contains(token.name());
+    final boolean isTaken =
+        entryLengths.isEmpty() && compositeDepth == 0 && takenKeys.contains(token.name());
     key(isTaken ? messageName + '.' + token.name() : token.name());
     return true;
   }
@@ -360,9 +386,9 @@ final class FieldWriter extends AbstractTokenListener {
     line.append(isQuoted ? "\"" : "");
   }
 
-  /** A field that the header's block length leaves out would show the bytes that follow it. */
+  /** A field that a header's block length leaves out would show the bytes that follow it. */
   private void checkInBlock(final int index, final int length) {
-    check(index + length <= (groupDepth == 0 ? blockEnd : message.capacity()));
+    check(index + length <= blockEnd);
   }
 
   private static void check(final boolean condition) {

@@ -104,7 +104,7 @@ public final class SchemaDecoder {
       final int blockLength = header.getBlockLength(message, 0);
       final int blockStart = header.encodedLength();
       message.boundsCheck(blockStart, blockLength);
-      writer.begin(line, message, version, blockStart + blockLength, takenKeys);
+      writer.begin(line, tokens, message, version, blockStart + blockLength, takenKeys);
       writer.end(
           OtfMessageDecoder.decode(message, blockStart, version, blockLength, tokens, writer));
       return true;

@@ -16,8 +16,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamException;
@@ -137,17 +140,28 @@ final class SchemaFiles {
     final List<Ir> selected = new ArrayList<>();
     byId.forEach(
         (id, same) -> {
-          if (same.stream().map(each -> each.ir.packageName()).distinct().count() > 1) {
+          final Ir latest =
+              same.stream().map(Schema::ir).max(Comparator.comparing(Ir::version)).orElseThrow();
+          if (!same.stream().allMatch(each -> decodes(latest, each.ir))) {
             conflicts.accept(
                 String.join(" and ", same.stream().map(Schema::source).toList())
                     + " have the same schema id "
                     + id
                     + ": name only one of them with --schema");
           } else {
-            selected.add(
-                same.stream().map(Schema::ir).max(Comparator.comparing(Ir::version)).orElseThrow());
+            selected.add(latest);
           }
         });
     return selected;
+  }
+
+  /** Returns true if another schema with the same id is an earlier version, or a copy. */
+  private static boolean decodes(final Ir latest, final Ir other) {
+    return Objects.equals(latest.packageName(), other.packageName())
+        && (other.version() < latest.version() || layout(latest).equals(layout(other)));
+  }
+
+  private static Set<String> layout(final Ir schema) {
+    return schema.messages().stream().map(List::toString).collect(Collectors.toSet());
   }
 }

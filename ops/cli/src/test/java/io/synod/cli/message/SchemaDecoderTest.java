@@ -85,6 +85,7 @@ class SchemaDecoderTest {
         "0800 0100 0700 0000 05000000", // truncated
         "0400 0100 0700 0000 0500000000000000", // a field beyond the block
         "0d00 0100 0700 0100 0500000000000000 53 e8030000 ff 41", // data beyond the message
+        "0000 0300 0700 0100 00000100 01000000", // a field beyond its entry
         "0000 0300 0700 0100 01000100 09 0000ffff 00" // entries without bytes
       })
   void shouldLeaveTheLineUnchangedIfAMessageIsUnknownOrMalformed(final String hex) {
@@ -141,6 +142,29 @@ class SchemaDecoderTest {
         List.of("same schema id 7", "broken.xml is not a valid", "not-a.jar cannot be searched")) {
       assertTrue(warnings.toString().contains(part), warnings.toString());
     }
+  }
+
+  /** Maven leaves the old file in the jar after a schema was renamed. */
+  @Test
+  void shouldUseNeitherOfTwoSchemasThatDifferInTheSameVersion() throws IOException {
+    file("copy.xml", OrderSchema.xml());
+    find(temp);
+    assertEquals("Trade number=5", text(TRADE));
+
+    file("copy.xml", OrderSchema.xml().replace("\"number\"", "\"amount\""));
+    find(temp);
+    assertNull(text(TRADE));
+    assertTrue(warnings.toString().contains("same schema id 7"), warnings.toString());
+  }
+
+  @Test
+  void shouldFindEachEntryOfAGroupAfterTheDataOfThePreviousOne() throws IOException {
+    final String memo = "</group><data name='memo' id='5' type='text'/></group>";
+    file("orders.xml", OrderSchema.xml().replaceFirst("</group>\\s*</group>", memo));
+    find(temp);
+    assertEquals(
+        "Basket legs=[{size=9 fills=[] memo=AB} {size=8 fills=[{size=4}] memo=C}]",
+        text("0000 0300 0700 0100 02000200 09ff 01000000 024142 08ff 01000100 04 0143"));
   }
 
   @Test
