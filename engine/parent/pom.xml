@@ -19,7 +19,6 @@
     <junit.version>6.1.3</junit.version>
     <sbe.version>1.38.1</sbe.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <sbe.output>${project.build.directory}/generated-sources/sbe</sbe.output>
     <jvm.flags.base>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED</jvm.flags.base>
   </properties>
 
@@ -150,10 +149,11 @@
                 </goals>
                 <configuration>
                   <target>
-                    <delete dir="${sbe.output}"/>
+                    <!-- This is no property, which a project could point at its own sources. -->
+                    <delete dir="${project.build.directory}/generated-sources/sbe"/>
                     <apply executable="${java.home}/bin/java" parallel="true" skipemptyfilesets="true" outputproperty="sbe.log" resultproperty="sbe.result">
                       <arg value="--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED"/>
-                      <arg value="-Dsbe.output.dir=${sbe.output}"/>
+                      <arg value="-Dsbe.output.dir=${project.build.directory}/generated-sources/sbe"/>
                       <arg value="-Dsbe.xinclude.aware=true"/>
                       <arg value="-Dsbe.validation.stop.on.error=true"/>
                       <arg value="-cp"/>
@@ -196,7 +196,7 @@
                 </goals>
                 <configuration>
                   <sources>
-                    <source>${sbe.output}</source>
+                    <source>${project.build.directory}/generated-sources/sbe</source>
                   </sources>
                 </configuration>
               </execution>

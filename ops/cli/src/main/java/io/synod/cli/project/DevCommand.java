@@ -6,6 +6,8 @@ import io.synod.cli.FileProblem;
 import io.synod.cli.Table;
 import io.synod.cli.Termination;
 import io.synod.cli.UserException;
+import io.synod.server.internal.config.EnvironmentSettings;
+import io.synod.server.internal.config.Setting;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -65,12 +67,7 @@ public final class DevCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Arguments.checkRange(spec, "--port", port, 1, DevCluster.MAX_PORT);
-    for (final String name : settings.keySet()) {
-      Arguments.check(
-          spec,
-          !DevDirectory.RESERVED.contains(name.strip()),
-          "--set cannot give " + name + ": use synod init and synod node for such a cluster");
-    }
+    DevDirectory.RESERVED.forEach(this::checkNotGiven);
     if (!applications.hasClassPath() && !Files.isRegularFile(project.resolve("pom.xml"))) {
       throw new UserException(
           project.toAbsolutePath().normalize()
@@ -78,6 +75,21 @@ public final class DevCommand implements Callable<Integer> {
               + " --class-path");
     }
     return Termination.guard(this::run);
+  }
+
+  private void checkNotGiven(final Setting<?> setting) {
+    Arguments.check(
+        spec,
+        settings.keySet().stream().map(String::strip).noneMatch(setting.name()::equals),
+        "--set cannot give "
+            + setting.name()
+            + ": use synod init and synod node for such a cluster");
+    // The nodes inherit the environment, which overrides their files.
+    final String variable = EnvironmentSettings.variableOf(setting);
+    if (!System.getenv().getOrDefault(variable, "").isBlank()) {
+      throw new UserException(
+          variable + " would override the nodes' own " + setting.name() + ": unset it");
+    }
   }
 
   private int run() {

@@ -8,6 +8,7 @@ import io.synod.cli.UserException;
 import io.synod.cli.cert.ClusterDirectory;
 import io.synod.cli.cert.PrivateDirectory;
 import io.synod.server.internal.config.NodeSettings;
+import io.synod.server.internal.config.Setting;
 import io.synod.server.internal.storage.datadir.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** The files of {@code synod dev} in a project's {@code target/cluster}, which one run locks. */
@@ -25,16 +25,17 @@ final class DevDirectory implements AutoCloseable {
   static final List<Integer> IDS = List.of(1, 2, 3);
 
   /** The settings on which the command or the directory's layout depends. */
-  static final Set<String> RESERVED =
-      Set.of(
-          NodeSettings.CLUSTER_ID.name(),
-          NodeSettings.NODE_ID.name(),
-          NodeSettings.MEMBERS.name(),
-          NodeSettings.DATA_DIR.name(),
-          NodeSettings.BOOTSTRAP.name(),
-          NodeSettings.HTTP_PORT.name(),
-          NodeSettings.TLS_CERTIFICATE_FILE.name(),
-          NodeSettings.ADMIN_READ_TOKEN_FILE.name());
+  static final List<Setting<?>> RESERVED =
+      List.of(
+          NodeSettings.CLUSTER_ID,
+          NodeSettings.NODE_ID,
+          NodeSettings.MEMBERS,
+          NodeSettings.JOIN,
+          NodeSettings.DATA_DIR,
+          NodeSettings.BOOTSTRAP,
+          NodeSettings.HTTP_PORT,
+          NodeSettings.TLS_CERTIFICATE_FILE,
+          NodeSettings.ADMIN_READ_TOKEN_FILE);
 
   private static final int TOKEN_LENGTH = 32;
 

@@ -21,18 +21,29 @@ final class MavenBuild {
     } finally {
       maven.destroy();
     }
-    try (Stream<Path> files = Files.list(project.resolve("target"))) {
-      // A project that was renamed still has the jar of its earlier name.
+    return newestJar(project.resolve("target"));
+  }
+
+  /** A project that was renamed still has the jar of its earlier name. */
+  static Path newestJar(final Path target) throws IOException {
+    try (Stream<Path> files = Files.list(target)) {
       return files
-          .filter(file -> file.toString().matches(".*(?<!-sources|-javadoc|-tests)\\.jar"))
+          .filter(file -> file.toString().endsWith(".jar") && !isAttached(file))
           .max(Comparator.comparing(file -> file.toFile().lastModified()))
           .orElseThrow(
               () ->
                   new UserException(
                       "the build has left no jar in "
-                          + project.resolve("target")
+                          + target
                           + ": name the application's jars with --class-path"));
     }
+  }
+
+  /** A project's own name may also end with one of these classifiers. */
+  private static boolean isAttached(final Path jar) {
+    final Path main =
+        Path.of(jar.toString().replaceFirst("-((test-)?sources|javadoc|tests)\\.jar$", ".jar"));
+    return !main.equals(jar) && Files.exists(main);
   }
 
   private static Process start(final Path project) {

@@ -1,5 +1,6 @@
 package io.synod.cli.project;
 
+import io.synod.api.Application;
 import io.synod.cli.Arguments;
 import io.synod.cli.FileProblem;
 import io.synod.cli.UserException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -97,6 +99,12 @@ public final class NewCommand implements Callable<Integer> {
             + name
             + "' cannot name a project: give --name a letter and up to 63 more ASCII letters,"
             + " digits and the characters ._-");
+    // The tools could not tell the two applications apart.
+    Arguments.check(
+        spec,
+        ServiceLoader.load(Application.class).stream()
+            .noneMatch(each -> each.get().name().equals(name)),
+        "this installation has an application named " + name + ": give --name another one");
     if (packageName == null) {
       packageName = "com.example." + name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
     }

@@ -2,6 +2,7 @@ package io.synod.cli.project;
 
 import static io.synod.test.Await.polling;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import io.synod.test.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,32 @@ class DevCommandTest {
     final Path data = Files.createDirectories(project.resolve("target/cluster/node-1"));
     assertFails("was not created by synod dev", run());
     assertTrue(Files.exists(data));
+  }
+
+  @Test
+  @Tag("slow")
+  void shouldNotStartItsNodesInTheDataDirectoryOfTheEnvironment() throws Exception {
+    final Path log = project.resolve("dev.log");
+    final List<String> env = List.of("env", "SYNOD_DATA_DIR=" + project.resolve("mine"));
+    try (ChildProcess dev = ChildProcess.start("synod dev", log, env, List.of(), arguments(SUM))) {
+      dev.awaitEnd(120);
+    }
+    assertFalse(Files.exists(project.resolve("mine")));
+    assertTrue(Files.readString(log).contains("SYNOD_DATA_DIR would"), Files.readString(log));
+  }
+
+  @Test
+  void shouldFindTheJarOfAProjectWhoseNameEndsLikeAClassifier() throws IOException {
+    final Path jar = Files.createFile(project.resolve("price-sources.jar"));
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
+    Files.createFile(project.resolve("price-sources-javadoc.jar"));
+    assertEquals(jar, MavenBuild.newestJar(project));
+  }
+
+  @Test
+  void shouldDeleteOnlyBuildOutputBeforeItGeneratesCodecs() throws IOException {
+    final Path parent = ProjectTemplate.installed().source().resolve("../../parent/pom.xml");
+    assertTrue(Files.readString(parent).contains("<delete dir=\"${project.build.directory}/"));
   }
 
   @Test

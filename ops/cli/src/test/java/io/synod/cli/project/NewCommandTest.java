@@ -4,8 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.synod.api.Application;
+import io.synod.api.StateMachine;
 import io.synod.cli.CommandRun;
+import io.synod.cli.SumMachine;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -16,6 +21,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The step "tutorial" of .ci/full builds and runs a new project. */
 class NewCommandTest {
+  /** A checkout has the exchange on its class path. */
+  public static final class Exchange implements Application {
+    @Override
+    public String name() {
+      return "exchange";
+    }
+
+    @Override
+    public StateMachine createStateMachine() {
+      return new SumMachine();
+    }
+  }
+
   @TempDir private Path temp;
 
   @Test
@@ -55,6 +73,20 @@ class NewCommandTest {
       assertTrue(run.err().contains("is not an empty directory"), run.err());
     }
     assertEquals("mine", Files.readString(pom));
+  }
+
+  @Test
+  void shouldRefuseTheNameOfAnInstalledApplication() throws IOException {
+    final Path services = Files.createDirectories(temp.resolve("META-INF/services"));
+    Files.writeString(services.resolve(Application.class.getName()), Exchange.class.getName());
+    final ClassLoader previous = Thread.currentThread().getContextClassLoader();
+    try (URLClassLoader loader = new URLClassLoader(new URL[] {temp.toUri().toURL()}, previous)) {
+      Thread.currentThread().setContextClassLoader(loader);
+      final CommandRun run = CommandRun.of("new", temp.resolve("exchange").toString());
+      assertTrue(run.err().contains("has an application named exchange"), run.err());
+    } finally {
+      Thread.currentThread().setContextClassLoader(previous);
+    }
   }
 
   @ParameterizedTest
