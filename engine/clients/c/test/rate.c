@@ -29,6 +29,17 @@ static double now_ms(void)
     return (double)time.tv_sec * 1e3 + (double)time.tv_nsec / 1e6;
 }
 
+/* Returns false if the command must wait. */
+static bool offer(synod_client_t *client, const char *command, size_t length)
+{
+    const int result = synod_client_command(client, command, length, 0, TIMEOUT_MS);
+    if (result < 0 && result != SYNOD_E_FULL) {
+        fprintf(stderr, "a command was refused: %s\n", synod_strerror(result));
+        exit(1);
+    }
+    return result >= 0;
+}
+
 /* Returns the replies per second. */
 static double run(synod_client_t *client, size_t length, uint64_t window, double duration_ms)
 {
@@ -37,7 +48,7 @@ static double run(synod_client_t *client, size_t length, uint64_t window, double
     replies = 0;
     while (now_ms() - start_ms < duration_ms) {
         for (uint64_t pending = synod_client_status(client).pending; pending < window; pending++)
-            if (synod_client_command(client, command, length, 0, TIMEOUT_MS) < 0)
+            if (!offer(client, command, length))
                 break;
         const int work = synod_client_poll(client);
         if (work < 0) {

@@ -107,7 +107,8 @@ final class ClientsStage extends Stage {
         Stream.of(client, length, window, workload.warmUpMs(), workload.measuredMs())
             .map(Object::toString);
     time(Stream.concat(program.stream(), arguments).toList());
-    return Double.parseDouble(Files.readString(output()));
+    final List<String> lines = Files.readAllLines(output());
+    return Double.parseDouble(lines.get(lines.size() - 1));
   }
 
   private ClientContext context() {

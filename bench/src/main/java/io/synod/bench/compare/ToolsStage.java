@@ -67,7 +67,12 @@ final class ToolsStage extends Stage {
     timeStarts();
     timeFeed(commitsUs);
     timeLogTools(commitsUs);
+    final String follower = cluster.endpoint(leader % LoopbackCluster.NODES + 1).toString();
+    final double snapshotUs = timeTool("snapshot", "take", follower, operator);
+    // The gateway's orders come in between, so that the backup cannot reuse that snapshot.
     timeGateway();
+    final double backupUs = timeTool("backup", file("backup").toString(), operator);
+    addTimes("`backup` / `snapshot take`" + size, backupUs, snapshotUs);
   }
 
   private void timeStarts() throws IOException, InterruptedException {
@@ -132,14 +137,6 @@ final class ToolsStage extends Stage {
             "--set=cluster.id=" + (LoopbackCluster.CLUSTER_ID + 1),
             "--set=data.dir=" + file("restored")),
         replayUs);
-    addTimes(
-        "`backup` / `snapshot take`" + size,
-        timeTool("backup", file("backup").toString(), operator),
-        timeTool(
-            "snapshot",
-            "take",
-            cluster.endpoint(leader % LoopbackCluster.NODES + 1).toString(),
-            operator));
   }
 
   /** Returns the microseconds until a new archiver has caught up. */

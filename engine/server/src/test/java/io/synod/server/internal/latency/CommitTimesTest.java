@@ -83,8 +83,8 @@ class CommitTimesTest {
     }
     final Histogram commits = of(Stage.COMMIT);
     assertEquals(2_000, commits.getMean() / UNIT, 20);
-    assertEquals(120, commits.getCountBetweenValues(1_000 * UNIT, 4_000 * UNIT), 10);
-    assertEquals(4_000, longest(commits), 250);
+    assertEquals(120.0, (double) commits.getCountBetweenValues(1_000 * UNIT, 4_000 * UNIT), 10);
+    assertEquals(4_000.0, (double) longest(commits), 250);
     assertEquals(160, times.slowCommits(0).stream().mapToLong(SlowCommit::commands).sum());
   }
 
@@ -102,7 +102,7 @@ class CommitTimesTest {
         apply(i - backlog);
       }
     }
-    assertEquals(100 * backlog, shortest(of(Stage.COMMIT)), 10);
+    assertEquals(100.0 * backlog, (double) shortest(of(Stage.COMMIT)), 10);
   }
 
   @Test
