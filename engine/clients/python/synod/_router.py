@@ -252,7 +252,9 @@ class Router(Dialer, ABC):
             self._abort_all()
         elif reason == _FENCED:
             raise SessionEndedError("another client has resumed the session, so stop using it")
-        elif reason in (_TOO_LONG, _SESSION_ENDED):
+        elif reason == _TOO_LONG:  # The session stays open, so a new one must not replace it.
+            raise SessionEndedError(f"the session has ended: {why}")
+        elif reason == _SESSION_ENDED:
             self.on_session_ended(SessionEndedError(f"the session has ended: {why}"))
         elif reason == _MALFORMED:
             raise SynodError(f"{link.route.address} reports a defect in this client: {why}")

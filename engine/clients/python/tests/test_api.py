@@ -187,7 +187,9 @@ def test_a_command_after_a_pause_is_sent_only_in_the_new_session(node: ScriptedN
     asyncio.run(main())
 
 
-@pytest.mark.parametrize("reason, applied", [(5, 0), (3, 2)], ids=["fenced", "replaying"])
+@pytest.mark.parametrize(
+    "reason, applied", [(5, 0), (3, 2), (2, 0)], ids=["fenced", "replaying", "too long"]
+)
 def test_a_session_is_not_always_renewed(node: ScriptedNode, reason: int, applied: int) -> None:
     async def main() -> None:
         client = await synod.AsyncClient(

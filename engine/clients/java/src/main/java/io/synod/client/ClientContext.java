@@ -303,11 +303,13 @@ public final class ClientContext {
    *
    * <p>A command that was sent and has no reply fails with {@link OutcomeUnknownException}, and is
    * never sent again. If there is such a command, the unsent ones fail with {@link
-   * NotSentException}, so that none overtakes it. Otherwise they are sent in the new session, which
-   * has its own token and starts at sequence 1. Pushes to the old session are lost.
+   * NotSentException}. Otherwise they are sent in the new session, which has its own token and
+   * starts at sequence 1. A later command goes to the new session even if its sender has not seen
+   * those failures yet. Pushes to the old session are lost.
    *
    * <p>The client still stops if another client has resumed the session, if the cluster has lost
-   * its commands, or if the session ends before it has been resumed and its commands replayed.
+   * its commands, if a node refuses a request as too long, or if the session ends before it has
+   * been resumed and its commands replayed.
    *
    * @param callback runs on the client's thread after those failures, and before the new session is
    *     opened. It must not block. It may close the client.

@@ -382,7 +382,7 @@ public final class ClientCore {
     public void onAdmitted(final int nodeId, final ConnectResponse response) {
       final String problem = session.onAdmitted(response);
       if (!problem.isEmpty()) {
-        endSession(problem);
+        onSessionEnded(problem, false);
         return;
       }
       commands.onConnected(response);
@@ -407,7 +407,7 @@ public final class ClientCore {
     @Override
     public void onFenced(final long latestEpoch) {
       if (connection.connectionCount() > 0) {
-        endSession("another client has resumed the session");
+        onSessionEnded("another client has resumed the session", false);
       } else {
         epoch = Math.max(epoch, latestEpoch) + 1 + random.nextLong(EPOCH_SPREAD);
         connection.reset();
@@ -427,12 +427,8 @@ public final class ClientCore {
     }
 
     @Override
-    public void onSessionEnded(final String reason) {
-      isSessionGone = true;
-      endSession(reason);
-    }
-
-    private void endSession(final String reason) {
+    public void onSessionEnded(final String reason, final boolean isGone) {
+      isSessionGone = isGone;
       final SessionEndedException end = session.end(reason);
       connection.end(reason);
       if (!isClosed) {

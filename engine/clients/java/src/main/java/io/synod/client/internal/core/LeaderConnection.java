@@ -46,7 +46,8 @@ final class LeaderConnection {
 
     void onDisconnected(String reason);
 
-    void onSessionEnded(String reason);
+    /** The session has either gone from the cluster, or is still open but cannot continue. */
+    void onSessionEnded(String reason, boolean isGone);
 
     void onEndpointsChanged(List<String> endpoints);
   }
@@ -585,7 +586,7 @@ final class LeaderConnection {
         listener.onFenced(latestEpoch);
       } else if (code == RejectCode.SESSION_ENDED || code == RejectCode.TOO_LONG) {
         // A command that is too long would be resent for ever, and later ones would wait for it.
-        listener.onSessionEnded(text);
+        listener.onSessionEnded(text, code == RejectCode.SESSION_ENDED);
       } else if (!isClosed) {
         noteRejection(reason, isRefusal || (link.isRefused && isPermanentlyRejected));
       }

@@ -215,6 +215,16 @@ class ClientCoreTest {
     assertThrows(SessionEndedException.class, () -> leader.reject(RejectCode.SESSION_ENDED, 0));
   }
 
+  /** After TOO_LONG the session stays open, so its commands could follow those of a new one. */
+  @Test
+  void shouldBeRenewableOnlyIfTheClusterHasEndedTheSession() {
+    for (final RejectCode code : List.of(RejectCode.SESSION_ENDED, RejectCode.TOO_LONG)) {
+      final Node leader = start("a:1").lead(1);
+      assertThrows(SessionEndedException.class, () -> leader.reject(code, 0));
+      assertEquals(code == RejectCode.SESSION_ENDED, core.isRenewable(), code.name());
+    }
+  }
+
   @Test
   void shouldOpenANewConnectionIfTheLeaderIsSilent() {
     final Node leader = start("a:1").lead(1);
