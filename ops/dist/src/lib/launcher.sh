@@ -107,8 +107,9 @@ find_kind() {
 }
 
 read_profile() {
+  byte_order_mark=$(printf '\357\273\277')
   while IFS='= 	' read -r name value || [ -n "$name" ]; do
-    [ "$name" != profile ] || in_file=$value
+    [ "${name#"$byte_order_mark"}" != profile ] || in_file=$value
   done
 }
 

@@ -167,6 +167,7 @@ class ArchiveTest {
         "17 | JAVA_TOOL_OPTIONS=-XX:+UseZGC synod status | SerialGC | ZGC",
         "17 | JAVA_TOOL_OPTIONS=-XX:+UseZGC synod node | <-XX:+UseZGC> | SerialGC",
         "17 | synod node small | SerialGC | ZGC",
+        "17 | synod node marked | SerialGC | ZGC",
         "17 | SYNOD_PROFILE=small synod node | HeapSizeLimit | ZGC",
         "17 | SYNOD_PROFILE=default synod node small | ZGC | HeapSizeLimit",
         "17 | SYNOD_PROFILE=default synod node --set profile=small | HeapSizeLimit | ZGC",
@@ -199,6 +200,7 @@ class ArchiveTest {
             + ".0.1\"' || printf '<%s>' $JAVA_TOOL_OPTIONS \"$@\"\n");
     assertTrue(java.toFile().setExecutable(true));
     Files.writeString(directory.resolve("small"), "#profile=default\n profile = small");
+    Files.writeString(directory.resolve("marked"), "\uFEFFprofile=small\r\n");
     final Path link =
         Files.createSymbolicLink(directory.resolve("synod"), HOME.resolve("bin/synod"));
 
