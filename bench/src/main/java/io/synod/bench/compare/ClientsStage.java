@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Measures the other clients, and pushes, against the replies of a {@link SynodClient}. */
-final class ClientsStage extends Stage {
+final class ClientsStage extends TrialStage {
   /** Five kinds of client between two baselines, under three loads each. */
   static final int LOADS = 21;
 

@@ -61,7 +61,7 @@ final class FixOrders {
 
   private final ExchangeCommands commands = new ExchangeCommands();
   private final LoopbackCluster cluster;
-  private final Semaphore window = new Semaphore(Stage.WINDOW);
+  private final Semaphore window = new Semaphore(TrialStage.WINDOW);
 
   /** A report that is not the expected one, or null. */
   private volatile Message surprise;
@@ -135,8 +135,8 @@ final class FixOrders {
       order.set(new quickfix.field.TimeInForce(quickfix.field.TimeInForce.IMMEDIATE_OR_CANCEL));
       session.send(order);
     }
-    awaitReports(Stage.WINDOW);
-    return Stage.usSince(startNs);
+    awaitReports(TrialStage.WINDOW);
+    return TrialStage.usSince(startNs);
   }
 
   private void awaitReports(final int count) throws InterruptedException {

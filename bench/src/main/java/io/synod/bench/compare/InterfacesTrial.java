@@ -8,11 +8,11 @@ import java.util.List;
 
 /**
  * Times every interface that users call beside a plain baseline, for one table. The interfaces need
- * different clusters, so the trial runs {@link Stage}s in sequence.
+ * different clusters, so the trial runs {@link TrialStage}s in sequence.
  */
 final class InterfacesTrial implements TrialProgram {
   /** The number of loads with a warm-up and a duration that would take as long as all of them. */
-  static final int LOADS = ClientsStage.LOADS + 2 + 3 * Stage.NODE_WARM_UPS / 2;
+  static final int LOADS = ClientsStage.LOADS + 2 + 3 * TrialStage.NODE_WARM_UPS / 2;
 
   /** The time for the starts of the clusters and for the tools. */
   static final long TYPICAL_JOBS_MS = 420_000;
@@ -51,7 +51,7 @@ final class InterfacesTrial implements TrialProgram {
   }
 
   /** A stage that fails after its first row does not keep the later ones from running. */
-  private Outcome run(final Stage stage, final Path parent)
+  private Outcome run(final TrialStage stage, final Path parent)
       throws IOException, InterruptedException {
     try (WorkDirectory directory = WorkDirectory.onIdleDisk(parent)) {
       final Outcome part = stage.run(directory.path());

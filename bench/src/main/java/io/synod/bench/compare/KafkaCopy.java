@@ -53,14 +53,14 @@ record KafkaCopy(Path classPathFile, Path pluginDirectory) {
       kafka.request(HTTP_CREATED, "PUT", CONNECTOR + "/config", settings(cluster, identity));
       final Pattern end = Pattern.compile("\"event\":" + lastEvent + "\\b");
       while (!end.matcher(kafka.request(HTTP_OK, "GET", CONNECTOR + "/offsets", "")).find()) {
-        if (Stage.usSince(startNs) > TimeUnit.SECONDS.toMicros(Stage.JOB_TIMEOUT_S)) {
+        if (TrialStage.usSince(startNs) > TimeUnit.SECONDS.toMicros(TrialStage.JOB_TIMEOUT_S)) {
           throw new UserException(
               "the Kafka connector is stuck: "
                   + kafka.request(HTTP_OK, "GET", CONNECTOR + "/status", ""));
         }
         Thread.sleep(POLL_MS);
       }
-      return Stage.usSince(startNs);
+      return TrialStage.usSince(startNs);
     }
   }
 

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Records a log on Aeron Cluster, and times the commands that move it to Synod. */
-final class MigrationStage extends Stage {
+final class MigrationStage extends TrialStage {
   private final long commands;
 
   MigrationStage(final Trial trial, final long commands) {

@@ -3,7 +3,7 @@ package io.synod.bench.compare;
 import java.util.Map;
 
 /** Measures the same {@code ClusteredService} on Aeron Cluster, or on Synod against that. */
-final class ServiceStage extends Stage {
+final class ServiceStage extends TrialStage {
   /** The stage that has run on Aeron Cluster, or null if this is that stage. */
   private final ServiceStage baseline;
 

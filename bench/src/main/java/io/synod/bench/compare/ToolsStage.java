@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Sends orders to the exchange, and times what reads their log and their events. */
-final class ToolsStage extends Stage {
+final class ToolsStage extends TrialStage {
   private static final String RETAINED = "4GiB";
 
   /** The FIX gateway gets one order for this many commands of the log. */

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A part of the {@link InterfacesTrial} that has its own cluster. */
-abstract class Stage extends SituationTrial {
+abstract class TrialStage extends SituationTrial {
   static final int WINDOW = 256;
 
   /** No tool and no load of a fixed length takes longer. */
@@ -24,7 +24,7 @@ abstract class Stage extends SituationTrial {
 
   private static final String TABLE = "Each interface beside its baseline";
 
-  Stage(final Trial trial) {
+  TrialStage(final Trial trial) {
     super(trial);
   }
 
